@@ -15,7 +15,7 @@ const char *mint_result_text(enum mint_result result)
     case MINT_OK:
         return "ok";
     case MINT_PREV_UNKNOWN:
-        return "the block header of the daemon's tip has not arrived yet";
+        return "the block header of the full node's tip has not arrived yet";
     case MINT_CLOCK_BEHIND:
         return "the clock of this computer is before the pool's start, or more than two hours "
                "behind the coin's blocks: set the clock";

@@ -84,7 +84,7 @@ static bool set_row(struct config_reader *reader, const struct config_row *row, 
     }
     // In bitcoin.conf, "daemon" is a switch.
     if (row->kind == CONFIG_URLS && (strcmp(value, "0") == 0 || strcmp(value, "1") == 0))
-        error_set(&wrong, "is a setting of the coin daemon, not of shoal");
+        error_set(&wrong, "is a setting of the full node, not of shoal");
     plain_text_note(text_span_of(value), note);
     bool has_setting = row->kind == CONFIG_URLS && strchr(value, '=') != NULL; // rpcpassword=TEXT
     if (!has_setting && !config_row_is_secret_value(row, text_span_of(value)))

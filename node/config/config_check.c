@@ -126,7 +126,7 @@ bool config_read_daemon(char url[CONFIG_TEXT_SIZE], struct error *wrong)
         !url_part_is(typed.scheme, "btcstandup"))
         return error_set(wrong, "%s",
                          strncasecmp(url, "stratum", 7) == 0
-                             ? "is the address of a pool, not of a coin daemon"
+                             ? "is the address of a pool, not of a full node"
                              : "begins with neither http:// nor https://");
     if (has_cut_password(&typed))
         return error_set(wrong, "%s", CUT_PASSWORD);

@@ -97,7 +97,7 @@ static bool fail_key(struct ini_source *source, const char *key, const char *whe
         return config_reader_unknown(source->reader, key, where);
     if (daemon_setting_is_network(section))
         return config_reader_fail(source->reader,
-                                  "%s: unknown key (%s); [%s] is a section of the coin daemon's "
+                                  "%s: unknown key (%s); [%s] is a section of the full node's "
                                   "configuration, not of shoal's: remove it with its lines",
                                   key, where, section);
     list_elsewhere(key, meant);

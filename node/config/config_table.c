@@ -30,7 +30,7 @@ _Static_assert(PROXY_URL_SIZE == CONFIG_TEXT_SIZE, "proxy_url_read rewrites a va
 // parentheses would prevent. NOLINTBEGIN(bugprone-macro-parentheses)
 #define DAEMON_ROWS(key, section, field, part)                                                  \
     {key "-user", section, CONFIG_TEXT, FIELD(field.user), "", NO_RANGE, .value_name = "NAME",  \
-     .range = "at most 255 characters", .help = "RPC user of daemons whose URL has none",       \
+     .range = "at most 255 characters", .help = "RPC user of full nodes whose URL has none",       \
      .reload = part},                                                                           \
     {key "-password", section, CONFIG_SECRET, FIELD(field.password), "", NO_RANGE,              \
      .value_name = "TEXT", .range = "at most 255 characters",                                   \
@@ -38,13 +38,13 @@ _Static_assert(PROXY_URL_SIZE == CONFIG_TEXT_SIZE, "proxy_url_read rewrites a va
              "set it in the file",                                                              \
      .reload = part},                                                                           \
     {key "-cookie", section, CONFIG_PATH, FIELD(field.cookie), "", NO_RANGE,                    \
-     .value_name = "FILE", .range = "the path of the daemon's .cookie file",                    \
-     .help = "Cookie file of the daemon, instead of user and password. It is read again "       \
-             "whenever the daemon renews it",                                                   \
+     .value_name = "FILE", .range = "the path of the full node's .cookie file",                    \
+     .help = "Cookie file of the full node, instead of user and password. It is read again "       \
+             "whenever the full node renews it",                                                   \
      .reload = part},                                                                           \
     {key "-poll", section, CONFIG_COUNT, FIELD(field.poll_s), "5", .min = 1, .max = 30,         \
      .value_name = "SECONDS", .range = "1 to 30",                                               \
-     .help = "Interval for polling the daemon for a new block, in addition to long polling",    \
+     .help = "Interval for polling the full node for a new block, in addition to long polling",    \
      .reload = part}
 // NOLINTEND(bugprone-macro-parentheses)
 // clang-format on
@@ -98,9 +98,10 @@ static const struct config_row rows[] = {
              "or discover members. \"shoal pool secret\" creates one"},
     {"setup", "", CONFIG_SWITCH, FIELD(setup), "0", NO_RANGE, .value_name = "0|1",
      .range = "0 or 1",
-     .help = "First start in a browser: while pool file or daemon are missing, serve a page that "
-             "asks for them, at http-listen or else at the first free port from 0.0.0.0:8080. "
-             "The log shows the code for this page"},
+     .help =
+         "First start in a browser: while pool file or full node are missing, serve a page that "
+         "asks for them, at http-listen or else at the first free port from 0.0.0.0:8080. "
+         "The log shows the code for this page"},
     {"setup-code", "", CONFIG_SECRET, FIELD(setup_code), "", NO_RANGE, .value_name = "TEXT",
      .range = "8 to 64 characters",
      .help = "Code for the page of setup, instead of a random one. For home servers that show each "
@@ -109,17 +110,18 @@ static const struct config_row rows[] = {
      .range = PROXY_URL_RANGE,
      .help = "SOCKS5 proxy, such as Tor, that hides the IP address of this node: "
              "socks5://[user:password@]host:port. The node reaches peers, fall-back pools and "
-             "receivers only through it, and lets it resolve their names. Daemons, and devices "
-             "and receivers in a private network, stay direct. The node has no port for peers, "
+             "receivers only through it, and lets it resolve their names. Full nodes, and devices "
+             "and receivers in a private network, stay direct. The node has no peer port, "
              "no UPnP and no rendezvous, so it needs a seed or an invitation"},
     {"upnp", "", CONFIG_SWITCH, FIELD(upnp), "1", NO_RANGE, .value_name = "0|1", .range = "0 or 1",
      .help = "Forward the peer port on the home router by UPnP"},
     {"daemon", "", CONFIG_URLS, FIELD(daemon.urls), "", NO_RANGE, .value_name = "URL",
      .range = "a URL such as http://127.0.0.1:8332",
      .help =
-         "RPC address of a coin daemon: [http://][user:password@]host[:port]. Repeat for several, "
+         "RPC address of a full node: [http://][user:password@]host[:port]. Repeat for several, "
          "in order of preference. Flags are visible to all users of the machine: set passwords "
-         "in the file. Without it, the node looks for a daemon on this machine, at the usual port "
+         "in the file. Without it, the node looks for a full node on this machine, at the usual "
+         "port "
          "and with the usual cookie files",
      .reload = CONFIG_DAEMONS},
     DAEMON_ROWS("daemon", "daemon", daemon, CONFIG_DAEMONS),
@@ -133,13 +135,13 @@ static const struct config_row rows[] = {
     DAEMON_ROWS("aux-daemon", "aux", aux_daemon, CONFIG_AUX_DAEMONS),
     {"aux-required", "aux", CONFIG_SWITCH, FIELD(aux_required), "1", NO_RANGE, .value_name = "0|1",
      .range = "0 or 1",
-     .help = "Miners with a Dogecoin address leave while your Dogecoin daemons have had no "
+     .help = "Miners with a Dogecoin address leave while your Dogecoin full nodes have had no "
              "template for ten minutes: they get a fall-back pool, or are disconnected and fail "
              "over. 0: they continue and earn the pool's own coin only",
      .reload = CONFIG_AT_ONCE},
     {"borrow-templates", "", CONFIG_SWITCH, FIELD(borrow_templates), "0", NO_RANGE,
      .value_name = "0|1", .range = "0 or 1",
-     .help = "Mine through peers while a coin has no working daemon here: on the templates of a "
+     .help = "Mine through peers while a coin has no working full node here: on the templates of a "
              "trusted lender, or else on empty blocks, which earn no fees. Litecoin and Dogecoin "
              "allow no empty blocks: set lender there, or any peer can spoil a found block",
      .reload = CONFIG_AT_ONCE},
@@ -152,7 +154,7 @@ static const struct config_row rows[] = {
      .reload = CONFIG_AT_ONCE},
     {"lend-templates", "", CONFIG_CHOICE, FIELD(lend_templates), "auto", NO_RANGE,
      .value_name = "0|1|auto", .range = "0, 1 or auto",
-     .help = "Send the block templates of this node's daemons to peers that borrow them, and "
+     .help = "Send the block templates of this node's full nodes to peers that borrow them, and "
              "submit the blocks that their miners find. auto: 1 in built-in pools, else 0",
      .reload = CONFIG_AT_ONCE},
     {"peer-listen", "peer", CONFIG_SOCKETS, FIELD(peer_listen), "0.0.0.0:8400, [::]:8400", NO_RANGE,
@@ -222,10 +224,9 @@ static const struct config_row rows[] = {
      .reload = CONFIG_AT_ONCE},
     {"stratum-public", "stratum", CONFIG_SWITCH, FIELD(stratum_public), "0", NO_RANGE,
      .value_name = "0|1", .range = "0 or 1",
-     .help =
-         "Serve the miners of others at the TCP port for peers, also those of nodes without work "
-         "(upstream-url = pool). The pool's page at other nodes then lists this node's IP "
-         "address"},
+     .help = "Serve the miners of others at the TCP peer port, also those of nodes without work "
+             "(upstream-url = pool). The pool's page at other nodes then lists this node's IP "
+             "address"},
     {"upstream-url", "upstream", CONFIG_POOLS, FIELD(upstream_url), "", NO_RANGE,
      .value_name = "URL", .range = POOL_URL_RANGE,
      .help = "Fall-back pool. While this node has no work of its own, for example during the first "

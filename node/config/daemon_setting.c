@@ -5,9 +5,9 @@
 
 #define NAME_SIZE 64
 
-#define NOT_OURS "a setting of the coin daemon, not of shoal: "
+#define NOT_OURS "a setting of the full node, not of shoal: "
 #define IN_URL   NOT_OURS "write daemon = http://HOST:PORT (for Dogecoin: aux-daemon)"
-#define REMOVE   NOT_OURS "remove it here, and keep it in the daemon's own configuration"
+#define REMOVE   NOT_OURS "remove it here, and keep it in the full node's own configuration"
 
 // The first row that fits counts. A name that ends in * stands for all that begin with it.
 static const struct {

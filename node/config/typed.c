@@ -35,7 +35,7 @@ bool typed_daemon_url(char url[CONFIG_TEXT_SIZE], const char *user, const char *
     // A URL has = only behind its scheme or its user, so a line such as rpcconnect=HOST is none.
     if (url[strcspn(url, "=:/")] == '=' && daemon_setting_advice(url) != NULL)
         return fail(problem,
-                    "This is a line of the daemon's own configuration. Write the URL as "
+                    "This is a line of the full node's own configuration. Write the URL as "
                     "http://192.168.1.20:8332, with the values of rpcconnect and rpcport.");
     if (has_separator(url))
         return fail(problem, "The URL has a line break, a space, a comma or a quote. Write it as "
@@ -85,6 +85,6 @@ bool typed_seeds(const char *text, struct config_list *seeds, struct error *prob
     return seeds->count > 0 ||
            error_set(problem,
                      "The seed %s. Enter HOST or HOST:PORT of a running node of the pool, or the "
-                     "line that it shows on the page Peers and by \"shoal dht\".",
+                     "line that it shows on the Peers page and by \"shoal dht\".",
                      wrong.text);
 }

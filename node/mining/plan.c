@@ -49,26 +49,26 @@ static const struct {
     const char *code;
     const char *text; // NULL: the facts have it
 } reasons[REASONS_COUNT] = {
-    [REASON_STARTING] = {"starting", "waiting for the first block template of a coin daemon"},
+    [REASON_STARTING] = {"starting", "waiting for the first block template of a full node"},
     [REASON_DRAINED] = {"drained", "drained by the operator"},
     [REASON_CLOCK] = {"clock", NULL},
-    [REASON_REFUSED] = {"work_refused", "the coin daemon refuses the blocks of this node"},
+    [REASON_REFUSED] = {"work_refused", "the full node refuses the blocks of this node"},
     [REASON_NOT_SYNCED] = {"not_synced", NULL},
-    [REASON_NO_DAEMON] = {"no_daemon", "no working coin daemon"},
-    [REASON_NO_LENDER] = {"no_lender", "no working coin daemon, and no peer lends a template"},
+    [REASON_NO_DAEMON] = {"no_daemon", "no working full node"},
+    [REASON_NO_LENDER] = {"no_lender", "no working full node, and no peer lends a template"},
     [REASON_DISK] = {"disk", "the disk is full"},
     [REASON_NO_JOBS] = {"no_jobs", NULL},
     [REASON_DISAGREES] = {"daemon_disagrees",
-                          "the daemon and this release disagree about the upgrade: update both"},
-    [REASON_BEHIND] = {"daemon_behind", "the coin daemon does not get new blocks"},
+                          "the full node and this release disagree about the upgrade: update both"},
+    [REASON_BEHIND] = {"daemon_behind", "the full node does not get new blocks"},
     [REASON_ALONE] = {"alone", NULL},
-    [REASON_NO_AUX] = {"no_aux_work", "the daemon for merged mining provides no work"},
+    [REASON_NO_AUX] = {"no_aux_work", "the full node for merged mining provides no work"},
     [REASON_AUX_BEHIND] = {"aux_daemon_behind",
-                           "the daemon for merged mining does not get new blocks"},
-    [REASON_BORROWING] = {"borrowing", "no coin daemon provides work, so the node uses its peers"},
-    [REASON_DOUBTED] = {"daemon_failed", "the coin daemon has just failed"},
-    [REASON_DUBIOUS] = {"daemon_dubious", "the coin daemon may have left the coin's chain"},
-    [REASON_DAEMON] = {"daemon", "the coin daemon works"},
+                           "the full node for merged mining does not get new blocks"},
+    [REASON_BORROWING] = {"borrowing", "no full node provides work, so the node uses its peers"},
+    [REASON_DOUBTED] = {"daemon_failed", "the full node has just failed"},
+    [REASON_DUBIOUS] = {"daemon_dubious", "the full node may have left the coin's chain"},
+    [REASON_DAEMON] = {"daemon", "the full node works"},
 };
 
 const char *plan_reason_code(enum work_reason reason)

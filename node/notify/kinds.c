@@ -232,16 +232,16 @@ static const char *good_news_of(enum problem_kind kind)
         [PROBLEM_STOPPING] = "The node runs again",
         [PROBLEM_DISK] = "The disk works again",
         [PROBLEM_CLOCK] = "The clock is right again",
-        [PROBLEM_NO_DAEMON] = "A coin daemon is ready again",
-        [PROBLEM_DAEMON_BEHIND] = "No coin daemon is behind any more",
-        [PROBLEM_DAEMON_FORK] = "The coin daemon no longer refuses the chain of the pool",
+        [PROBLEM_NO_DAEMON] = "A full node is ready again",
+        [PROBLEM_DAEMON_BEHIND] = "No full node is behind any more",
+        [PROBLEM_DAEMON_FORK] = "The full node no longer refuses the chain of the pool",
         [PROBLEM_UNTRUSTED_LENDER] = "The node no longer mines on templates of strangers",
         [PROBLEM_NO_LENDER] = "The node has templates again",
         [PROBLEM_LENDER_LOST] = "The node no longer waits for a trusted lender",
         [PROBLEM_BORROWING] = "The node no longer borrows templates",
-        [PROBLEM_WORK_REFUSED] = "The daemon accepts the blocks of this node again",
+        [PROBLEM_WORK_REFUSED] = "The full node accepts the blocks of this node again",
         [PROBLEM_HEADERS] = "The node has all block headers",
-        [PROBLEM_DAEMON_SLOW] = "The coin daemon is fast enough again",
+        [PROBLEM_DAEMON_SLOW] = "The full node is fast enough again",
         [PROBLEM_DRAINED] = "The node accepts miners again",
         [PROBLEM_PROXY] = "The proxy works again",
         [PROBLEM_PROXY_SETTING] = "The node follows its proxy setting again",
@@ -261,11 +261,11 @@ static const char *good_news_of(enum problem_kind kind)
         [PROBLEM_V2_FILES] = "The files for Stratum V2 are usable again",
         [PROBLEM_AUTHORITY_KEY] = "The node has no unused authority key",
         [PROBLEM_RULE_CHANGE] = "This node has the same rules as its peers",
-        [PROBLEM_DAEMON_DISAGREES] = "The node no longer uses a daemon with other rules",
+        [PROBLEM_DAEMON_DISAGREES] = "The node no longer uses a full node with other rules",
         [PROBLEM_COIN_UPGRADE] = "The warning about the coin's upgrade has ended",
-        [PROBLEM_DAEMON_VERSION] = "The coin daemons are recent enough",
+        [PROBLEM_DAEMON_VERSION] = "The full nodes are recent enough",
         [PROBLEM_TEMPLATE_SIZE] = "Block templates fit again",
-        [PROBLEM_DAEMON_WARNING] = "The coin daemons report no warning",
+        [PROBLEM_DAEMON_WARNING] = "The full nodes report no warning",
         [PROBLEM_MINERS_REFUSED] = "The node has room for your miners again",
         [PROBLEM_BOOK_FULL] = "The node can list all workers again",
         [PROBLEM_DEVICE_FAILS] = "No miner has failed on a long coinbase lately",
@@ -342,7 +342,7 @@ static void write_block(const struct draft *draft)
 // Only the operator can add a daemon, so the owner of an address gets no such advice.
 static void write_unconfirmed(const struct draft *draft)
 {
-    draft_text(draft, "The node has no synced coin daemon to confirm this.");
+    draft_text(draft, "The node has no synced full node to confirm this.");
     if (draft->message->address[0] == '\0')
         draft_text(draft, " Add one, or let it finish its sync.");
 }
@@ -508,9 +508,8 @@ static void write_summary(const struct draft *draft)
 {
     write_day(draft);
     if (draft->facts[0]->is_borrowing && draft->message->address[0] == '\0')
-        draft_text(draft,
-                   " The node still borrows templates. With a synced coin daemon, it chooses "
-                   "the transactions of its blocks and confirms payments.");
+        draft_text(draft, " The node still borrows templates. With a synced full node, it chooses "
+                          "the transactions of its blocks and confirms payments.");
 }
 
 static void write_chain_replaced(const struct draft *draft)

@@ -211,9 +211,9 @@ static void advise(const struct view *view, const struct view_aux_miners *miners
         error_set(out,
                   "Work at this node earns nothing on %s, because %s: %s, or mine at another node.",
                   chain,
-                  has_daemon ? "its daemon of that chain does not respond"
-                             : "it has no daemon of that chain",
-                  has_daemon ? "check that daemon" : "set aux-daemon");
+                  has_daemon ? "its full node of that chain does not respond"
+                             : "it has no full node of that chain",
+                  has_daemon ? "check that full node" : "set aux-daemon");
     else if (miners->unpaid > 0 || (!is_here && !is_paid))
         error_set(out, "To be paid on %s as well, put %s=ADDRESS into the password of %s.", chain,
                   view->pool->aux_chain->password_key,

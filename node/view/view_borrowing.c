@@ -120,16 +120,19 @@ static void advise_loan(const struct config *config, const struct borrow_status 
         error_append(advice, " To borrow, check that your lender runs and can be reached, and "
                              "compare the node id in lender.");
     else if (status->lack == BORROW_LACKS_NEW_BLOCK)
-        error_append(advice, " If the coin has newer blocks, a lender's daemon is behind; tell its "
-                             "owner.");
+        error_append(advice,
+                     " If the coin has newer blocks, a lender's full node is behind; tell its "
+                     "owner.");
     else if (config->lender.count > 0)
-        error_append(advice, " To borrow, ask the owner of your lender whether its daemon works, "
-                             "and whether it lends.");
+        error_append(advice,
+                     " To borrow, ask the owner of your lender whether its full node works, "
+                     "and whether it lends.");
     else if (status->state == BORROW_ACTIVE && config->secret[0] == '\0')
         error_append(advice, " To earn the fees until then, set lender to a node that you trust.");
     else
-        error_append(advice, " To borrow, the node must reach a node of the pool that has a daemon "
-                             "and lends; ask a member for that.");
+        error_append(advice,
+                     " To borrow, the node must reach a node of the pool that has a full node "
+                     "and lends; ask a member for that.");
 }
 
 static void explain(const struct view *view, enum coin coin, struct view_borrowing *borrowing)

@@ -131,7 +131,7 @@ static struct view_outlook make_outlook(const struct view *view, const struct sc
     if (mint->is_alone) {
         outlook.explanation =
             work_disagrees(&view->mining->work)
-                ? "Miners mine solo until the daemon and this release agree: a block "
+                ? "Miners mine solo until the full node and this release agree: a block "
                   "pays only the miner that finds it."
                 : "Miners mine solo until this node has synced with a peer: a block "
                   "pays only the miner that finds it.";

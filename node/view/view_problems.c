@@ -77,7 +77,7 @@ static void find_own_daemons(struct problem_search *search, const struct backend
 {
     if (!daemons->is_failing || is_awaited(search, COIN_OWN))
         return;
-    write_text(&search->text, "No coin daemon is ready.");
+    write_text(&search->text, "No full node is ready.");
     write_text(&search->advice, daemons_advice(daemons));
     propose_borrowing(search, COIN_OWN);
     problem_add(search,
@@ -121,7 +121,7 @@ static void find_aux_daemons(struct problem_search *search)
     bool is_borrowing = view_is_borrowing(search->view, COIN_AUX);
     if ((!daemons.is_failing && !is_late) || is_awaited(search, COIN_AUX))
         return;
-    write_format(&search->text, "No %s daemon is ready.", problem_coin_title(search, COIN_AUX));
+    write_format(&search->text, "No %s full node is ready.", problem_coin_title(search, COIN_AUX));
     write_text(&search->advice, daemons_advice(&daemons));
     problem_end_sentence(&search->advice);
     write_format(
@@ -153,7 +153,7 @@ static void find_daemon_behind(struct problem_search *search, enum coin coin)
     const struct chain_lag *lag = &search->mining->coins[coin].daemons.lag;
     if (work->facts.coins[coin].daemon != DAEMON_OFFER_BEHIND)
         return;
-    write_format(&search->text, "The %s daemon does not get new blocks. ",
+    write_format(&search->text, "The %s full node does not get new blocks. ",
                  problem_coin_title(search, coin));
     if (coin == COIN_AUX)
         write_format(&search->text,
@@ -164,7 +164,7 @@ static void find_daemon_behind(struct problem_search *search, enum coin coin)
                      "It is at block %" PRId64 ", and the pool is at block %" PRId64 ".",
                      lag->height, lag->pool_height);
     write_format(&search->advice,
-                 "Check that the daemon has peers and is up to date, and restart it. %s",
+                 "Check that the full node has peers and is up to date, and restart it. %s",
                  lag_effect(search->view, coin));
     problem_add(search, (struct view_problem){.kind = PROBLEM_DAEMON_BEHIND,
                                               .coin = coin,
@@ -180,11 +180,13 @@ static void find_daemon_still(struct problem_search *search)
     if (!lag->is_still || lag->is_on_fork || lag->state == LAG_BEHIND || own->sources.own == NULL)
         return;
     write_format(&search->text,
-                 "The %s daemon has had no new block for three hours. It is at block %" PRId64 ".",
+                 "The %s full node has had no new block for three hours. It is at block %" PRId64
+                 ".",
                  problem_coin_title(search, COIN_OWN), lag->height);
-    write_text(&search->advice,
-               "Compare that height with a block explorer. If the daemon is behind, a block that "
-               "your miners find would be lost: check its peers, and restart it.");
+    write_text(
+        &search->advice,
+        "Compare that height with a block explorer. If the full node is behind, a block that "
+        "your miners find would be lost: check its peers, and restart it.");
     problem_add(search, (struct view_problem){.kind = PROBLEM_DAEMON_BEHIND});
 }
 
@@ -195,13 +197,14 @@ static void find_daemon_fork(struct problem_search *search)
     if (!own->daemons.lag.is_on_fork || own->sources.own == NULL)
         return;
     write_format(&search->text,
-                 "The %s daemon refuses the chain that the pool follows. It is at block %" PRId64
+                 "The %s full node refuses the chain that the pool follows. It is at block %" PRId64
                  ", and the pool is at block %" PRId64 ".",
                  problem_coin_title(search, COIN_OWN), own->daemons.lag.height,
                  own->daemons.lag.pool_height);
-    write_text(&search->advice,
-               "Compare these heights with a block explorer. If the pool is right, the daemon is "
-               "too old or damaged, and a block that your miners find would be lost.");
+    write_text(
+        &search->advice,
+        "Compare these heights with a block explorer. If the pool is right, the full node is "
+        "too old or damaged, and a block that your miners find would be lost.");
     problem_add(search, (struct view_problem){.kind = PROBLEM_DAEMON_FORK});
 }
 
@@ -218,7 +221,7 @@ static bool find_slow_daemon(struct problem_search *search, enum coin coin)
         problem_add_worded(search, (struct view_problem){.kind = PROBLEM_DAEMON_SLOW,
                                                          .coin = coin,
                                                          .is_error = is_needed && !daemons.has_work,
-                                                         .text = "A coin daemon is slow.",
+                                                         .text = "A full node is slow.",
                                                          .advice = daemons.daemons[i].error.text});
         return true;
     }
@@ -231,7 +234,7 @@ static void find_headers(struct problem_search *search, const struct backend_vie
     if (daemons->headers_wanted == 0)
         return;
     units_progress(100 * daemons->headers_fetched / daemons->headers_wanted, -1, progress);
-    write_text(&search->text, "The node is fetching block headers from the coin daemon.");
+    write_text(&search->text, "The node is fetching block headers from the full node.");
     write_format(&search->advice,
                  "%lld of %lld headers, %s. The node has work for miners when it has all of them.",
                  (long long)daemons->headers_fetched, (long long)daemons->headers_wanted, progress);
@@ -245,7 +248,7 @@ static void find_daemon_warnings(struct problem_search *search)
     view_daemons(search->view, COIN_OWN, &daemons);
     if (daemons.warning != NULL)
         problem_add_worded(search, (struct view_problem){.kind = PROBLEM_DAEMON_VERSION,
-                                                         .text = "A coin daemon is too old.",
+                                                         .text = "A full node is too old.",
                                                          .advice = daemons.warning});
     if (error_is_set(&daemons.backend.oversized))
         problem_add_worded(search, (struct view_problem){.kind = PROBLEM_TEMPLATE_SIZE,
@@ -253,7 +256,7 @@ static void find_daemon_warnings(struct problem_search *search)
                                                          .advice = daemons.backend.oversized.text});
     if (daemons.notice != NULL)
         problem_add_worded(search, (struct view_problem){.kind = PROBLEM_DAEMON_WARNING,
-                                                         .text = "A coin daemon reports a warning.",
+                                                         .text = "A full node reports a warning.",
                                                          .advice = daemons.notice});
 }
 
@@ -417,7 +420,7 @@ static void find_denied_solo(struct problem_search *search)
                "Miners get no solo jobs, because no peer would accept a solo block of this node.");
     write_text(&search->advice,
                "They work for the pool meanwhile, if its coinbase fits their firmware. Add a "
-               "daemon, or ask a member with a daemon to update shoal.");
+               "full node, or ask a member with a full node to update shoal.");
     problem_add(search, (struct view_problem){.kind = PROBLEM_NO_SOLO});
 }
 
@@ -450,7 +453,7 @@ static void find_refused_work(struct problem_search *search, enum coin coin)
         return;
     write_format(
         &search->text,
-        "The %s daemon refuses the blocks of this node. Own work for this coin has stopped. ",
+        "The %s full node refuses the blocks of this node. Own work for this coin has stopped. ",
         problem_coin_title(search, coin));
     bool names_upstream = coin == COIN_OWN && view_upstream_host(search->view, host);
     if (coin == COIN_AUX)
@@ -460,7 +463,7 @@ static void find_refused_work(struct problem_search *search, enum coin coin)
     else
         write_text(&search->text, view_pause_effect(search->view));
     write_format(&search->advice,
-                 "Reason: %s. Update shoal and the daemon; if that does not help, report a bug "
+                 "Reason: %s. Update shoal and the full node; if that does not help, report a bug "
                  "with both logs. The node checks again each minute, and resumes by itself.",
                  view_quote(check->reason).text);
     problem_add(search, (struct view_problem){.kind = PROBLEM_WORK_REFUSED,
@@ -476,12 +479,13 @@ static void find_refusing_daemon(struct problem_search *search, enum coin coin)
     if (check->state != SELF_CHECK_REFUSED || check->user[0] != '\0')
         return;
     write_format(&search->text,
-                 "One %s daemon refused a test block of this node. Its address is %s.",
+                 "One %s full node refused a test block of this node. Its address is %s.",
                  problem_coin_title(search, coin), check->daemon);
-    write_format(&search->advice,
-                 "Reason: %s. Mining continues with another daemon. Update this one, or remove it "
-                 "from the configuration.",
-                 view_quote(check->reason).text);
+    write_format(
+        &search->advice,
+        "Reason: %s. Mining continues with another full node. Update this one, or remove it "
+        "from the configuration.",
+        view_quote(check->reason).text);
     problem_add(search, (struct view_problem){.kind = PROBLEM_DAEMON_REFUSES, .coin = coin});
 }
 
@@ -499,7 +503,7 @@ static void find_refused_share(struct problem_search *search, enum coin coin)
     if (check->state != SELF_CHECK_REFUSED || check->user[0] == '\0')
         return;
     write_format(&search->text,
-                 "The %s daemon refused the test block of a miner. The worker is \"%s\".",
+                 "The %s full node refused the test block of a miner. The worker is \"%s\".",
                  problem_coin_title(search, coin), view_quote(worker_or_address(check->user)).text);
     write_format(&search->advice,
                  "Reason: %s. The node's own test block was not refused, so the miner is the "

@@ -15,8 +15,9 @@ void problem_find_disagreement(struct problem_search *search)
     if (names_upstream)
         write_format(&search->advice, " Miners work for %s.", host);
     else if (work_is_alone(work))
-        write_text(&search->advice, " Miners mine solo by the daemon's rules. If the daemon is the "
-                                    "outdated one, a block that they find is lost.");
+        write_text(&search->advice,
+                   " Miners mine solo by the full node's rules. If the full node is the "
+                   "outdated one, a block that they find is lost.");
     problem_add(search, (struct view_problem){.kind = PROBLEM_DAEMON_DISAGREES,
                                               .is_error = true,
                                               .names_upstream = names_upstream});
@@ -41,12 +42,13 @@ void problem_find_coin_upgrade(struct problem_search *search, const struct backe
         return;
     struct view_problem problem = {.kind = PROBLEM_COIN_UPGRADE};
     if (error_is_set(&daemons->activation)) {
-        problem.text = "A coin daemon expects another upgrade of the coin than this release.";
+        problem.text = "A full node expects another upgrade of the coin than this release.";
         problem.advice = daemons->activation.text;
     } else if (lacks_fast_templates(search)) {
         problem.text = "One-minute blocks are due, but no peer has a template for them.";
-        problem.advice = "Check the daemons of the lenders. If they work, the coin's upgrade may "
-                         "have been postponed or changed: update shoal.";
+        problem.advice =
+            "Check the full nodes of the lenders. If they work, the coin's upgrade may "
+            "have been postponed or changed: update shoal.";
     } else {
         return;
     }

@@ -51,14 +51,14 @@ static void find_rejected(struct problem_search *search, enum coin coin)
     }
     if (newest == NULL)
         return;
-    write_format(&search->text, "The %s daemon rejected %sblock %" PRId64 " of this node.",
+    write_format(&search->text, "The %s full node rejected %sblock %" PRId64 " of this node.",
                  problem_coin_title(search, coin), newest->is_solo ? "solo " : "", newest->height);
     if (count > 1)
         write_format(&search->text, " It has rejected %zu blocks within a day.", count);
     write_format(
         &search->advice,
         "Reason: %s. The block pays nothing, and the next one may fail, too. Update shoal "
-        "and the daemon, and report a bug with both logs. This problem is shown for a day.",
+        "and the full node, and report a bug with both logs. This problem is shown for a day.",
         view_quote(newest->find.reason).text);
     problem_add(search, (struct view_problem){.kind = PROBLEM_BLOCK_REJECTED,
                                               .coin = coin,
@@ -79,17 +79,19 @@ static bool is_doubted(const struct ledger_block *block)
 static const char *advice_for(const struct ledger_block *block)
 {
     if (is_handed(block) && block->loss.verdict != LOSS_REJECTED)
-        return "Check that the daemon of this node runs and receives new blocks. If it did at that "
+        return "Check that the full node of this node runs and receives new blocks. If it did at "
+               "that "
                "time, the borrower was late.";
     if (is_handed(block))
         return "The template of this node or the borrower is at fault. If the self-check passes, "
                "it is the borrower.";
     if (!block_is_found_here(block))
-        return "The finder's node, daemon or lender is at fault. If more blocks are lost, tell the "
+        return "The finder's node, full node or lender is at fault. If more blocks are lost, tell "
+               "the "
                "finder or change the pool.";
     if (block->loss.verdict == LOSS_STALE)
-        return "Check that the daemon or lender of this node receives new blocks.";
-    return "Check the daemon of this node. Without one, add one or choose another lender.";
+        return "Check that the full node or lender of this node receives new blocks.";
+    return "Check the full node of this node. Without one, add one or choose another lender.";
 }
 
 static void word_loss(struct problem_search *search, const struct ledger_block *block, size_t count)

@@ -34,7 +34,7 @@ static void add_stranger(struct problem_search *search, enum coin coin)
                  problem_coin_title(search, coin));
     write_text(&search->advice,
                "The node borrows from strangers, and a spoiled block costs the whole pool. Until "
-               "your own daemon works, set lender to a node that you trust. Otherwise turn "
+               "your own full node works, set lender to a node that you trust. Otherwise turn "
                "borrowing off, and enter a pool in upstream-url.");
     problem_add(search, (struct view_problem){.kind = PROBLEM_UNTRUSTED_LENDER, .coin = coin});
 }

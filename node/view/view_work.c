@@ -86,7 +86,7 @@ struct view_next_block view_next_block(const struct view *view, enum coin coin)
     };
     block.explanation =
         work_disagrees(&view->mining->work)
-            ? "while the daemon has other rules, a block pays only the miner that finds it"
+            ? "while the full node has other rules, a block pays only the miner that finds it"
             : explain_branch(&block, is_own ? mint->plan : mint->aux_plan);
     return block;
 }
@@ -141,7 +141,7 @@ static void explain_job(const struct view *view, const struct mint *mint, char *
         snprintf(out, size,
                  "Miners mine solo until %s. A block pays only the miner that finds it, and the "
                  "pool does not record this work.",
-                 work_disagrees(&view->mining->work) ? "the daemon and this release agree"
+                 work_disagrees(&view->mining->work) ? "the full node and this release agree"
                                                      : "this node has synced with a peer");
     else if (mint->is_detached)
         explain_detached(view, mint, out, size);

@@ -16,8 +16,8 @@ const EPOCH_LEVELS = 6;
 
 /** @type {Record<string, Link>} By the code of the problem. */
 const REPAIRS = {
-    daemon: { words: 'Change the daemon', href: '#/settings/daemon' },
-    aux_daemon: { words: 'Change the daemon', href: '#/settings/aux-daemon' },
+    daemon: { words: 'Change the full node', href: '#/settings/daemon' },
+    aux_daemon: { words: 'Change the full node', href: '#/settings/aux-daemon' },
     daemon_behind: { words: 'Read what the node does', href: '#/manual/choice-of-work' },
     aux_daemon_behind: { words: 'Read what the node does', href: '#/manual/choice-of-work' },
     daemon_disagrees: { words: 'Read what the node does', href: '#/manual/choice-of-work' },
@@ -31,8 +31,8 @@ const REPAIRS = {
     split: { words: 'Change the fall-back pools', href: '#/settings/fall-back' },
     upstream_rejects: { words: 'Change the fall-back pools', href: '#/settings/fall-back' },
     notify: { words: 'Change the notifications', href: '#/settings/notifications' },
-    daemon_refuses: { words: 'Change the daemon', href: '#/settings/daemon' },
-    aux_daemon_refuses: { words: 'Change the daemon', href: '#/settings/aux-daemon' },
+    daemon_refuses: { words: 'Change the full node', href: '#/settings/daemon' },
+    aux_daemon_refuses: { words: 'Change the full node', href: '#/settings/aux-daemon' },
 };
 
 /** @param {Api['Status']} status @returns {Link | undefined} For the node's own banner. */
@@ -97,11 +97,11 @@ function meaningOfAuxLoss({ aux_borrowing: borrowing, aux_daemons: daemons }) {
  * @returns {Banner[]}
  */
 function daemonAlarms(daemons, chain, meaning, link) {
-    const effect = hasReady(daemons) ? ' Another daemon supplies the work.' : meaning;
+    const effect = hasReady(daemons) ? ' Another full node supplies the work.' : meaning;
     return daemons.filter((daemon) => ['down', 'wrong chain'].includes(daemon.state))
         .map((daemon) => ({
             ...(effect === BORROWED ? { tone: /** @type {Tone} */ ('warn') } : {}),
-            title: `${daemons.length > 1 ? 'A' : 'The'} ${chain} daemon ` +
+            title: `${daemons.length > 1 ? 'A' : 'The'} ${chain} full node ` +
                 (daemon.state === 'down' ? 'is not working' : 'is on the wrong chain'),
             text: `${sentence(daemon.error ?? daemon.url)}${effect}`, link }));
 }
@@ -113,10 +113,10 @@ function daemonAlarms(daemons, chain, meaning, link) {
  */
 function daemonWarnings({ banner, daemons }) {
     return [
-        { code: 'daemon_version', title: 'A coin daemon is too old', text: daemons.warning },
+        { code: 'daemon_version', title: 'A full node is too old', text: daemons.warning },
         { code: 'template_size', title: 'Block templates are too large',
           text: daemons.template_size },
-        { code: 'daemon_warning', title: 'A coin daemon reports a warning', text: daemons.notice },
+        { code: 'daemon_warning', title: 'A full node reports a warning', text: daemons.notice },
     ].flatMap(({ code, title, text }) => (text === null || banner?.code === code ? [] :
         [{ tone: 'warn', title, text: sentence(text) }]));
 }
@@ -309,7 +309,7 @@ export function noticesOf({ isLost, isClosed, status, daemons }) {
     if (job === null)
         return isStarting(status, daemons) ? [{
             tone: 'info', title: 'Starting',
-            text: 'Waiting for the first block template from the coin daemon.' }] : [];
+            text: 'Waiting for the first block template from the full node.' }] : [];
     if (isAlone(status) && (job.is_alone || tip.height === 0))
         return [aloneLine(status)];
     return [...(isAboutAlone(status) ? [aloneLine(status)] : []), ...payoutNotices(job, tip)];
@@ -326,7 +326,7 @@ export function coinNoticesOf(status) {
         return [];
     if (status.aux_borrowing?.state === 'off' && status.aux_daemons === undefined)
         return [{ tone: 'info', title: `Miners earn no ${AUX_MONEY.chain()} here`, text: '',
-                  link: { words: 'Add its daemon', href: '#/settings/aux-daemon' } }];
+                  link: { words: 'Add its full node', href: '#/settings/aux-daemon' } }];
     // The first one explains borrowing for both coins.
     const [first, second] = borrowingBanners(status, 'active');
     return [first, second && { ...second, text: status.aux_borrowing?.advice ?? '' }]
@@ -354,7 +354,7 @@ function makeBanner(banner) {
         element.append(makeSteps(banner.steps));
     if (banner.progress !== undefined)
         element.append(make('progress', { value: String(banner.progress),
-                                          'aria-label': 'Blocks that the daemon has' }));
+                                          'aria-label': 'Blocks that the full node has' }));
     return element;
 }
 

@@ -71,7 +71,7 @@ function* stepsOf(answer, stratum, hasValues) {
     }
     if (answer.is_aux_refused && answer.aux_address !== null) {
         yield { tone: 'bad', text: `Miners with a ${aux} address get no work now.`,
-                note: `The ${aux} daemon of this node still downloads its chain, or has failed. ` +
+                note: `The ${aux} full node of this node still downloads its chain, or has failed. ` +
                     'Wait for it, or give up these coins above until it works.' };
         return;
     }
@@ -309,7 +309,7 @@ export class ConnectForm {
         else if ((stratum.host ?? location.hostname).endsWith('.local'))
             yield 'If the device cannot find this host name, enter the IP address of the node.';
         if (answer.aux_address && !answer.has_aux_daemon)
-            yield `This node has no ${answer.aux_name} daemon, so its miners earn no ` +
+            yield `This node has no ${answer.aux_name} full node, so its miners earn no ` +
                 `${answer.aux_name}: set aux-daemon.`;
         if (this.text('mode') === 'pool')
             yield* limitAdvice(this.showDevice(answer), this.text('protocol'), answer.has_segwit);

@@ -74,7 +74,7 @@ function borrowedRow(label, { source, lender, template_age_ms: ageMs }) {
     if (source === 'none')
         return { label, tone: 'bad', words: 'none: no peer lends a usable template' };
     if (source === 'empty')
-        return { label, tone: 'ok', words: 'empty blocks', note: 'without fees, until a daemon works' };
+        return { label, tone: 'ok', words: 'empty blocks', note: 'without fees, until a full node works' };
     const isTrusted = source === 'trusted';
     return { label, tone: isTrusted ? 'ok' : 'warn',
              words: `borrowed template of a ${isTrusted ? 'trusted lender' : 'stranger'}`,
@@ -223,9 +223,9 @@ function auxRows({ aux_tips: tips, aux_daemons: daemons, aux_borrowing: borrowin
     if (borrowing !== undefined && borrowing.text !== null)
         return [borrowedRow(label, borrowing)];
     if (daemons === undefined)
-        return [{ label, tone: 'idle', words: 'not mined: add its daemon', href }];
+        return [{ label, tone: 'idle', words: 'not mined: add its full node', href }];
     if (!hasReady(all) && all.some(({ state }) => state !== 'checking'))
-        return [{ label, tone: 'bad', words: 'no daemon is ready', href }];
+        return [{ label, tone: 'bad', words: 'no full node is ready', href }];
     if (!daemons.has_work)
         return [{ label, tone: 'idle', words: 'no work yet' }];
     if (behind !== null)
@@ -233,7 +233,7 @@ function auxRows({ aux_tips: tips, aux_daemons: daemons, aux_borrowing: borrowin
     // Unknown tips are no evidence against this daemon: those of other nodes may be stale.
     return [tips.unknown <= UNKNOWN_MAX ? { label, tone: 'ok', words: 'in sync' } :
         { label, tone: 'idle', words: 'other nodes mine on other blocks',
-          note: `${percent(tips.unknown)} of the pool’s work; their daemons may be behind` }];
+          note: `${percent(tips.unknown)} of the pool’s work; their full nodes may be behind` }];
 }
 
 /** @type {Record<string, string>} */
@@ -285,9 +285,9 @@ function rowsOf(documents, now) {
     const aux = daemons?.aux_daemons ?? [];
     const behind = behindRow(status, false), auxBehind = behindRow(status, true);
     return [...all.map((daemon) =>
-                daemonRow(daemon, `${OWN_MONEY.chain()} daemon`, status.borrowing, behind)),
+                daemonRow(daemon, `${OWN_MONEY.chain()} full node`, status.borrowing, behind)),
             ...aux.map((daemon) =>
-                daemonRow(daemon, `${AUX_MONEY.chain()} daemon`, status.aux_borrowing, auxBehind)),
+                daemonRow(daemon, `${AUX_MONEY.chain()} full node`, status.aux_borrowing, auxBehind)),
             choiceRow(status), templateRow(status, all, behind), ...auxRows(status, aux, auxBehind),
             ...selfCheckRows(status.borrowing.text === null ? status.self_check : undefined,
                              OWN_MONEY.chain(), now),

@@ -194,8 +194,8 @@ function makeAux(root) {
         'node', blockColumnsOf(AUX_MONEY));
     const pager = makePager(card.body, 'aux', 'Pages of blocks of the second coin');
     const lost = makeCard('unseen', '', 'Shares of these addresses prove blocks that the ' +
-        'daemon of this node never received. Single ones can get lost. If there are ' +
-        'many, the nodes that these miners use withhold blocks or have a broken daemon.');
+        'full node of this node never received. Single ones can get lost. If there are ' +
+        'many, the nodes that these miners use withhold blocks or have a broken full node.');
     const unseen = makeTablePlace(lost.body, 'Blocks that never arrived', unseenColumns);
     root.append(card.card, lost.card);
     return ({ blocks: found, auxHistory }, context) => {

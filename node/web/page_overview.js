@@ -37,7 +37,7 @@ function verdictOf(documents) {
     if (trouble !== null)
         return trouble;
     if (job === null)
-        return { tone: 'idle', text: 'Starting: waiting for work from the coin daemon.' };
+        return { tone: 'idle', text: 'Starting: waiting for work from the full node.' };
     if (stratum.sessions_authorized === 0 || workers === null)
         return withoutMiners(documents);
     const mining = workers.total + workers.workers_low;

@@ -445,7 +445,7 @@ export const payments = {
             statement.card.hidden = last.is_aux || last.is_earlier_coin;
             file.card.hidden = choice.hidden = total === 0;
             setLead(sums, total === 0 ? '' : `${counted(total, 'payment')} by blocks that ` +
-                `the coin daemon has accepted. Dates are in ${last.zone}.` +
+                `the full node has accepted. Dates are in ${last.zone}.` +
                 (moneyOf(last).worth(1) === '' ? '' : ' Values in money use the price that is ' +
                     'set now, not that of the day of the payment.'));
             fillPlace(sumPlace, sumRows(last), {

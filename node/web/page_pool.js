@@ -121,7 +121,7 @@ function soloRows({ upcoming }, money) {
 /** @param {Payouts} payouts @param {Api['Status']} status */
 function payoutLead({ next_block: next, upcoming }, status) {
     if (next === null)
-        return 'Waiting for work from the coin daemon.';
+        return 'Waiting for work from the full node.';
     if (status.job === null)
         return 'Miners get no work now. Payouts planned for the last work:';
     if (next.is_solo && upcoming.payees.length === 0)

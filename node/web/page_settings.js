@@ -261,7 +261,7 @@ export const settings = {
             ...Object.fromEntries(changing.map(({ kind, card }) => [kind.name, card])),
             ...Object.fromEntries(Object.entries(parts).map(([name, { card }]) => [name, card])),
             backup, invitation: invitation.card, deeds: operator.card, session: who.card }));
-        const forAdmins = make('p', { class: 'lead' }, 'Only an admin can change daemons, pool ' +
+        const forAdmins = make('p', { class: 'lead' }, 'Only an admin can change full nodes, pool ' +
             'and prices, or download a backup.');
         root.append(makeGroups(cards), forAdmins, who.card);
         let revealedFor = '';

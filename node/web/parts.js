@@ -327,9 +327,9 @@ export function fateOf(block) {
                  note: lossWords(block.loss, block.fate === 'accepted' ? null : block.reason) };
     if (block.is_unconfirmed)
         return { main: 'unconfirmed', tone: 'warn', note: block.fate === 'not delivered' ?
-            `not delivered${block.reason ? `: ${block.reason}` : ''}` : 'no daemon of this node confirms it' };
+            `not delivered${block.reason ? `: ${block.reason}` : ''}` : 'no full node of this node confirms it' };
     if ((block.fate ?? null) === null)
-        return { main: 'submitted', tone: 'idle', note: 'waiting for the coin daemon' };
+        return { main: 'submitted', tone: 'idle', note: 'waiting for the full node' };
     if (block.fate === 'rejected')
         return { main: 'rejected', tone: 'bad', note: block.reason ?? '' };
     return { main: block.fate ?? '', tone: block.fate === 'accepted' ? 'ok' : 'warn',

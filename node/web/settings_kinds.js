@@ -27,7 +27,7 @@ import { PASSWORD, hasProxy, lines, valueOf } from './settings_values.js';
  */
 
 const PORTS = [{ key: 'stratum-listen', name: 'stratum_port', label: 'Port for miners' },
-               { key: 'peer-listen', name: 'peer_port', label: 'Port for other nodes' },
+               { key: 'peer-listen', name: 'peer_port', label: 'Peer port' },
                { key: 'http-listen', name: 'http_port', label: 'Port of this page' }];
 
 /**
@@ -51,7 +51,7 @@ const ports = {
     fields: [...PORTS,
              { key: 'peer-public', name: 'peer_public', label: 'Public IP address, if it is fixed' },
              { key: 'upnp', name: 'upnp', type: 'switch',
-               label: 'Ask the router to forward the port for other nodes (UPnP)' }],
+               label: 'Ask the router to forward the peer port (UPnP)' }],
     question: ({ http_port: typed }, { http_port: stored }) =>
         (typed === undefined || typed === stored ? undefined : 'Move this page to another port? If ' +
             'you reach it through a proxy, a container or a firewall, change the port there too.'),
@@ -135,7 +135,7 @@ const fallBack = {
     first: (start) => (!start.wouldBorrow || start.isPrivate || start.trustsMaker ||
                        needsLender(start) === false ? null : {
         title: 'Fall-back pools',
-        lead: 'If you have no lender: your miners work for another pool until your daemon has synced.',
+        lead: 'If you have no lender: your miners work for another pool until your full node has synced.',
         values: { urls: '', user: '{address}.{worker}', password: '' },
         hints: { ...FALL_BACK_HINTS, password: 'Most pools need none.' } }),
     body({ password, ...others }, start) {

@@ -7,8 +7,8 @@ import { count } from './units.js';
 /** @typedef {import('./setup.js').Daemon} Daemon */
 /** @typedef {import('./setup.js').Start} Start */
 
-const NONE = { value: 'none', words: 'No daemon yet' };
-const BORROWING = 'Miners can work at once: see the step “Work without a daemon”.';
+const NONE = { value: 'none', words: 'No full node yet' };
+const BORROWING = 'Miners can work at once: see the step “Work without a full node”.';
 const MEANWHILE = { key: 'borrow-templates', name: 'borrow', type: 'switch',
                     label: 'Borrow templates until it has synced' };
 
@@ -23,9 +23,9 @@ export function loginFields(key, prefix = '') {
 /** @param {string | null} [program] - Such as litecoind, whose file is litecoin.conf. */
 function loginHint(program) {
     const file = program?.endsWith('coind') ? `${program.slice(0, -1)}.conf` :
-        'the daemon’s configuration file, such as bitcoin.conf';
+        'the full node’s configuration file, such as bitcoin.conf';
     return `Both are in ${file}. If not, add the lines server=1, rpcuser=shoal and rpcpassword= ` +
-        'with a long password of your choice there, and restart the daemon.';
+        'with a long password of your choice there, and restart the full node.';
 }
 
 /** @param {Daemon} daemon */
@@ -40,10 +40,10 @@ export function describeDaemon(
 function daemonLead({ program, url, cookie, count: daemons }, borrows) {
     if (url === '')
         return `No URL of ${program} is set.` +
-            (borrows ? ' Without that daemon, the node mines through its peers.' : '');
+            (borrows ? ' Without that full node, the node mines through its peers.' : '');
     return `The node uses ${program} at ${url}` +
         (cookie === null ? '.' : `, with the cookie file ${cookie}.`) +
-        (daemons > 1 ? ` Another URL replaces all ${daemons} daemons.` : '');
+        (daemons > 1 ? ` Another URL replaces all ${daemons} full nodes.` : '');
 }
 
 /** @param {number} index @returns {NonNullable<CardKind['state']>} */
@@ -55,7 +55,7 @@ function stateOf(index) {
             return null;
         const { url, user, program } = daemon;
         return {
-            title: settings.daemons.length > 1 ? `${daemon.coin} daemon` : 'Coin daemon',
+            title: settings.daemons.length > 1 ? `${daemon.coin} full node` : 'Full node',
             lead: daemonLead(daemon, valueOf(config, 'borrow-templates') === '1'),
             note: url === '' ? 'not set' : program,
             options: { place: [
@@ -65,7 +65,7 @@ function stateOf(index) {
             hints: {
                 place: place === NONE.value ? describeLoans(sources) : '',
                 url: `For example 192.168.1.20:${daemon.usual_port}` +
-                    (index > 0 ? '. Empty removes the daemon.' : ''),
+                    (index > 0 ? '. Empty removes the full node.' : ''),
                 password: daemon.has_password ?
                     'Empty keeps the stored password, unless URL or user change.' :
                     loginHint(program) } };
@@ -96,7 +96,7 @@ function firstFields(offer, { place }, program) {
             ...options,
             { value: '', words: daemons.length === 0 ? 'At a URL' : 'Another one', note: other },
             { ...NONE, isOff: isNoneOff, note: isNoneOff ? 'a new pool has no node to borrow from' :
-                `${BORROWING} Add the daemon later, in Settings.` }] },
+                `${BORROWING} Add the full node later, in Settings.` }] },
         values: { place: daemons.length === 0 ? usual : '0',
                   ...(isSyncing && offer.canPropose ? { borrow: '1' } : {}),
                   ...(needsLogin ? { url: chosen?.url ?? '', user: '', password: '' } : {}) },
@@ -116,7 +116,7 @@ function lockedFields(start) {
 
 /** @param {Daemon} daemon */
 function placeWords({ program, url, isConfigured }) {
-    return isConfigured ? `The daemon at ${url}` : `${program} on this machine`;
+    return isConfigured ? `The full node at ${url}` : `${program} on this machine`;
 }
 
 /** @param {Start} start @returns {Daemon[]} Those that the card of the first daemon offers. */
@@ -148,13 +148,13 @@ export function offeredAuxDaemons(start) {
 /** @type {CardKind} */
 export const daemon = {
     name: 'daemon',
-    fields: [{ key: 'daemon', name: 'place', id: 'found', label: 'Daemon', type: 'choice' },
+    fields: [{ key: 'daemon', name: 'place', id: 'found', label: 'Full node', type: 'choice' },
              ...loginFields('daemon'), MEANWHILE],
     state: stateOf(0),
     first(start, typed) {
         const isLocked = start.locked.some(({ key }) => key === 'daemon');
         return {
-            title: 'Coin daemon',
+            title: 'Full node',
             lead: 'The program that connects the node to its coin, such as bitcoind. It decides ' +
                 'which coin you mine, and so the public pool. You can begin without one.',
             ...(isLocked ? lockedFields(start) : firstFields({
@@ -178,7 +178,7 @@ export const daemon = {
 /** @type {CardKind} */
 export const auxDaemon = {
     name: 'aux-daemon',
-    fields: [{ key: 'aux-daemon', name: 'place', id: 'found-aux', label: 'Daemon of the second coin',
+    fields: [{ key: 'aux-daemon', name: 'place', id: 'found-aux', label: 'Full node of the second coin',
                type: 'choice' }, ...loginFields('aux-daemon', 'aux_'),
              { ...MEANWHILE, id: 'aux_borrow' }],
     state: stateOf(1),
@@ -186,7 +186,7 @@ export const auxDaemon = {
         const aux = auxCoinOf(start);
         if (aux === null)
             return null;
-        const title = `${aux.aux_coin} daemon`;
+        const title = `${aux.aux_coin} full node`;
         if (start.aux_url !== '')
             return { title, lead: `The node uses ${aux.program} at ${start.aux_url}.`, values: {} };
         return {
@@ -200,7 +200,7 @@ export const auxDaemon = {
                 other: 'on another machine, or later', tested: start.knownAux,
                 canPropose: canPropose(start), isNoneOff: start.isFounder,
                 usual: start.hasNoDaemon ? NONE.value : '',
-                url: `For example 192.168.1.20:${aux.port}. Leave it empty to add the daemon ` +
+                url: `For example 192.168.1.20:${aux.port}. Leave it empty to add the full node ` +
                     'later, in Settings.' }, typed, aux.program) };
     },
 };

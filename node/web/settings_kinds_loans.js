@@ -10,7 +10,7 @@ const LENDERS = `The node id or an invitation of a node whose owner you trust. $
 const ALL_TRUSTED = `The pool is private, so the node trusts all its members as lenders. ${RISK}`;
 const EMPTY_BLOCKS = 'Without a trusted lender, the node mines empty blocks. Miners earn credit as ' +
     'usual, but the pool gives up the fees of these blocks.';
-const ONLY_TRUSTED = 'On this coin, a node without a working daemon needs a lender that you ' +
+const ONLY_TRUSTED = 'On this coin, a node without a working full node needs a lender that you ' +
     'trust, or a fall-back pool.';
 
 export const TRUST = { key: 'lender', name: 'trust', type: 'switch',
@@ -44,7 +44,7 @@ export function needsLender({ publicName, public: pools, pool, invited, known })
 function firstLead(start) {
     const needs = needsLender(start);
     if (!start.wouldBorrow && !start.isPrivate)
-        return 'Until its daemon works, miners earn the second coin only with a lender that you trust.';
+        return 'Until its full node works, miners earn the second coin only with a lender that you trust.';
     if (needs === undefined && !start.isPrivate)
         return `${EMPTY_BLOCKS} ${start.merged[0].coin} allows none, and needs a lender or a ` +
             'fall-back pool.';
@@ -55,11 +55,11 @@ function firstLead(start) {
 export const templates = {
     name: 'templates',
     fields: [{ key: 'borrow-templates', name: 'borrow', id: 'borrow-templates', type: 'switch',
-               label: 'Borrow while no daemon works' },
+               label: 'Borrow while no full node works' },
              { key: 'lender', name: 'lenders', type: 'lines',
                label: 'Trusted lenders, one in each line' },
              { key: 'lend-templates', name: 'lend', type: 'switch',
-               label: 'Lend templates to nodes without a daemon' }],
+               label: 'Lend templates to nodes without a full node' }],
     state(sources) {
         const { config, dht, status: { lending } } = sources;
         const borrow = valueOf(config, 'borrow-templates');
@@ -69,19 +69,19 @@ export const templates = {
             title: 'Borrow and lend',
             note: borrowers > 0 ? counted(borrowers, 'borrower') : borrow === '1' ? 'may borrow' :
                 lending.is_on ? 'may lend' : 'off',
-            lead: 'A template is the next block as a coin daemon proposes it. A pool needs at ' +
-                'least one node that lends, or its nodes without a daemon have no work.' +
+            lead: 'A template is the next block as a full node proposes it. A pool needs at ' +
+                'least one node that lends, or its nodes without a full node have no work.' +
                 (lending.is_on ? ` This node lends to ${counted(borrowers, 'node')} now.` : ''),
             values: { borrow, lenders: lines(valueOf(config, 'lender')),
                       lend: lending.is_on ? '1' : '0' },
-            hints: { borrow: `${describeLoans(sources)} A working daemon of this node always comes first.`,
+            hints: { borrow: `${describeLoans(sources)} A working full node of this node always comes first.`,
                      lenders: LENDERS,
                      lend: 'The node then also submits the blocks that they find.' + (dht?.own.node_id ?
                          ` To trust this node, their owners enter its node id: ${dht.own.node_id}` : '') } };
     },
     first: (start) => (!start.wouldBorrow && !start.wouldBorrowAux ? null : {
-        title: 'Work without a daemon',
-        lead: `${firstLead(start)} Payments stay unconfirmed until your own daemon works.`,
+        title: 'Work without a full node',
+        lead: `${firstLead(start)} Payments stay unconfirmed until your own full node works.`,
         values: { ...(start.isPrivate ? {} : { lenders: '' }) },
         hints: { lenders: start.trustsMaker ? 'Optional: you trust the maker of the invitation already.' :
             `${LENDERS}${needsLender(start) ? ' Without one, the node does not borrow.' : ''}` } }),

@@ -15,7 +15,7 @@ const HINTS = {
     private: 'Only nodes with an invitation can connect.',
     rendezvous: 'Choose this behind a home router. The nodes then find each other in BitTorrent’s ' +
         'public DHT, which sees their IP addresses, but not the name of the pool.',
-    seeds: 'HOST:PORT of a running node, or the line that its page Peers shows',
+    seeds: 'HOST:PORT of a running node, or the line that its Peers page shows',
     hashrate: 'For example 1.2 TH/s or 9 GH/s',
     trust: TRUST_HINT,
 };
@@ -93,7 +93,7 @@ function firstOptions(start) {
     return [...start.public.chains.map((name) => ({ value: `pool ${name}`,
                                                     words: `Join the public pool of ${name}` })),
             ...WAYS.map((way) => (way.value === 'new' ?
-                { ...way, note: 'needs a coin daemon', isOff: true } : way))];
+                { ...way, note: 'needs a full node', isOff: true } : way))];
 }
 
 /** @type {CardKind} */
@@ -129,7 +129,7 @@ export const pool = {
                       ...(needsDaemon || choice === 'new' ? { url: '' } : {}),
                       ...(needsDaemon ? { user: '', password: '' } : {}) },
             labels: { choice: 'Change the pool', url: choice === 'new' ?
-                'For another coin: URL of its daemon' : 'URL of a daemon of the new pool’s coin' },
+                'For another coin: URL of its full node' : 'URL of a full node of the new pool’s coin' },
             hints: { ...hintsOf(choice, isHidden && chosen?.kind !== 'earlier'),
                      url: choice === 'new' ? `Empty: the pool is on ${current.chain}.` :
                          'Empty: an earlier one, or that on the node’s machine.' } };

@@ -16,7 +16,7 @@ function stateOf(stored, typed) {
     return {
         title: 'Hide the IP address (Tor)',
         values: { use: stored === '' ? '0' : '1', ...(isUsed ? { proxy: stored || TOR } : {}) },
-        hints: { use: isUsed ? 'Your coin daemon needs a proxy setting of its own.' : '',
+        hints: { use: isUsed ? 'Your full node needs a proxy setting of its own.' : '',
                  proxy: `HOST:PORT. Tor on the node’s machine usually has ${TOR}.`,
                  seeds: 'The node finds its peers anew. Empty keeps the stored seeds.', trust: TRUST_HINT } };
 }
@@ -43,5 +43,5 @@ export const proxy = {
                      ' Nodes that it has met already know its address.' : ''}` };
     },
     first: (start, typed) => ({ ...stateOf(start.proxy, typed), note: start.hasProxy ? 'on' : 'off',
-                                lead: `${LEAD} Until you start it, it contacts only your daemons.` }),
+                                lead: `${LEAD} Until you start it, it contacts only your full nodes.` }),
 };

@@ -11,7 +11,7 @@ function portWords(own) {
     if (own === undefined)
         return '';
     if (own.port === 0)
-        return 'It needs the port for other nodes, and this node has none.';
+        return 'It needs the peer port, and this node has none.';
     const port = `It needs only port ${own.port}, the one for other nodes.`;
     return own.is_reachable ? `${port} Miners then use stratum+tcp://${own.ipv4 ?? own.ipv6}.` :
         `${port} No node has reached it yet: forward TCP and UDP in your router. Until then, ` +
@@ -28,7 +28,7 @@ export const publicNode = {
         lead: 'People without a node can mine at this one, for their own addresses and without a ' +
             'fee. Other nodes then show your IP address on their page Pool, and anyone can ' +
             'connect miners. These appear among your workers and in your notifications. The ' +
-            'dashboard and the daemons stay closed. A change restarts the node.',
+            'dashboard and the full nodes stay closed. A change restarts the node.',
         values: { public: valueOf(config, 'stratum-public') },
         hints: { public: portWords(dht?.own) } }),
 };

@@ -374,7 +374,7 @@ function showSteps(found) {
 byId('code-form').addEventListener('submit', async (event) => {
     event.preventDefault();
     code = /** @type {HTMLInputElement} */ (byId('code')).value.replace(/[^0-9a-z]/gi, '');
-    showOutcome(byId('code-outcome'), 'Looking for your coin daemon …', 'idle');
+    showOutcome(byId('code-outcome'), 'Looking for your full node …', 'idle');
     const { document, problems } = await request('find', {});
     if (problems.length > 0)
         showOutcome(byId('code-outcome'), problems[0].detail);

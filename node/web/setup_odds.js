@@ -47,7 +47,7 @@ function auxWords({ isNew, hashrate, auxCoin, auxDaemon }) {
     if (auxCoin === null)
         return '';
     if (auxDaemon === null || auxDaemon.block_work === 0 || auxDaemon.is_syncing || hashrate === null)
-        return ` Blocks of ${auxCoin} come on top, once its daemon is connected and synced.`;
+        return ` Blocks of ${auxCoin} come on top, once its full node is connected and synced.`;
     return ` On top of that, ${isNew ? 'the pool finds' : 'your miners alone find'} one block of ` +
         `${auxCoin} in ${average(auxDaemon.block_work / hashrate)}.`;
 }
@@ -57,7 +57,7 @@ function oddsOf(facts) {
     const { isNew, hashrate, daemon } = facts;
     if (daemon === null || daemon.block_work === 0)
         return hashrate === null ? null : { tone: 'info', title: 'The time between blocks is unknown',
-            text: 'It follows from the difficulty, which your coin daemon has not reported yet.' };
+            text: 'It follows from the difficulty, which your full node has not reported yet.' };
     const seconds = hashrate === null ? null : daemon.block_work / hashrate;
     const monthly = rate(Math.max(1, daemon.block_work / MONTH_S));
     if (isNew && seconds === null)
@@ -66,7 +66,7 @@ function oddsOf(facts) {
         oddsOfJoined(seconds, monthly);
     return { ...odds, text: odds.text + auxWords(facts),
              note: daemon.is_syncing ? `At the difficulty of block ${count(daemon.block_work_height)}` +
-                 ', because your daemon still downloads the chain.' : undefined };
+                 ', because your full node still downloads the chain.' : undefined };
 }
 
 /** @param {HTMLElement} root @param {Facts} facts */

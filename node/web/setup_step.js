@@ -9,7 +9,7 @@ import { sentence } from './units.js';
 
 /** @param {string} text - Messages about a daemon begin with its URL. Empty stays empty. */
 function sentenceOf(text) {
-    return text && sentence(text.replace(/^https?:/, 'the daemon at $&'));
+    return text && sentence(text.replace(/^https?:/, 'the full node at $&'));
 }
 
 /** @param {HTMLElement} outcome @param {string} text @param {Tone} [tone] */

@@ -44,7 +44,7 @@ def scrape(node: "subprocess.Popen[bytes]", url: str) -> str:
 
 @functools.cache
 def served() -> dict[str, str]:
-    """The texts by path, from a node on loopback that has no daemon and no peers."""
+    """The texts by path, from a node on loopback that has no full node and no peers."""
     environment = {k: v for k, v in os.environ.items() if not k.startswith("SHOAL_")}
     with tempfile.TemporaryDirectory() as home, socket.socket() as no_daemon:
         environment["HOME"] = home

@@ -257,7 +257,7 @@ async function expire({ daemon, node }) {
     await daemon.expire();
     const text = await checkReached('an expired daemon must be upgraded', WAIT_S, async () => {
         const documents = JSON.stringify([await node.ask('daemons'), await node.ask('status')]);
-        return /upgrade the daemon/i.test(documents) && documents;
+        return /upgrade the full node/i.test(documents) && documents;
     });
     check('the node does not advise expire=0', !(text + node.process.log()).includes('expire=0'));
 }

@@ -409,7 +409,7 @@ async function judgeHidden(browser, invitation) {
 
 async function judgeLinks(watched) {
     const { page } = watched;
-    await page.click('text=How to install a coin daemon');
+    await page.click('text=How to install a full node');
     await watched.waitForText('#manual', 'Install a pruned daemon');
     await judgeLook(watched, 'manual');
     await page.click('text=Back to the setup');
@@ -532,7 +532,7 @@ async function judgeUnconfirmed(watched, node) {
         return (await node.report('blocks')).total > 0;
     });
     await watched.goTo(`payments/${address}`);
-    await watched.waitForText('#unconfirmed', 'no daemon of this node confirms it');
+    await watched.waitForText('#unconfirmed', 'no full node of this node confirms it');
     await watched.waitForText('#sums', 'No payment is confirmed yet');
     await watched.waitForText('#news', 'Unconfirmed: ');
     check('its block and its payment are shown as unconfirmed', true);
@@ -636,7 +636,7 @@ async function judgePublicPool(browser) {
           (await watched.text('#becomes-public')).includes('see the IP addresses'));
     await judgeLook(watched, 'invited', ['dark']);
     await page.click('#finish');
-    await outcome(watched, 'pool', 'on regtest, but your coin daemon is on litecoin-regtest');
+    await outcome(watched, 'pool', 'on regtest, but your full node is on litecoin-regtest');
 
     check('the public pool says what becomes public',
           (await watched.text('#kind')).includes('Anyone can list the IP addresses'));

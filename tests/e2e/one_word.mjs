@@ -111,7 +111,7 @@ async function judgeOtherCoin(daemon) {
     user.start('--pool', 'regtest', `--daemon=http://127.0.0.1:${RPC_PORT}`,
                `--daemon-cookie=${daemon.cookie}`);
     await user.logs("Bitcoin's pool refuses litecoind, whose chain has the same name",
-                    'is a daemon of litecoin-regtest, not of regtest');
+                    'is a full node of litecoin-regtest, not of regtest');
     await user.node.stop();
 }
 
@@ -126,7 +126,7 @@ async function judgePassword(daemon) {
     daemon.rpc = new Rpc(RPC_PORT, { login: ':Swordfish1' });
     await daemon.start();
     user.start('--pool', POOL);
-    await user.logs("the password in the daemon's configuration file is used",
+    await user.logs("the password in the full node's configuration file is used",
                     `cookie_file=${file}`);
     check('and not logged', !user.node.log().includes('Swordfish1'));
     await user.node.stop();
@@ -145,7 +145,7 @@ await script('one_word', async () => {
                     `no litecoind found on this machine (tried http://127.0.0.1:${RPC_PORT}`);
     await user.logs('it says what miners lose without dogecoind', "the pool's own coin only");
     const daemon = await startDaemon(user.home);
-    await user.logs('the node finds a daemon that starts later', `cookie_file=${daemon.cookie}`);
+    await user.logs('the node finds a full node that starts later', `cookie_file=${daemon.cookie}`);
     await part('solo', () => judgeSolo(user, daemon));
     await part('upkeep', () => judgeUpkeep(user));
     await part('stale cookie', () => judgeStaleCookie(daemon));

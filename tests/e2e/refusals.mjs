@@ -205,7 +205,7 @@ async function wrongArguments(pool, good) {
          [literal(pool.path), /exists/]],
         ['pool new with a hashrate that is none', ['pool', 'new', '--hashrate', 'fast', '-'],
          MISUSED, [/hashrate/, /fast/, /500T/]],
-        ['pool new with a daemon that is away', ['pool', 'new', '--name', 'x', '--chain',
+        ['pool new with a full node that is away', ['pool', 'new', '--name', 'x', '--chain',
          'regtest', '--easiest-bits', '207fffff', '--daemon', 'http://127.0.0.1:1', '-'], FAILED,
          [/connection refused/, /127\.0\.0\.1:1/]],
     ];
@@ -355,7 +355,7 @@ async function syncingDaemon() {
     });
     await new Promise((resolve) => daemon.listen(0, '127.0.0.1', resolve));
     const url = `http://127.0.0.1:${daemon.address().port}`;
-    await refuses('pool new with a daemon that still syncs is refused', ['pool', 'new', '--name',
+    await refuses('pool new with a full node that still syncs is refused', ['pool', 'new', '--name',
         'x', '--chain', 'bitcoin', '--hashrate', '1T', '--daemon', url, '-'], FAILED,
                   [/still downloads the chain/, /300000/, /wait/],
                   { env: { SHOAL_DAEMON_USER: 'ana', SHOAL_DAEMON_PASSWORD: 'hush' } });
@@ -365,5 +365,5 @@ async function syncingDaemon() {
 
 await script('refusals', async () => {
     await Promise.all([part('configuration', configuration), part('pool files', poolFiles),
-                       part('ports', ports), part('a daemon that syncs', syncingDaemon)]);
+                       part('ports', ports), part('a full node that syncs', syncingDaemon)]);
 });

@@ -359,7 +359,7 @@ async function judgeSettings(watched, fresh, saved) {
                   async () => (await shoal('status', '--data', fresh.data)).code === 0);
     await watched.waitForText('#session', 'Sign in with');
     check('Settings restores after a confirmation, and its notes outlast the session',
-          /Sign in with an account.*The coin daemon is/s.test(await watched.text('dialog')));
+          /Sign in with an account.*The full node is/s.test(await watched.text('dialog')));
     await watched.judgeLayout('the notes of a restore');
     checkEqual('the audit log names the admin', lastAudited(fresh), 'restore ada 127.0.0.1');
 }

@@ -40,7 +40,7 @@ const struct operate_action operate_log_level = {
 };
 
 static const struct api_parameter new_block_parameters[] = {
-    {"hash", API_HASH, .meaning = "Hash of the block, as the coin daemon shows it.",
+    {"hash", API_HASH, .meaning = "Hash of the block, as the full node shows it.",
      .is_required = true},
 };
 
@@ -65,9 +65,10 @@ const struct operate_action operate_new_block = {
               .method = HTTP_POST,
               .path = "new-block/{hash}",
               .role = API_VIEWER,
-              .summary = "Report a new block of a coin daemon, for its option `blocknotify`.",
-              .doc = "The node asks its daemon for the newest block at once, unless it has work on "
-                     "this one already. Changes nothing, so the audit log has no line about it.",
+              .summary = "Report a new block of a full node, for its option `blocknotify`.",
+              .doc =
+                  "The node asks its full node for the newest block at once, unless it has work on "
+                  "this one already. Changes nothing, so the audit log has no line about it.",
               API_PARAMETERS(new_block_parameters),
               .schema = &empty_schema},
     .is_notice = true,

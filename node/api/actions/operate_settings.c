@@ -213,7 +213,7 @@ static void apply(struct operation *operation, struct sink *answer)
     SWITCH("strangers", "0 refuses a change that begins borrowing from untrusted lenders.")
 #define TEXT(name, sentence) {name, API_TEXT, .max = SETTINGS_TEXT_MAX, .meaning = (sentence)}
 #define LOGIN \
-    TEXT("url", "URL of the daemon's RPC port."), TEXT("user", "RPC user."), \
+    TEXT("url", "URL of the full node's RPC port."), TEXT("user", "RPC user."), \
     TEXT("password", "RPC password. Without one, the stored password or cookie file stays if " \
                      "URL and user are unchanged.")
 #define SWITCH(name, sentence) \
@@ -235,8 +235,8 @@ static void apply(struct operation *operation, struct sink *answer)
 static const struct api_parameter daemon_parameters[] = {
     MODE,
     {"place", API_WORD, .words = "url local none",
-     .meaning = "`local`: the daemon that the node finds on its machine, with its cookie file. "
-                "`none`: no daemon yet; it turns on borrow-templates."},
+     .meaning = "`local`: the full node that the node finds on its machine, with its cookie file. "
+                "`none`: no full node yet; it turns on borrow-templates."},
     LOGIN};
 static const struct api_parameter templates_parameters[] = {
     MODE, SWITCH("borrow", "Value of borrow-templates."),
@@ -247,7 +247,7 @@ static const struct api_parameter pool_parameters[] = {
     MODE,
     TEXT("pool", "Name of a built-in pool, id of an earlier pool, an invitation, or the text of a "
                  "pool file. `public` is the built-in pool of the coin, and `new` creates one. The "
-                 "coin is that of the daemon at `url`, else the current one."),
+                 "coin is that of the full node at `url`, else the current one."),
     TEXT("invitation", "An invitation, instead of `pool`. One to the current pool adds its seeds."),
     TEXT("pool_name", "Name of a new pool."),
     TEXT("hashrate", "Expected hashrate of a new pool, such as 5 TH/s."),
@@ -289,10 +289,10 @@ static const struct api_parameter tried_devices_parameters[] = {
     TEXT("add", "A user agent. Its part before the version is added to these values.")};
 
 const struct operate_action operate_settings_daemon =
-    CARD("daemon", settings_daemon, daemon_parameters, "Test or change the coin daemon.");
+    CARD("daemon", settings_daemon, daemon_parameters, "Test or change the full node.");
 const struct operate_action operate_settings_aux_daemon =
     CARD("aux-daemon", settings_aux_daemon, daemon_parameters,
-         "Test or change the daemon of the second coin; an empty URL removes it.");
+         "Test or change the full node of the second coin; an empty URL removes it.");
 const struct operate_action operate_settings_templates =
     CARD("templates", settings_templates, templates_parameters,
          "Change whether the node borrows and lends templates.");

@@ -37,7 +37,7 @@ static const struct column daemon_columns[] = {
     COLUMN("has_password", settings_daemon_row, has_password, BOOL, NULL),
     COLUMN("cookie", settings_daemon_row, cookie, TEXT, "Path of the cookie file.",
            .null = IF_ZERO),
-    COLUMN("count", settings_daemon_row, count, COUNT, "Configured daemons; this is the first."),
+    COLUMN("count", settings_daemon_row, count, COUNT, "Configured full nodes; this is the first."),
 };
 static const struct schema daemon_schema =
     SCHEMA(settings_daemon_row, daemon_columns, .name = "SettingsDaemon");

@@ -261,7 +261,7 @@ static void fit_daemon(struct fitting *fitting)
     config_row_write(config_row_find("daemon"), &fitting->fresh, &text);
     if (text.size > 0)
         error_append(fitting->note,
-                     " The coin daemon is %.*s. If this machine cannot reach it, change it in "
+                     " The full node is %.*s. If this machine cannot reach it, change it in "
                      "Settings.",
                      (int)text.size, shown);
 }

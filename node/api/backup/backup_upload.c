@@ -160,7 +160,7 @@ static void note_accounts(const char *folder, struct error *note)
         count > 0)
         error_append(note, " Sign in with an account of the backup.");
     else
-        error_append(note, " The backup has no account. The page Settings tells how to add one.");
+        error_append(note, " The backup has no account. The Settings page tells how to add one.");
     secret_clear(&text);
 }
 

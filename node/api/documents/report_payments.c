@@ -47,7 +47,7 @@ void report_payments_each_note(const struct report_sources *sources,
         if (view_each_unconfirmed_payment(sources->view, &payments->paid, coin, NULL, NULL) == 0)
             continue;
         snprintf(note.text, sizeof(note.text),
-                 "Unconfirmed payments of %s are left out of sums and files until a coin daemon of "
+                 "Unconfirmed payments of %s are left out of sums and files until a full node of "
                  "this node has confirmed them.",
                  report_coin_label(sources, coin));
         seen(context, &note);

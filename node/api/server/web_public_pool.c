@@ -146,7 +146,7 @@ static void answer_network(void *context, const struct api_call *call, struct ht
     struct u256 target;
     if (work == NULL || !target_expand(work->bits, &target)) {
         http_reply_fail(reply, 503, NULL,
-                        "The coin daemon has not supplied work yet. Try again later.");
+                        "The full node has not supplied work yet. Try again later.");
         return;
     }
     struct u256 hashes = target_work(&target);

@@ -95,7 +95,7 @@ static bool read_typed(struct settings_change *change, bool is_aux, struct typed
     settings_daemon_login(daemons_of(&change->before, is_aux), chain_of(change, is_aux),
                           &typed->stored);
     if (typed->url[0] == '\0')
-        return is_aux || settings_fail(change, "url", "Enter the URL of your coin daemon.");
+        return is_aux || settings_fail(change, "url", "Enter the URL of your full node.");
     typed->url[CONFIG_TEXT_SIZE - 1] = '\0';
     if (!typed_daemon_url(typed->url, typed->user, typed->password, &problem))
         return settings_fail(change, "url", problem.text);
@@ -189,8 +189,8 @@ bool settings_daemon_edit_other_coin(struct settings_change *change)
         found.chain == change->pool.chain)
         return true;
     return settings_refuse(change, 400, "url",
-                           "The pool is on %s, but your coin daemon is on %s. Enter the URL of a "
-                           "daemon of the pool's chain, or choose another pool.",
+                           "The pool is on %s, but your full node is on %s. Enter the URL of a "
+                           "full node of the pool's chain, or choose another pool.",
                            chain_title(change->pool.chain), chain_title(found.chain));
 }
 
@@ -244,7 +244,7 @@ static void write_answered(struct settings_change *change, const struct chain_pa
 {
     struct buffer out;
     buffer_init_fixed(&out, change->result, sizeof(change->result) - 1);
-    write_format(&out, "The daemon answers, on the chain %s at block %" PRId64 ".", chain->name,
+    write_format(&out, "The full node answers, on the chain %s at block %" PRId64 ".", chain->name,
                  state->height);
     if (state->is_syncing)
         write_text(&out, " It is still downloading the chain.");
@@ -296,7 +296,7 @@ bool settings_daemon_anchor(struct settings_change *change, struct pool *pool)
     const struct pool_daemon daemon = edited_daemon(change, false);
     if (daemon.url[0] == '\0')
         return settings_refuse(change, 409, NULL,
-                               "A new pool needs a block of %s. Set up the coin daemon first.",
+                               "A new pool needs a block of %s. Set up the full node first.",
                                pool->chain->daemon_name);
     return pool_daemon_anchor(&daemon, pool, &error) || settings_fail(change, NULL, error.text);
 }
@@ -359,7 +359,7 @@ static bool edit_first_aux(struct settings_change *change)
         return false; // the coin is unknown, and the first daemon or the pool has a problem
     if (aux_chain_of(change) == NULL)
         return settings_fail(change, "url",
-                             "This pool mines one coin only: leave out the second daemon.");
+                             "This pool mines one coin only: leave out the second full node.");
     if (!edit_typed(change, true))
         return false;
     const struct pool_daemon daemon = edited_daemon(change, true);

@@ -94,8 +94,9 @@ static bool settle_first_start(struct settings_change *change)
         settings_holder(change, "upstream-url")->upstream_url.count > 0)
         return settings_set(change, "lenders", "borrow-templates", "0");
     return settings_refuse(change, 400, "lenders",
-                           ONLY_TRUSTED "Without a daemon, the node needs a lender that you trust, "
-                                        "or a fall-back pool.",
+                           ONLY_TRUSTED
+                           "Without a full node, the node needs a lender that you trust, "
+                           "or a fall-back pool.",
                            chain_title(change->pool.chain));
 }
 
@@ -129,7 +130,7 @@ static bool test(struct settings_change *change)
     enum config_choice lend = change->fresh.lend_templates;
     bool lends = lend == CONFIG_AUTO ? pool_is_built_in(&change->pool) : lend == CONFIG_ON;
     snprintf(change->result, sizeof(change->result),
-             "The node %s its templates. Without a working daemon, it %s.",
+             "The node %s its templates. Without a working full node, it %s.",
              lends ? "lends" : "does not lend", settings_loans_describe(change));
     return true;
 }

@@ -64,8 +64,8 @@ static const struct chain_params *choose_chain(struct settings_change *change)
     char url[SETTINGS_TEXT_SIZE];
     if (change->is_first_start && change->daemon.chain == NULL && change->problems_count == 0)
         (void)settings_fail(change, "pool",
-                            "Without a coin daemon, choose a public pool by its name, or join with "
-                            "an invitation. A new pool needs a daemon.");
+                            "Without a full node, choose a public pool by its name, or join with "
+                            "an invitation. A new pool needs a full node.");
     if (change->is_first_start)
         return change->daemon.chain;
     settings_member_plain(change, "url", url);
@@ -335,7 +335,7 @@ static bool test_first(struct settings_change *change)
         return settings_fail(
             change, "seeds",
             "The first node of a pool has no peer to borrow from. Enter a seed, or "
-            "choose a coin daemon.");
+            "choose a full node.");
     // Seeds would fail with a proxy that has failed its test.
     bool is_hopeless = change->problems_count > 0 && fresh->seed.count > 0;
     return had_way_in(change, &change->pool) || fresh->is_first_node ||

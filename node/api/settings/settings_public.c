@@ -9,7 +9,7 @@ static bool edit(struct settings_change *change)
     if (settings_member_switch(change, "public") == CONFIG_ON &&
         settings_ports_get(&change->before, SETTINGS_PORT_PEER) == 0)
         return settings_refuse(change, 409, "public",
-                               "The node has no port for other nodes, which their miners need.");
+                               "The node has no peer port, which their miners need.");
     return settings_set_member(change, "public", "stratum-public");
 }
 

@@ -166,7 +166,7 @@ static bool take_invitation(struct settings_change *change, const struct invitat
     if (!hash_equal(&pool.id, &change->pool.id))
         return settings_refuse(change, 400, "seeds",
                                "This invitation is to another pool, %s. To change the pool, paste "
-                               "it into the card Pool.",
+                               "it into the Pool card.",
                                pool.name);
     settings_seeds_add_invited(&seeds, invitation);
     settings_seeds_add(&seeds, &change->before.seed);

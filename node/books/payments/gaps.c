@@ -8,9 +8,9 @@ static const struct {
     const char *word, *text;
 } causes[GAP_CAUSES_COUNT] = {
     [GAP_JOINED_LATER] = {"joined_later", "the node began to check the coin's blocks later"},
-    [GAP_NO_BLOCKS] = {"no_blocks", "the coin daemon does not supply the blocks of that time"},
+    [GAP_NO_BLOCKS] = {"no_blocks", "the full node does not supply the blocks of that time"},
     [GAP_NO_SHARES] = {"no_shares", "the node lacks the shares of that time"},
-    [GAP_NO_DAEMON] = {"no_daemon", "the node has not read these blocks from a coin daemon yet"},
+    [GAP_NO_DAEMON] = {"no_daemon", "the node has not read these blocks from a full node yet"},
     [GAP_LEFT_POOL] = {"left_pool", "the node had left a pool that could still pay for its work"},
     [GAP_DAMAGED] = {"damaged", "the store of an earlier pool is damaged"},
     [GAP_NOT_TAKEN] = {"not_taken", "the node could not take in the payments of an earlier pool; "

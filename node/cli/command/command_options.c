@@ -8,7 +8,7 @@
          "SHOAL_DAEMON_PASSWORD instead",                                                          \
          false},                                                                                   \
     {                                                                                              \
-        "daemon-cookie", "FILE", "cookie file of the daemon, as for \"shoal node\"", false         \
+        "daemon-cookie", "FILE", "cookie file of the full node, as for \"shoal node\"", false      \
     }
 
 static const struct command_option pool_new_options[] = {
@@ -18,7 +18,7 @@ static const struct command_option pool_new_options[] = {
      "chains: one processor core",
      false},
     {"daemon", "URL",
-     "running coin daemon that provides --anchor-height, --anchor-header and --anchor-prev-time: "
+     "running full node that provides --anchor-height, --anchor-header and --anchor-prev-time: "
      "the last block at a multiple of 2016 that is at least 144 blocks deep and that the pool "
      "can start from",
      false},
@@ -27,8 +27,7 @@ static const struct command_option pool_new_options[] = {
 };
 
 static const struct command_option pool_upgrade_options[] = {
-    {"daemon", "URL", "running coin daemon that provides the new anchor, as for \"pool new\"",
-     true},
+    {"daemon", "URL", "running full node that provides the new anchor, as for \"pool new\"", true},
     POOL_DAEMON_OPTIONS,
     {"aux-chain", "CHAIN",
      "second coin that the same work mines, as for \"pool new\". Default: that of the old pool; "

@@ -224,8 +224,8 @@ static int fill_in(const struct command_line *line, struct pool *pool)
     if (has_daemon && has_anchor)
         return command_fail(EXIT_MISUSED, "use either --daemon or the --anchor flags, not both");
     if (has_daemon && pool->chain == NULL)
-        return command_fail(EXIT_MISUSED,
-                            "chain: missing; --daemon needs --chain to check the daemon's chain");
+        return command_fail(
+            EXIT_MISUSED, "chain: missing; --daemon needs --chain to check the full node's chain");
     if (hashrate > 0 && command_line_has(line, "easiest_bits"))
         return command_fail(EXIT_MISUSED, "use either --hashrate or --easiest-bits, not both");
     if (has_daemon && !read_anchor(line, pool, &error))
@@ -252,7 +252,7 @@ static int refuse(const struct command_line *line, const struct pool_error *wron
                                           "whole pool, for example --hashrate 500T");
     if (is_missing && strcmp(wrong->key, "anchor_header") == 0 && !command_line_has(line, "daemon"))
         return command_fail(EXIT_MISUSED, "anchor_header: missing; --daemon URL reads it from a "
-                                          "running coin daemon");
+                                          "running full node");
     return command_fail(EXIT_MISUSED, "%s: %s", wrong->key, wrong->cause.text);
 }
 
@@ -354,7 +354,7 @@ static int upgrade_command(const struct command_line *line)
                             pool_value_shown(old_path), old.version);
     if (!command_line_has(line, "daemon"))
         return command_fail(EXIT_MISUSED, "daemon: missing; --daemon URL reads the new anchor from "
-                                          "a running coin daemon");
+                                          "a running full node");
     struct pool pool = old;
     int status = set_successor(line, &pool);
     if (status == EXIT_OK)

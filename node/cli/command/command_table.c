@@ -14,7 +14,8 @@ static const struct command_option restore_options[] = {
 
 static const struct command_option status_options[] = {
     {"check", NULL,
-     "exit with status 1 if the node does not serve miners, has no current daemon for a chain that "
+     "exit with status 1 if the node does not serve miners, has no current full node for a chain "
+     "that "
      "they mine, or its blocks are refused or lost",
      false},
     {"json", NULL, "print the whole document as JSON", false},
@@ -68,15 +69,15 @@ const struct command command_table[] = {
          "to disk and exits; a second signal ends it at once. SIGHUP reloads the configuration, "
          "as \"shoal reload\" does. The log goes to standard error.\n\n\"shoal node --pool "
          "litecoin\" joins the public pool of Litecoin; the others are bitcoin, bitcoincash and "
-         "testnet4. Without --daemon, the node looks for the coin daemons on this machine. "
-         "\"shoal node --setup\" asks for pool and daemon in a browser instead.\n\nAny other "
+         "testnet4. Without --daemon, the node looks for the full nodes on this machine. "
+         "\"shoal node --setup\" asks for pool and full node in a browser instead.\n\nAny other "
          "pool needs its invitation, or its pool file and a running node (--seed). The first node "
          "of a new pool takes --first-node instead of --seed.",
      .keys = COMMAND_KEYS_ALL, .run = command_node},
     {"config", COMMAND_GROUP_RUN, "", "check the configuration and print all values",
      .description = "Reads the configuration as \"shoal node\" does, with the same flags, and "
                     "prints it as a configuration file without secrets. Warns if this user "
-                    "cannot read the pool file or the daemon's cookie file.",
+                    "cannot read the pool file or the full node's cookie file.",
      .keys = COMMAND_KEYS_ALL, .run = command_config},
     {"pool", COMMAND_GROUP_RUN, "", "create, show, check or upgrade a pool file",
      .description = "A pool file contains the rules of a pool. All nodes of the pool need the "
@@ -113,9 +114,9 @@ const struct command command_table[] = {
      .keys = COMMAND_KEYS_DATA, .verbs = command_certificate_verbs, .run = command_certificate},
     {"status", COMMAND_GROUP_ASK, "", "show the status of the node",
      .description =
-         "The most important problem comes first, then miners, earnings, blocks, daemons and "
+         "The most important problem comes first, then miners, earnings, blocks, full nodes and "
          "peers.\n\nThe exit status is 0 if the node answers. With --check it is 1 if the node "
-         "does not serve miners, for example without a coin daemon, or if a daemon refuses its "
+         "does not serve miners, for example without a full node, or if a full node refuses its "
          "blocks: shoal status --check || mail ...\n\n" TABLE_THEN_JSON,
      .keys = COMMAND_KEYS_DATA, .options = status_options, .run = command_query},
     {"top", COMMAND_GROUP_ASK, "", "show live status in the terminal",
@@ -157,7 +158,7 @@ const struct command command_table[] = {
          "all miners that have ever mined at this node.\n\n"
          "  shoal payouts --csv --from 2026 --to 2026 > payments.csv\n"
          "  shoal payouts --csv --zone Europe/London --price 90 --price DOGE=0.2\n\n"
-         "Only blocks that the coin daemon has accepted count. Notes state gaps in the records: "
+         "Only blocks that the full node has accepted count. Notes state gaps in the records: "
          "on standard error, and at the end of a file for spreadsheets.",
      .keys = COMMAND_KEYS_DATA, .options = command_payouts_options, .run = command_payouts},
     {"statement", COMMAND_GROUP_ASK, "ADDRESS", "divide income among the workers of an address",
@@ -202,7 +203,7 @@ const struct command command_table[] = {
      .description = "Value, transactions and size, and the largest coinbase that each kind of "
                     "device accepts.\n\n" TABLE_THEN_JSON,
      .keys = COMMAND_KEYS_DATA, .options = json_option, .run = command_query},
-    {"daemons", COMMAND_GROUP_ASK, "", "list coin daemons and their problems",
+    {"daemons", COMMAND_GROUP_ASK, "", "list full nodes and their problems",
      .description = TABLE_THEN_JSON, .keys = COMMAND_KEYS_DATA, .options = json_option,
      .run = command_query},
     {"peers", COMMAND_GROUP_ASK, "", "show connected nodes, reachability and synchronisation",
@@ -271,10 +272,10 @@ const struct command command_table[] = {
      .description = "Reverts \"shoal drain\", as a restart does.", .keys = COMMAND_KEYS_DATA,
      .run = command_operate},
     {"new-block", COMMAND_GROUP_OPERATE, "HASH",
-     "request work on a new block, for blocknotify of coin daemons",
+     "request work on a new block, for blocknotify of full nodes",
      .description =
-         "For the configuration of a daemon that runs as the same user:\n\n  blocknotify=shoal "
-         "new-block %s\n\nThe node asks its daemon for the newest block at once, unless it has "
+         "For the configuration of a full node that runs as the same user:\n\n  blocknotify=shoal "
+         "new-block %s\n\nThe node asks its full node for the newest block at once, unless it has "
          "work on HASH already. Prints nothing on success.",
      .keys = COMMAND_KEYS_DATA, .run = command_operate},
     {"notify-test", COMMAND_GROUP_OPERATE, "",

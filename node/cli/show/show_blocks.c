@@ -22,7 +22,7 @@ static struct show_text block_state(struct json_value block)
         snprintf(state.value, sizeof(state.value), "%.100s%s%.100s", fate.value,
                  reason.value[0] != '\0' ? ": " : "", reason.value);
     else
-        snprintf(state.value, sizeof(state.value), "waiting for the daemon");
+        snprintf(state.value, sizeof(state.value), "waiting for the full node");
     return state;
 }
 
@@ -120,7 +120,7 @@ void show_blocks(struct json_value document, struct show_out *out)
     show_more(out, aux, "blocks", "older");
     struct json_value unseen = json_get(aux, "unseen");
     for (struct json_value v = json_first(unseen); json_exists(v); v = json_next(v))
-        show_line(out, "never seen", "%s found by %s: not received by this node's %s daemon",
+        show_line(out, "never seen", "%s found by %s: not received by this node's %s full node",
                   show_get_count(v, "blocks", "block").value, show_get_payee(v).value,
                   out->aux_name);
     show_lost(document, true, &whole);

@@ -234,7 +234,7 @@ void show_chain_document(struct json_value document, struct show_out *out)
     show_sync(document, out);
     show_line(out, "gossip",
               "%s received (%" PRId64 " new), %" PRId64 " sent, %" PRId64
-              " invalid, %s submitted to the daemons",
+              " invalid, %s submitted to the full nodes",
               show_get_count(gossip, "received", "share").value, show_get_number(gossip, "first"),
               show_get_number(gossip, "told"), show_get_number(gossip, "invalid"),
               show_get_count(gossip, "blocks", "block").value);

@@ -46,7 +46,7 @@ void show_daemons(struct json_value document, struct show_out *out)
     aux.aux_name = out->aux_name;
     add_daemons(&list, &own);
     add_daemons(&list, &aux);
-    show_table(out, list.table, "No daemon is configured.\n");
+    show_table(out, list.table, "No full node is configured.\n");
     show_daemon_problems(own.list, out);
     show_daemon_problems(aux.list, out);
 }

@@ -191,7 +191,7 @@ static bool show_if_stale(struct json_value job, const char *label, struct show_
     bool is_stale = show_get_bool(job, "is_stale");
     if (is_stale)
         show_line(out, label,
-                  "outdated: miners still work on block %" PRId64 ", which no daemon confirms",
+                  "outdated: miners still work on block %" PRId64 ", which no full node confirms",
                   show_get_number(job, "height"));
     return is_stale;
 }
@@ -205,13 +205,14 @@ static void show_aux_job(struct json_value document, struct show_out *out)
     if (!json_is_object(aux) || show_if_stale(aux, out->aux_name, out))
         return;
     if (json_text_equals(check, "stopped"))
-        show_line(out, out->aux_name, "not mined: its daemon refuses the blocks of this node");
+        show_line(out, out->aux_name, "not mined: its full node refuses the blocks of this node");
     else if (json_is_present(json_get(aux, "height")))
         show_line(out, out->aux_name, "block %" PRId64 ", %s", show_get_number(aux, "height"),
                   show_get_amount(aux, "value_sats", &aux_out).value);
     else
-        show_line(out, out->aux_name,
-                  "not mined: no daemon has a template. Set aux-daemon, or check that daemon.");
+        show_line(
+            out, out->aux_name,
+            "not mined: no full node has a template. Set aux-daemon, or check that full node.");
 }
 
 // Shown only if a part of the pool's work may find no block that counts.
@@ -222,7 +223,7 @@ static void show_aux_tips(struct json_value tips, struct show_out *out)
         show_line(out, "", "%s of the pool's work is on %s blocks that this node does not have",
                   show_part(unknown).value, out->aux_name);
     if (none > 0)
-        show_line(out, "", "%s of the pool's work is at nodes without a %s daemon",
+        show_line(out, "", "%s of the pool's work is at nodes without a %s full node",
                   show_part(none).value, out->aux_name);
 }
 

@@ -265,8 +265,7 @@ static bool make_parts(struct backend *backend, struct error *error)
         return false;
     size_t count = backend->config.daemons_count;
     if (count == 0 || count > LIMIT_DAEMONS) {
-        error_set(error, "%zu coin daemons configured; 1 to %d are supported", count,
-                  LIMIT_DAEMONS);
+        error_set(error, "%zu full nodes configured; 1 to %d are supported", count, LIMIT_DAEMONS);
         backend->config.daemons_count = 0;
         return false;
     }

@@ -15,7 +15,7 @@
 void cookie_describe_unread(const struct chain_params *params, const char *path, int reason,
                             struct error *error)
 {
-    const char *name = params == NULL ? "the daemon" : params->daemon_name;
+    const char *name = params == NULL ? "the full node" : params->daemon_name;
     bool has_options = params == NULL || params->daemon_rpc_option != NULL; // devchain has flags
     bool has_perms = params != NULL && params->daemon_has_cookie_perms;
     error_set(error, "cannot read the cookie file %.120s (%s): ", path, strerror(reason));

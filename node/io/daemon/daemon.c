@@ -17,7 +17,7 @@ bool daemon_client_init(struct daemon_client *client, const struct backend_daemo
     if (!http_url_parse(config->url, params->rpc_port, &client->url)) {
         // Do not repeat the URL, it may contain a password.
         return error_set(error,
-                         "invalid URL of a coin daemon: write http://host:port, for %s usually "
+                         "invalid URL of a full node: write http://host:port, for %s usually "
                          "http://127.0.0.1:%u",
                          params->daemon_name, (unsigned)params->rpc_port);
     }
@@ -30,7 +30,7 @@ bool daemon_client_init(struct daemon_client *client, const struct backend_daemo
         const char *user = has_user ? config->user : "";
         if (strlen(user) >= HTTP_SECRET_SIZE || strlen(password) >= HTTP_SECRET_SIZE)
             return error_set(error,
-                             "user or password of the coin daemon is longer than %d characters",
+                             "user or password of the full node is longer than %d characters",
                              HTTP_SECRET_SIZE - 1);
         snprintf(client->url.user, sizeof(client->url.user), "%s", user);
         snprintf(client->url.password, sizeof(client->url.password), "%s", password);
@@ -38,7 +38,7 @@ bool daemon_client_init(struct daemon_client *client, const struct backend_daemo
     }
     if (has_cookie_file && client->url.user[0] == '\0') {
         if (strlen(config->cookie_file) >= sizeof(client->cookie_file))
-            return error_set(error, "path of the coin daemon's cookie file is too long");
+            return error_set(error, "path of the full node's cookie file is too long");
         snprintf(client->cookie_file, sizeof(client->cookie_file), "%s", config->cookie_file);
     }
     client->searches_cookie = config->is_local && !has_cookie_file;
@@ -126,7 +126,7 @@ static bool is_queue_full(const struct http_answer *answer)
 static const char *login_advice(const struct daemon_client *client)
 {
     if (client->cookie_file[0] != '\0')
-        return "check that the cookie file belongs to this daemon";
+        return "check that the cookie file belongs to this full node";
     const char *mistake = daemon_conf_login_mistake(client->url.user, client->url.password);
     return mistake != NULL ? mistake
                            : "check rpcuser and rpcpassword, or configure its cookie file";
@@ -469,7 +469,8 @@ void daemon_describe_reply(const struct daemon_client *client, int status, const
     else if (reply->code == RPC_WARMING_UP)
         error_set(error, "%s at %s is starting: %s", name, url, reply->message);
     else if (reply->code == RPC_EXPIRED) // its message suggests mining on by old rules
-        error_set(error, "%s at %s has expired and answers no call: upgrade the daemon", name, url);
+        error_set(error, "%s at %s has expired and answers no call: upgrade the full node", name,
+                  url);
     else if (reply->code == RPC_STILL_SYNCING)
         error_set(error, "%s at %s is still downloading the chain (%s): wait until it has synced",
                   name, url, reply->message);

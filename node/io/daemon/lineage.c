@@ -101,10 +101,11 @@ bool lineage_is_right(const struct lineage *lineage, const char *url, struct err
     const struct chain_params *wanted = lineage->wanted;
     const char *other = lineage_other_coin(lineage);
     if (other != NULL)
-        return error_set(error,
-                         "%s is a daemon of %s, not of %s: use the URL of a %s daemon, or a pool "
-                         "of the daemon's coin",
-                         url, other, chain_title(wanted), chain_title(wanted));
+        return error_set(
+            error,
+            "%s is a full node of %s, not of %s: use the URL of a %s full node, or a pool "
+            "of the full node's coin",
+            url, other, chain_title(wanted), chain_title(wanted));
     if (!lineage->lacks_anchor)
         return true;
     char found[65], anchor[65];

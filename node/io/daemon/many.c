@@ -100,7 +100,7 @@ bool many_start(struct many *many, const struct many_spec *spec, struct error *e
 static bool receive_reply(struct many *many, size_t i, const struct rpc_reply *reply)
 {
     if (i >= many->spec.count || many->is_seen[i]) {
-        end(many, "the daemon answered a call that was not sent");
+        end(many, "the full node answered a call that was not sent");
         return false;
     }
     many->is_seen[i] = true;
@@ -117,14 +117,14 @@ static void receive_batch(struct many *many, struct json_value array)
     for (; json_exists(value); value = json_next(value)) {
         struct rpc_reply reply;
         if (!rpc_read_reply(value, &reply) || !reply.has_id || reply.id >= many->spec.count) {
-            end(many, "the daemon's answer to a batch is malformed");
+            end(many, "the full node's answer to a batch is malformed");
             return;
         }
         if (!receive_reply(many, (size_t)reply.id, &reply))
             return;
     }
     end(many,
-        many->taken == many->spec.count ? NULL : "the daemon's answer to a batch is incomplete");
+        many->taken == many->spec.count ? NULL : "the full node's answer to a batch is incomplete");
 }
 
 // Daemons without batches answer them with an error reply, an HTTP error or nothing. Any answer

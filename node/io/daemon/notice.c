@@ -23,7 +23,7 @@ void notice_describe_expiry(const struct coin_daemon *daemon, struct error *warn
     if (daemon->is_expiring)
         error_set(
             warning,
-            "%s at %s expires and then answers no call: upgrade the daemon. It reports \"%s\"",
+            "%s at %s expires and then answers no call: upgrade the full node. It reports \"%s\"",
             daemon->backend->config.params->daemon_name, daemon->client.shown, daemon->notice);
 }
 

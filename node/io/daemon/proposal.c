@@ -131,7 +131,7 @@ static enum proposal_verdict judge_word(const char *word)
     return PROPOSAL_REFUSED;
 }
 
-static const char ignores_mode[] = "the daemon ignores the proposal mode";
+static const char ignores_mode[] = "the full node ignores the proposal mode";
 
 static void read_result(struct proposal *proposal, struct json_value result)
 {

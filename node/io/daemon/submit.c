@@ -134,7 +134,7 @@ static const struct word *find_word(const struct chain_params *params, const cha
         {"bad-fork-prior-finalized", false, BLOCK_STALE, NULL}, // Bitcoin Cash Node: too deep
         {"prev-blk-not-found", false, BLOCK_UNREACHABLE, parent_unknown},
         {"time-too-new", false, BLOCK_UNREACHABLE,
-         "correct the clock of the daemon's machine and of this one"},
+         "correct the clock of the full node's machine and of this one"},
     };
     static const struct word bad_parent = {"bad-prevblk", false, BLOCK_UNREACHABLE, parent_unknown};
     if (params->daemon_has_one_prevblk && strcmp(reason, bad_parent.text) == 0)
@@ -181,7 +181,7 @@ static void read_verdict(struct delivery *delivery, const struct rpc_reply *repl
         return;
     }
     if (!json_to_text(reply->result, reason, sizeof(reason))) {
-        settle(delivery, BLOCK_REJECTED, "the daemon's answer to submitblock is not a text");
+        settle(delivery, BLOCK_REJECTED, "the full node's answer to submitblock is not a text");
         return;
     }
     read_reason(delivery, common_word(reason));

@@ -133,7 +133,7 @@ static bool check_chain(struct rpc_client *client, struct pool_daemon_state *sta
     if (!lineage_has_name(chain, name))
         return error_set(
             client->error,
-            "the daemon runs the chain \"%.60s\", but the pool uses %s; correct the URL or the "
+            "the full node runs the chain \"%.60s\", but the pool uses %s; correct the URL or the "
             "chain",
             name, chain->name);
     if (!json_to_i64(json_get(client->result, "blocks"), &state->height))
@@ -283,7 +283,7 @@ static bool read_anchor(struct rpc_client *client, struct pool *pool)
     if (state.is_syncing)
         return error_set(
             client->error,
-            "the daemon still downloads the chain and is at block %lld; wait until it is "
+            "the full node still downloads the chain and is at block %lld; wait until it is "
             "synced: the pool's anchor comes from the end of the chain and cannot be changed "
             "later",
             (long long)state.height);

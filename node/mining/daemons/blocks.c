@@ -57,8 +57,8 @@ void blocks_relay_aux(struct swarm *swarm, const struct hash256 *share,
 static void offer_again(struct node_blocks *blocks, struct ledger_block *block,
                         enum block_offer due)
 {
-    const char *reason =
-        due == OFFER_DUE_MISSING ? "not on the daemon's chain" : "no daemon has accepted it yet";
+    const char *reason = due == OFFER_DUE_MISSING ? "not on the full node's chain"
+                                                  : "no full node has accepted it yet";
     struct buffer bytes;
     buffer_init(&bytes, LIMIT_RPC_REPLY_SIZE);
     enum found kept = ledger_read_bytes(blocks->books->ledger, block, &bytes);

@@ -100,7 +100,7 @@ bool daemons_open(struct node_daemons *daemons, struct error *error)
     if (daemons->left_count == NODE_DAEMONS_LEFT_MAX)
         return error_set(
             error,
-            "the daemons were changed %d times within ten minutes; wait ten minutes and "
+            "the full nodes were changed %d times within ten minutes; wait ten minutes and "
             "reload again",
             NODE_DAEMONS_LEFT_MAX);
     const struct config *config = daemons->core->config;

@@ -132,10 +132,11 @@ bool trial_daemon_check_pool(const struct pool_daemon *daemon, const struct pool
         coin = chain_title(other.chain);
     found->is_of_other_chain = coin != NULL || found->state.lacks_anchor;
     if (found->is_of_other_chain)
-        error_set(&found->error,
-                  "The pool is on %s, but your coin daemon is on %s. Choose a daemon of the pool's "
-                  "chain, or another pool.",
-                  chain_title(pool->chain),
-                  coin != NULL ? coin : "a chain without the pool's anchor block");
+        error_set(
+            &found->error,
+            "The pool is on %s, but your full node is on %s. Choose a full node of the pool's "
+            "chain, or another pool.",
+            chain_title(pool->chain),
+            coin != NULL ? coin : "a chain without the pool's anchor block");
     return false;
 }

@@ -264,7 +264,7 @@ static void wait_for_template(struct node_work *work, const struct mint *mint)
     if (now.ms - work->stale_since.ms < TEMPLATE_WAIT_MS)
         return;
     work->facts.no_jobs =
-        "the daemon's template does not match the pool: check that the daemon runs the "
+        "the full node's template does not match the pool: check that the full node runs the "
         "chain named in the pool file";
     if (!log_take_turn(&work->chain_log_again_at, net_loop_now(work->core->loop)))
         return;

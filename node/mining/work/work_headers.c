@@ -165,7 +165,7 @@ void work_headers_finished(void *context, const struct hash256 *tip, enum header
                   LOG_TEXT("what_to_do", "the daemon runs another chain than the one in the pool "
                                          "file; correct one of them"));
     if (result == HEADERS_NO_ANCHOR && work->mint == NULL)
-        work->facts.no_jobs = "the coin daemon has another chain than the one in the pool file";
+        work->facts.no_jobs = "the full node has another chain than the one in the pool file";
     use_new_tip(work);
     if (work->block_template == NULL || result == HEADERS_NO_ANCHOR)
         return;

@@ -64,8 +64,8 @@ static void log_loss(const struct node_work *work, enum coin coin,
     const struct coin_sources *sources = &work->coins[coin].sources;
     const char *reason = sources->expiry.text;
     if (block_template_is_borrowed(lost))
-        reason = sources->seeks_peers ? "no working coin daemon, and no peer lends a template"
-                                      : "no working coin daemon, and borrowing is off";
+        reason = sources->seeks_peers ? "no working full node, and no peer lends a template"
+                                      : "no working full node, and borrowing is off";
     if (reason[0] == '\0')
         return; // the owner has removed the daemon
     if (coin == COIN_OWN)

@@ -26,10 +26,10 @@ async function loseDaemon(scene, watched) {
     // The first alarm can be about a request that the kill interrupted.
     await watched.until('an alarm with the daemon and what to do', async () => {
         const alarm = await watched.text('#alarms');
-        return ['daemon', daemon.url, 'start'].every((words) => alarm.includes(words));
+        return ['full node', daemon.url, 'start'].every((words) => alarm.includes(words));
     });
     check('the title of the tab names the daemon too',
-          (await watched.page.title()).includes('daemon'));
+          (await watched.page.title()).includes('full node'));
     checkEqual('the alarm leads to the field of the daemon',
                await watched.page.locator('#alarms a').first().getAttribute('href'),
                '#/settings/daemon');
@@ -59,7 +59,7 @@ async function loseNode({ node, port }, watched) {
     // For about a second, the reason is that the node waits for its first template.
     await checkReached('/readyz is a 503 with the reason', WAIT_S, async () => {
         const { status, body } = await httpAnswer(port, '/readyz');
-        return status === 503 && body === 'not ready: no working coin daemon\n';
+        return status === 503 && body === 'not ready: no working full node\n';
     });
     await watched.waitForText('#live', 'Live');
     await watched.waitForText('#alarms', 'Miners get no work');

@@ -89,7 +89,7 @@ async function judgeSelfCheck(watched) {
         check('a rejected block leads to the blocks',
               await watched.page.locator('#alarms a[href="#/blocks"]').count() === 1);
     });
-    const lagging = { is_aux_behind: true, reason: 'The second daemon has stalled.' };
+    const lagging = { is_aux_behind: true, reason: 'The second full node has stalled.' };
     await watched.whileChanged(({ choice }) => Object.assign(choice ?? {}, lagging), async () => {
         await watched.goTo('');
         await watched.waitForText('#health', 'behind: no new blocks arrive');
@@ -159,18 +159,18 @@ async function judgeCommands(scene) {
 async function judgeLostDaemon({ auxDaemon }, watched) {
     await watched.goTo('');
     await auxDaemon.process.kill();
-    await watched.waitForText('#alarms', 'The devchain-aux daemon is not working');
+    await watched.waitForText('#alarms', 'The devchain-aux full node is not working');
     checkEqual('the alarm leads to the field of that daemon',
                await watched.page.locator('#alarms a').getAttribute('href'),
                '#/settings/aux-daemon');
     await watched.checkText('the overview names the auxiliary daemon that is down', '#health',
         (text) => text.includes(auxDaemon.url) && text.includes('not working') &&
-                  text.includes('no daemon is ready') && !text.includes('in sync'));
+                  text.includes('no full node is ready') && !text.includes('in sync'));
 }
 
 async function judgeHistory(watched) {
     await watched.page.reload();
-    await watched.waitForText('#notified', 'daemon is ready');
+    await watched.waitForText('#notified', 'full node is ready');
     await watched.page.locator('#notified').getByRole('link', { name: 'History' }).click();
     await watched.waitUntilAt('history');
     await watched.waitForText('#notified', 'found');
@@ -185,9 +185,9 @@ async function judgeNodeWithoutDaemon(scene, watched, rig) {
     await rig.update();
     await rig.find((pow) => rig.isGrain(pow));
     await watched.goTo(`miner/${scene.address('p2wpkh')}`);
-    await watched.waitForText('#aux', 'because it has no daemon of that chain');
-    await watched.waitForText('#aux a[href="#/settings/aux-daemon"]', 'add that daemon');
-    await watched.waitForText('#notices a[href="#/settings/aux-daemon"]', 'Add its daemon');
+    await watched.waitForText('#aux', 'because it has no full node of that chain');
+    await watched.waitForText('#aux a[href="#/settings/aux-daemon"]', 'add that full node');
+    await watched.waitForText('#notices a[href="#/settings/aux-daemon"]', 'Add its full node');
     check('the advice and a notice on each page lead to the card of the missing daemon', true);
 }
 

@@ -292,7 +292,7 @@ async function judgeAdvice(watched) {
         await watched.waitForText('#alarms a[href="#/settings/seeds"]', 'seeds');
         checkEqual('a banner has a link instead of a command', await watched.text('#alarms'),
                    'No peer is connected\nCheck the internet connection of this machine, and ' +
-                   'that the seeds run. The page Peers of another node shows its seed line. ' +
+                   'that the seeds run. The Peers page of another node shows its seed line. ' +
                    'Turn on “First node” only there. Change the seeds');
         await watched.waitForText('#alarms a[href="#/settings/first-node"]', 'First node');
     });

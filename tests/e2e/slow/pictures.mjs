@@ -108,7 +108,7 @@ async function judgePages(browser, scene, real) {
     await judgeSignedIn(watched, scene, chain);
     await watched.goTo('');
     await (scene.auxDaemon ?? scene.daemon).process.kill();
-    await watched.waitForText('#alarms', 'daemon is not working');
+    await watched.waitForText('#alarms', 'full node is not working');
     await judgeViews(watched, `${chain}-problem`);
     watched.judgeQuiet(chain);
     await watched.close();

@@ -473,7 +473,7 @@ static const struct block *block_at(const struct coin_daemon *daemon, int64_t he
 {
     const struct block_entry *entry = chain_at(daemon->core->chain, height);
     if (entry == NULL)
-        fail_msg("the daemon has no block %lld", (long long)height);
+        fail_msg("the full node has no block %lld", (long long)height);
     return &entry->block; // NOLINT(clang-analyzer-core.NullDereference): fail_msg does not return
 }
 

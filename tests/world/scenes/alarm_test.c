@@ -34,7 +34,7 @@ WORLD_TEST(rejected_block_is_a_problem_for_a_day_also_over_a_restart)
     struct json_value message = only_message(hook, PROBLEM);
     assert_string_equal(text_at(message, "code"), "block_rejected");
     assert_string_equal(text_at(message, "title"),
-                        "The devchain daemon rejected block 1 of this node");
+                        "The devchain full node rejected block 1 of this node");
     assert_contains(text_at(message, "text"), "Reason: bad-cb-amount.");
     struct command_output status = shoal_try(scene.node, "status --check");
     assert_int_equal(status.status, 1);
@@ -168,7 +168,7 @@ WORLD_TEST(stopped_work_is_one_message_and_only_a_valid_block_solves_it)
     coin_daemon_break(scene.daemon, FAULT_OFF, NULL);
     world_until(world, inbox_count(hook, SOLVED) > 0, 4 * MINUTE);
     assert_string_equal(text_at(only_message(hook, SOLVED), "title"),
-                        "Solved: The daemon accepts the blocks of this node again");
+                        "Solved: The full node accepts the blocks of this node again");
 }
 
 WORLD_TEST(stopped_work_names_the_fall_back_pool_and_fails_the_check)
@@ -202,7 +202,7 @@ WORLD_TEST(stopped_auxiliary_work_says_what_miners_still_earn)
     assert_contains(text_at(message, "text"), "Miners earn the pool's own coin only.");
     struct command_output status = shoal_try(scene.node, "status --check");
     assert_int_equal(status.status, 1);
-    assert_contains(status.out, "not mined: its daemon refuses");
+    assert_contains(status.out, "not mined: its full node refuses");
 }
 
 WORLD_TEST(refusal_of_one_of_two_daemons_names_it_and_blames_no_miner)

@@ -197,7 +197,7 @@ WORLD_TEST(node_without_a_lender_says_so_and_one_without_the_key_does_not_borrow
     world_until(world, loans_is_current(&pair.scene, pair.node), 30 * SECOND);
     shoal_configure(pair.node, "borrow-templates = 0");
     shoal_reload(pair.node);
-    world_until(world, is_paused_for(pair.node, "no working coin daemon"), SECOND);
+    world_until(world, is_paused_for(pair.node, "no working full node"), SECOND);
 }
 
 WORLD_TEST(lender_of_the_auxiliary_chain_that_leaves_stops_no_miner)

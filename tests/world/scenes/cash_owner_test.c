@@ -105,7 +105,7 @@ WORLD_TEST(daemon_of_bitcoin_is_not_taken_over_while_it_has_only_common_blocks)
 {
     struct owner owner = begin_on_bitcoin(world, 400000);
     struct answer answer = post(&owner, "pool", "{'pool':'bitcoincash'}");
-    assert_contains(answer.text, "is on Bitcoin Cash, but your coin daemon is on Bitcoin.");
+    assert_contains(answer.text, "is on Bitcoin Cash, but your full node is on Bitcoin.");
     assert_string_equal(text_at(answer.json, "parameter"), "url");
 }
 
@@ -127,7 +127,7 @@ WORLD_TEST(local_daemon_is_used_for_its_own_coin_only)
     struct owner owner = begin_on_bitcoin(world, 0);
     add_local_daemon(world, MAIN_CASH);
     const char *refusal = post(&owner, "daemon", "{'place':'local'}").text;
-    assert_contains(refusal, "is a daemon of Bitcoin Cash, not of Bitcoin");
+    assert_contains(refusal, "is a full node of Bitcoin Cash, not of Bitcoin");
     change(&owner, "bitcoincash", "");
     scene_await_work(owner.scene.node);
     assert_string_equal(text_at(client_read(owner.admin, "settings"), "daemons.0.url"),

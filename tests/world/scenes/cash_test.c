@@ -137,7 +137,7 @@ WORLD_TEST(miners_use_the_fall_back_pool_from_the_expiry_of_the_daemon_to_its_up
     rig_submit(scene.rig, SHARE_FOREIGN);
     assert_int_equal(foreign_pool_credited(other, rig_user(scene.rig)), 1);
     const char *status = shoal_run(scene.node, "status");
-    assert_contains(status, "upgrade the daemon");
+    assert_contains(status, "upgrade the full node");
     assert_null(strstr(status, "expire=0"));
     assert_int_equal(shoal_logged(scene.node, "expire=0"), 0);
 

@@ -295,7 +295,7 @@ WORLD_TEST(postponed_upgrade_gives_solo_blocks_until_the_daemon_is_updated)
 
     coin_daemon_set_activation(scene.daemon, T);
     mine(&scene, 3);
-    world_until(world, inbox_count(hook, "no longer uses a daemon") == 1, 3 * MINUTE);
+    world_until(world, inbox_count(hook, "no longer uses a full node") == 1, 3 * MINUTE);
     assert_true(loans_find_block(&scene, scene.rig));
     assert_int_equal(integer_at(shoal_ask(scene.node, "status"), "tip.height"), 2);
 }

@@ -80,7 +80,7 @@ WORLD_TEST(daemon_without_new_blocks_is_a_problem_and_its_miners_stay)
     assert_contains(text_at(status, "banner.text"), "at block 1, and the pool is at block 3");
     assert_true(truth_at(status, "job.is_stale"));
     assert_contains(text_at(shoal_ask(site.node, "daemons"), "daemons.0.error"), BEHIND);
-    assert_contains(shoal_run(site.node, "status"), "Miners stay on an old block: the coin daemon");
+    assert_contains(shoal_run(site.node, "status"), "Miners stay on an old block: the full node");
     struct client *client = client_new(site.node, "browser");
     assert_int_equal(client_get(client, "/healthz").status, 503);
     assert_int_equal(client_get(client, "/readyz").status, 200);

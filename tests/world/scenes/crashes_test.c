@@ -24,7 +24,7 @@ WORLD_TEST(daemon_that_has_lost_its_blocks_gets_them_again)
     world_until(world, coin_daemon_height(empty) == 2, MINUTE);
     assert_string_equal(coin_daemon_tip(empty).id, tip);
     assert_contains(shoal_log(scene.node), "submitting a found block again");
-    assert_contains(shoal_log(scene.node), "not on the daemon's chain");
+    assert_contains(shoal_log(scene.node), "not on the full node's chain");
     world_until(world, blocks_at(scene.node, "in_chain") == 2, MINUTE);
 }
 

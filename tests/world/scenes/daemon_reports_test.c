@@ -31,7 +31,7 @@ WORLD_TEST(dead_auxiliary_daemon_is_reported_at_once_while_its_last_template_is_
     world_advance(world, 2 * SECOND);
     struct command_output status = shoal_try(scene.node, "status --check");
     assert_int_equal(status.status, 1);
-    assert_contains(status.out, "No devchain-aux daemon is ready.");
+    assert_contains(status.out, "No devchain-aux full node is ready.");
     assert_contains(status.out, "onnection refused by");
     assert_contains(status.out, "1 of 2 ready");
     assert_contains(status.out, "outdated: miners still work on block 1");

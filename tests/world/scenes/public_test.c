@@ -83,7 +83,7 @@ WORLD_TEST(switch_is_refused_without_a_port_for_peers_or_if_the_file_sets_it)
     struct answer answer =
         set_public(add_node(&scene, "closed", "peer-listen = \"\""), "save", "1");
     assert_int_equal(answer.status, 409);
-    assert_contains(answer.text, "no port for other nodes");
+    assert_contains(answer.text, "no peer port");
     answer = set_public(add_node(&scene, "locked", "stratum-public = 0"), "save", "1");
     assert_int_equal(answer.status, 409);
     assert_contains(answer.text, "sets stratum-public");

@@ -47,7 +47,7 @@ WORLD_TEST(syncing_daemon_gives_no_work_and_is_refused_at_its_fork)
     await(&scene, "syncing", "block 661647 of");
     assert_int_equal(shoal_logged(scene.node, "coin daemon not usable"), 1);
     coin_daemon_set_main(scene.daemon, MAIN_ECASH, 661648);
-    await(&scene, "wrong chain", "is a daemon of eCash, not of Bitcoin Cash");
+    await(&scene, "wrong chain", "is a full node of eCash, not of Bitcoin Cash");
     assert_false(has_job(&scene));
     assert_int_equal(shoal_logged(scene.node, "using this coin daemon"), 0);
 }
@@ -57,9 +57,9 @@ WORLD_TEST(daemon_that_is_swapped_behind_the_port_is_named_and_the_right_one_use
     struct scene scene = begin(world, "bitcoincash", MAIN_CASH, 0);
     await(&scene, "ready", NULL);
     coin_daemon_set_main(scene.daemon, MAIN_SV, SYNCED);
-    await(&scene, "wrong chain", "is a daemon of Bitcoin SV, not of Bitcoin Cash");
+    await(&scene, "wrong chain", "is a full node of Bitcoin SV, not of Bitcoin Cash");
     coin_daemon_set_main(scene.daemon, MAIN_BITCOIN, SYNCED);
-    await(&scene, "wrong chain", "is a daemon of Bitcoin, not of Bitcoin Cash");
+    await(&scene, "wrong chain", "is a full node of Bitcoin, not of Bitcoin Cash");
     coin_daemon_set_main(scene.daemon, MAIN_CASH, 0);
     await(&scene, "ready", NULL);
 }
@@ -70,7 +70,7 @@ WORLD_TEST(pool_on_bitcoin_names_a_daemon_of_bitcoin_cash)
     coin_daemon_prune(scene.daemon, SYNCED);
     await(&scene, "ready", NULL);
     coin_daemon_set_main(scene.daemon, MAIN_CASH, SYNCED);
-    await(&scene, "wrong chain", "is a daemon of Bitcoin Cash, not of Bitcoin");
+    await(&scene, "wrong chain", "is a full node of Bitcoin Cash, not of Bitcoin");
 }
 
 WORLD_TEST(payments_outlast_a_daemon_of_another_chain_behind_the_port)

@@ -5,7 +5,7 @@
 
 #define VALID   "block checked by the coin daemon: valid"
 #define REFUSED "coin daemon refused a block of this node"
-#define STOPPED "the coin daemon refuses the blocks of this node"
+#define STOPPED "the full node refuses the blocks of this node"
 #define UNABLE  "coin daemon cannot check blocks"
 
 #define QUIET_MS (5 * SECOND) // after a new block

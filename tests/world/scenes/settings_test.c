@@ -151,7 +151,7 @@ WORLD_TEST(lines_of_the_daemons_own_file_work_or_are_explained)
         assert_string_equal(text_at(wrong.json, "parameter"), "password");
         assert_null(strstr(wrong.text, "5a82"));
         assert_refused(post(&owner, card, form, "rpcconnect=daemon", "ada", "secret"), 400,
-                       "is a line of the daemon's own configuration");
+                       "is a line of the full node's own configuration");
         assert_saved(post(&owner, card, form, url, "rpcuser=ada", "rpcpassword=secret"));
     }
     restart(&owner);

@@ -106,5 +106,5 @@ WORLD_TEST(block_that_is_submitted_after_a_late_read_is_logged_with_its_cause)
     failing = RECORD_KINDS_COUNT;
     assert_int_equal(coin_daemon_height(empty), 0);
     world_until(world, coin_daemon_height(empty) == 1, MINUTE);
-    assert_contains(shoal_log(scene.node), "not on the daemon's chain");
+    assert_contains(shoal_log(scene.node), "not on the full node's chain");
 }

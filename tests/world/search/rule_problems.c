@@ -168,7 +168,7 @@ static void read_message(struct judge *judge, const struct site *site,
                          struct site_problems *problems, struct json_value body)
 {
     const char *code = text_at(body, "code"), *text = text_at(body, "message");
-    bool names_source = strstr(text, "daemon") != NULL || strstr(text, "template") != NULL ||
+    bool names_source = strstr(text, "full node") != NULL || strstr(text, "template") != NULL ||
                         strstr(text, "empty block") != NULL || strstr(text, "mines empty") != NULL;
     check_cause(judge, site, problems, code, text_at(body, "title"));
     if (strstr(code, "block_") != NULL) // such a message has no other problem
@@ -243,11 +243,11 @@ static const char *find_trouble(const struct judge *judge, const struct site *si
     enum coin coin = trouble == TROUBLE_AUX_DAEMON ? COIN_AUX : COIN_OWN;
     const struct coin_sources *own = &judge->sources.sites[site->number].coins[coin];
     if (own->disagrees.is_on && shows_other_activation(site->daemons[coin]))
-        return "its daemon has another activation";
+        return "its full node has another activation";
     if (!own->is_down.is_on && !own->is_behind.is_on)
         return NULL;
     return coin == COIN_AUX ? "its Dogecoin daemon is down or behind"
-                            : "its daemon is down or behind";
+                            : "its full node is down or behind";
 }
 
 // The banner has only the worst problem; /healthz has all.

@@ -338,7 +338,7 @@ static void setting_of_the_daemons_own_file_says_what_to_write_instead(void **st
             char text[128];
             snprintf(text, sizeof(text), "%s%s\n", sections[i], lines[k][0]);
             assert_file_fails(fixture, text, lines[k][1]);
-            assert_says(fixture, "a setting of the coin daemon");
+            assert_says(fixture, "a setting of the full node");
             assert_null(strstr(fixture->error.text, "hunter"));
         }
         write_file(fixture, "daemon-cookie = __cookie__:hunter\n");
@@ -347,9 +347,9 @@ static void setting_of_the_daemons_own_file_says_what_to_write_instead(void **st
         assert_non_null(strstr(fixture->config.warnings.items[0].text, "content of a cookie file"));
         assert_null(strstr(fixture->config.warnings.items[0].text, "hunter"));
     }
-    assert_file_fails(fixture, "[test]\nwallet=a\n", "[test] is a section of the coin daemon's");
-    assert_file_fails(fixture, "[Main]\nlisten=1\n", "[Main] is a section of the coin daemon's");
-    assert_file_fails(fixture, "daemon=1\n", "a setting of the coin daemon");
+    assert_file_fails(fixture, "[test]\nwallet=a\n", "[test] is a section of the full node's");
+    assert_file_fails(fixture, "[Main]\nlisten=1\n", "[Main] is a section of the full node's");
+    assert_file_fails(fixture, "daemon=1\n", "a setting of the full node");
     static const char *const values[][2] = {
         {"daemon = rpcpassword=hunter\n", "must be a URL"},
         {"daemon = 10.0.0.2 rpcauth=ada:12$hunter\n", "must be a URL"},
@@ -370,7 +370,7 @@ static void setting_of_the_daemon_is_explained_in_flags_and_variables(void **sta
     struct fixture *fixture = *state;
     assert_false(READ(fixture, REQUIRED, "--aux-rpcuser", "ada"));
     assert_says(fixture, "aux-daemon-user");
-    assert_says(fixture, "a setting of the coin daemon");
+    assert_says(fixture, "a setting of the full node");
     assert_false(READ(fixture, REQUIRED, "-rpcpassword=hunter"));
     assert_says(fixture, "daemon-password");
     assert_null(strstr(fixture->error.text, "hunter"));

@@ -222,9 +222,9 @@ static void command_that_is_none_is_told_from_one_that_may_be_meant(void **state
     what.argv = ARGV("--data", "x");
     assert_fails(&what, EXIT_MISUSED, "unknown flag --data");
     what = (struct run){"status", ARGV("--rpcport", "8332")};
-    assert_fails(&what, EXIT_MISUSED, "--rpcport is a setting of the coin daemon");
+    assert_fails(&what, EXIT_MISUSED, "--rpcport is a setting of the full node");
     what.argv = ARGV("-rpcpassword=secret");
-    assert_fails(&what, EXIT_MISUSED, "-rpcpassword is a setting of the coin daemon");
+    assert_fails(&what, EXIT_MISUSED, "-rpcpassword is a setting of the full node");
     what = (struct run){"man", ARGV("shoal.txt")};
     assert_fails(&what, EXIT_MISUSED, "\"shoal.txt\" must be one of shoal|shoal.conf");
     what = (struct run){"completion", ARGV(NULL)};

@@ -280,7 +280,7 @@ static void fork_block_names_the_coin_and_the_program_only_before_it(void **stat
     settings = on_main(600000, CASH_FORK);
     struct trial_daemon found = try_daemon(&settings, NULL);
     assert_null(found.chain);
-    assert_non_null(strstr(found.error.text, "is a daemon of Bitcoin SV"));
+    assert_non_null(strstr(found.error.text, "is a full node of Bitcoin SV"));
 
     settings = on_main(400000, OTHER_ID);
     found = try_daemon(&settings, NULL);
@@ -348,9 +348,9 @@ static void assert_refused_for(const char *pool, int64_t height, const char *id,
 static void daemon_of_another_coin_than_the_pools_is_named(void **state)
 {
     (void)state;
-    assert_refused_for("bitcoin", 500000, CASH_FORK, "but your coin daemon is on Bitcoin Cash.");
-    assert_refused_for("bitcoincash", 500000, OTHER_ID, "but your coin daemon is on Bitcoin.");
-    assert_refused_for("bitcoincash", 600000, CASH_FORK, "but your coin daemon is on Bitcoin SV.");
+    assert_refused_for("bitcoin", 500000, CASH_FORK, "but your full node is on Bitcoin Cash.");
+    assert_refused_for("bitcoincash", 500000, OTHER_ID, "but your full node is on Bitcoin.");
+    assert_refused_for("bitcoincash", 600000, CASH_FORK, "but your full node is on Bitcoin SV.");
     assert_refused_for("bitcoin", 970000, OTHER_ID, "without the pool's anchor block");
 }
 
@@ -396,7 +396,7 @@ static void expired_daemon_has_accepted_the_password(void **state)
         .error_method = "getblockchaininfo", .error_code = -100, .error_message = "Use expire=0."};
     struct trial_daemon found = try_daemon(&settings, NULL);
     assert_true(found.state.is_accepted);
-    assert_non_null(strstr(found.error.text, "upgrade the daemon"));
+    assert_non_null(strstr(found.error.text, "upgrade the full node"));
     assert_null(strstr(found.error.text, "expire=0"));
 }
 

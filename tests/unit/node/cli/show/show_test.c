@@ -94,7 +94,7 @@ static void unknown_figures_are_a_dash(void **state)
     assert_shows("daemons", "{\"daemons\":[{\"url\":\"u\",\"height\":-1,\"latency_ms\":-1}]}",
                  "     -        -");
     assert_shows("blocks", "{\"now\":9,\"blocks\":[{\"height\":7,\"luck\":null}]}",
-                 "waiting for the daemon     -");
+                 "waiting for the full node     -");
 }
 
 static void figures_have_their_units(void **state)
@@ -177,12 +177,12 @@ static void status_begins_with_problems_miners_and_earnings(void **state)
 {
     (void)state;
     static const char document[] =
-        "{\"banner\":{\"level\":\"error\",\"text\":\"No coin daemon is ready.\"},"
+        "{\"banner\":{\"level\":\"error\",\"text\":\"No full node is ready.\"},"
         "\"pool\":{\"name\":\"reef\",\"coin\":\"BTC\"},"
         "\"stratum\":{\"sessions\":2,\"sessions_authorized\":2,\"hashrate_1m\":3e12,"
         "\"hashrate_10m\":2e12},"
         "\"job\":{\"expected_s\":86400},\"income\":{\"hashrate\":1e12,\"sats_per_day\":45.5}}";
-    static const char begin[] = "error        No coin daemon is ready.\n"
+    static const char begin[] = "error        No full node is ready.\n"
                                 "miners       2 connected, 2 mining, 3.00 TH/s (10 min 2.00 TH/s)\n"
                                 "earnings     0.00000091 BTC a day for 2.00 TH/s, on average\n";
     struct shown shown;

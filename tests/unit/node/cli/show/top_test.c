@@ -92,7 +92,7 @@ static void line_with_a_long_label_fits_into_80_columns(void **state)
                                  "\"dogecoin-regtest\"},\"job\":{\"aux\":{}}}";
     top_set_document(top, "status", status, strlen(status));
     top_resize(top, 80, 24);
-    const char *text = strstr(drawn(top), "not mined: no daemon");
+    const char *text = strstr(drawn(top), "not mined: no full node");
     assert_non_null(text);
     assert_true(strlen("dogecoin-regtest ") + strcspn(text, "\x1b") <= 80);
 }

@@ -232,7 +232,7 @@ static void work_ends_and_comes_back(void **state)
         harness_run_until(&harness, has_work);
         fake_daemon_settings(harness.daemons[0])->fault = faults[i].fault;
         harness_run_until(&harness, is_unsafe);
-        assert_non_null(strstr(harness.unsafe_reason, "tip not confirmed by a coin daemon"));
+        assert_non_null(strstr(harness.unsafe_reason, "tip not confirmed by a full node"));
         assert_int_equal(harness.new_blocks_count, 1);
         fake_daemon_settings(harness.daemons[0])->fault = FAULT_NONE;
         harness_run_until(&harness, has_work);

@@ -100,7 +100,7 @@ static void expiry_is_announced_and_reported_without_the_advice_to_ignore_it(voi
     settings->recorded_body = expired;
     harness_run_until(&harness, has_error);
     view = harness_daemon_view(&harness, 0);
-    assert_non_null(strstr(view.error.text, "upgrade the daemon"));
+    assert_non_null(strstr(view.error.text, "upgrade the full node"));
     assert_int_equal(test_log_count(&harness.lines, "expire=0"), 0);
     harness_clear(&harness);
 }

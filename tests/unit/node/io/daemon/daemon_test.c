@@ -145,8 +145,8 @@ static void cookie_file_is_read_and_read_again_when_the_daemon_starts_anew(void 
 
     fake_daemon_settings(harness.daemons[0])->authorization = "Basic b3RoZXI=";
     harness_run_until(&harness, is_refused);
-    assert_non_null(
-        strstr(harness_daemon_view(&harness, 0).error.text, "cookie file belongs to this daemon"));
+    assert_non_null(strstr(harness_daemon_view(&harness, 0).error.text,
+                           "cookie file belongs to this full node"));
     unlink(path);
     harness_clear(&harness);
 }

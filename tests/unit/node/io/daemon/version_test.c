@@ -128,7 +128,7 @@ static void warnings_are_passed_on_without_the_advice_to_ignore_the_expiry(void 
     begin(&harness, "bitcoincash", 403, "");
     struct daemon_view view = warn(&harness, "It is old. It ends in 9 day(s). Upgrade, or add "
                                              "expire=0 to the file. Or else.");
-    assert_non_null(strstr(view.warning.text, "upgrade the daemon"));
+    assert_non_null(strstr(view.warning.text, "upgrade the full node"));
     assert_non_null(strstr(view.warning.text, "\"It is old. It ends in 9 day(s).\""));
     assert_string_equal(view.notice.text, "");
     assert_int_equal(view.state, DAEMON_READY);

@@ -322,9 +322,9 @@ static void late_offer_keeps_its_cause_and_waits_for_a_daemon(void **state)
     blocks_resume(blocks);
     fixture->node.mining.coins[COIN_OWN].daemons.backend = backend;
     blocks_turn_ended(blocks, true, now);
-    assert_int_equal(test_log_count(&observed->lines, "not on the daemon's chain"), 1);
+    assert_int_equal(test_log_count(&observed->lines, "not on the full node's chain"), 1);
     blocks_resume(blocks);
-    assert_int_equal(test_log_count(&observed->lines, "no daemon has accepted it yet"), 1);
+    assert_int_equal(test_log_count(&observed->lines, "no full node has accepted it yet"), 1);
     end_observing(fixture, observed);
 }
 
