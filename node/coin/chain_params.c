@@ -16,6 +16,15 @@
 #define BITCOIN_FIRST_BLOCK "000000000019d6689c085ae165831e934ff763ae46a2a6c172b3f1b60a8ce26f"
 #define REGTEST_FIRST_BLOCK "0f9188f13cb7b2c71f2a335e3a4fc328bf5beb436012afca590b1a11466e2206"
 
+#define DAEMON(name, product, site)                                                                \
+    .daemon_name = (name), .daemon_product = (product), .daemon_site = (site)
+#define BITCOIN_CORE      DAEMON("bitcoind", "Bitcoin Core", "https://bitcoincore.org/en/download/")
+#define BITCOIN_CASH_NODE DAEMON("bitcoind", "Bitcoin Cash Node", "https://bitcoincashnode.org/")
+#define LITECOIN_CORE     DAEMON("litecoind", "Litecoin Core", "https://litecoin.org/")
+#define DOGECOIN_CORE                                                                              \
+    DAEMON("dogecoind", "Dogecoin Core", "https://github.com/dogecoin/dogecoin/releases")
+#define DEVCHAIN DAEMON("devchain", "devchain", NULL)
+
 static const struct chain_params chains[] = {
     {
         .code = CHAIN_BITCOIN,
@@ -38,7 +47,9 @@ static const struct chain_params chains[] = {
         .secret_version = 0x80,
         .bech32_prefix = "bc",
         .address_beginnings = "bc1q, bc1p, 1 or 3",
-        .daemon_name = "bitcoind",
+        BITCOIN_CORE,
+        .daemon_prune_mib = 10000,
+        .daemon_disk_gb = 35,
         .daemon_has_cookie_perms = true,
         .daemon_rpc_option = "server=1",
         .rpc_port = 8332,
@@ -60,7 +71,8 @@ static const struct chain_params chains[] = {
         .secret_version = 0xef,
         .bech32_prefix = "tb",
         .address_beginnings = "tb1q, tb1p, m, n or 2",
-        .daemon_name = "bitcoind",
+        BITCOIN_CORE,
+        .daemon_prune_mib = 10000,
         .daemon_has_cookie_perms = true,
         .daemon_folder = "testnet4",
         .daemon_rpc_option = "server=1",
@@ -84,7 +96,7 @@ static const struct chain_params chains[] = {
         .secret_version = 0xef,
         .bech32_prefix = "bcrt",
         .address_beginnings = "bcrt1q, bcrt1p, m, n or 2",
-        .daemon_name = "bitcoind",
+        BITCOIN_CORE,
         .daemon_has_cookie_perms = true,
         .daemon_folder = "regtest",
         .daemon_rpc_option = "server=1",
@@ -115,7 +127,9 @@ static const struct chain_params chains[] = {
         .bech32_prefix = "ltc",
         .address_beginnings = "ltc1q, ltc1p, L or M",
         .has_mweb = true,
-        .daemon_name = "litecoind",
+        LITECOIN_CORE,
+        .daemon_prune_mib = 5000,
+        .daemon_disk_gb = 20,
         .daemon_rpc_option = "server=1",
         // Release 0.21.5.7 adds the MWEB rule that is active from block 3,172,640. Before 0.21.5.8,
         // a copy with altered MWEB data can make the daemon refuse the true block.
@@ -140,7 +154,7 @@ static const struct chain_params chains[] = {
         .bech32_prefix = "rltc",
         .address_beginnings = "rltc1q, rltc1p, m, n or Q",
         .has_mweb = true,
-        .daemon_name = "litecoind",
+        LITECOIN_CORE,
         .daemon_folder = "regtest",
         .daemon_rpc_option = "server=1",
         .rpc_port = 19443,
@@ -161,7 +175,7 @@ static const struct chain_params chains[] = {
         .secret_version = 0xef,
         .bech32_prefix = "bcrt",
         .address_beginnings = "bcrt1q, bcrt1p, m, n or 2",
-        .daemon_name = "devchain",
+        DEVCHAIN,
         .rpc_port = 18643,
         .rpc_chain_names = {"devchain"},
     },
@@ -179,7 +193,7 @@ static const struct chain_params chains[] = {
         .secret_version = 0xef,
         .bech32_prefix = "rltc",
         .address_beginnings = "rltc1q, rltc1p, m, n or Q",
-        .daemon_name = "devchain",
+        DEVCHAIN,
         .rpc_port = 19643,
         .rpc_chain_names = {"devchain-scrypt"},
     },
@@ -220,7 +234,9 @@ static const struct chain_params chains[] = {
         .template_lacks_rules = true,
         .has_sorted_txs = true,
         .daemon_size_option = "blockmaxsize=4000000",
-        .daemon_name = "bitcoind",
+        BITCOIN_CASH_NODE,
+        .daemon_prune_mib = 5000,
+        .daemon_disk_gb = 20,
         .daemon_rpc_option = "server=1",
         // Release 28 expired with the upgrade of 2026-05-15.
         .daemon_version_min = 29000000,
@@ -254,7 +270,7 @@ static const struct chain_params chains[] = {
         .template_lacks_rules = true,
         .has_sorted_txs = true,
         .daemon_size_option = "blockmaxsize=4000000",
-        .daemon_name = "bitcoind",
+        BITCOIN_CASH_NODE,
         .daemon_folder = "regtest",
         .daemon_rpc_option = "server=1",
         .daemon_subversion = "/Bitcoin Cash Node:",
@@ -390,7 +406,9 @@ static const struct aux_chain aux_chains[] = {
                 .p2sh_versions = {0x16, 0x16},
                 .secret_version = 0x9e,
                 .address_beginnings = "D, 9 or A",
-                .daemon_name = "dogecoind",
+                DOGECOIN_CORE,
+                .daemon_prune_mib = 5000,
+                .daemon_disk_gb = 40,
                 .daemon_has_one_prevblk = true,
                 .daemon_rpc_option = "server=1",
                 .rpc_port = 22555,
@@ -412,7 +430,7 @@ static const struct aux_chain aux_chains[] = {
                 .p2sh_versions = {0xc4, 0xc4},
                 .secret_version = 0xef,
                 .address_beginnings = "m, n or 2",
-                .daemon_name = "dogecoind",
+                DOGECOIN_CORE,
                 .daemon_has_one_prevblk = true,
                 .daemon_folder = "regtest",
                 .daemon_rpc_option = "server=1",
@@ -435,7 +453,7 @@ static const struct aux_chain aux_chains[] = {
                 .p2sh_versions = {0xc4, 0xc4},
                 .secret_version = 0xef,
                 .address_beginnings = "m, n or 2",
-                .daemon_name = "devchain",
+                DEVCHAIN,
                 .daemon_has_one_prevblk = true,
                 .rpc_port = 20643,
                 .rpc_chain_names = {"devchain-aux"},

@@ -98,6 +98,11 @@ struct chain_params {
     bool has_sorted_txs;
     // With has_sorted_txs: the daemon's option with which every template fits
     const char *daemon_size_option;
+    // The usual program in messages: "Bitcoin Cash Node". Two coins may share a daemon_name.
+    const char *daemon_product;
+    const char *daemon_site;       // the page with its downloads; NULL: it is a part of shoal
+    uint16_t daemon_prune_mib;     // its option "prune" that keeps a week of blocks; 0: not needed
+    uint16_t daemon_disk_gb;       // free disk to plan for with that option; 0 for test networks
     const char *daemon_name;       // "bitcoind"; its data directory is then ~/.bitcoin
     const char *daemon_folder;     // of this chain in that directory: "testnet4"; NULL: none
     const char *daemon_rpc_option; // option that enables RPC: "server=1"; NULL: always enabled

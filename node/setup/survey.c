@@ -34,10 +34,18 @@ static void write_block_work(struct json_writer *writer, const struct trial_daem
     json_write_i64(writer, "block_work_height", height);
 }
 
+// `chain` is NULL if it is unknown.
+static void write_product(struct json_writer *writer, const struct chain_params *chain)
+{
+    json_write_text(writer, "product", chain == NULL ? NULL : chain->daemon_product);
+    json_write_text(writer, "product_url", chain == NULL ? NULL : chain->daemon_site);
+}
+
 static void write_coin(struct json_writer *writer, const struct chain_params *chain)
 {
     json_write_text(writer, "aux_coin", chain_title(chain));
     json_write_text(writer, "program", chain->daemon_name);
+    write_product(writer, chain);
     json_write_u64(writer, "port", chain->rpc_port);
 }
 
@@ -86,6 +94,7 @@ void setup_survey_write_daemon(struct json_writer *writer, const char *name,
     json_write_text(writer, "cookie", found->cookie);
     json_write_text(writer, "chain", known == NULL ? NULL : known->name);
     json_write_text(writer, "program", found->chain == NULL ? NULL : found->chain->daemon_name);
+    write_product(writer, known);
     json_write_text(writer, "size_option", known == NULL ? NULL : known->daemon_size_option);
     json_write_bool(writer, "is_accepted", found->state.is_accepted);
     json_write_i64(writer, "height", found->state.height);
@@ -105,6 +114,7 @@ void setup_survey_write_pool(struct json_writer *writer, const struct pool *pool
     json_begin_object(writer, "pool");
     json_write_text(writer, "name", pool->name);
     json_write_text(writer, "chain", pool->chain->name);
+    write_product(writer, pool->chain);
     write_aux(writer, "aux", pool->aux_chain);
     json_write_bool(writer, "needs_lender", settings_needs_lender(pool));
     json_write_text(writer, "becomes_public",
@@ -127,6 +137,13 @@ static void write_public(struct json_writer *writer)
     for (size_t i = 0; pool_built_in_name(i) != NULL; i++) {
         if (pool_built_in_find(pool_built_in_name(i), &pool))
             write_aux(writer, pool_built_in_name(i), pool.aux_chain);
+    }
+    json_end_object(writer);
+    json_begin_object(writer, "products");
+    for (size_t i = 0; pool_built_in_name(i) != NULL; i++) {
+        json_begin_object(writer, pool_built_in_name(i));
+        write_product(writer, pool_built_in_find(pool_built_in_name(i), &pool) ? pool.chain : NULL);
+        json_end_object(writer);
     }
     json_end_object(writer);
     json_begin_array(writer, "needs_lender");

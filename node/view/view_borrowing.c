@@ -181,6 +181,11 @@ void view_borrowing(const struct view *view, enum coin coin, struct view_borrowi
                                          .template_age_ms = -1};
     borrowing->allows_empty_blocks =
         coin == COIN_OWN && chain_allows_empty_blocks(view->pool->chain);
+    const struct chain_params *chain = pool_coins_chain(view->pool, coin);
+    if (chain != NULL) {
+        borrowing->product = chain->daemon_product;
+        borrowing->product_url = chain->daemon_site;
+    }
     find_own_daemon(view, coin, borrowing);
     borrowing->daemon = daemons[borrowing->own];
     if (view_is_borrowing(view, coin)) {

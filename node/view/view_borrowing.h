@@ -26,6 +26,7 @@ struct view_borrowing {
     const char *state;  // one of VIEW_BORROW_STATES
     const char *source; // one of VIEW_BORROW_SOURCES
     bool allows_empty_blocks;
+    const char *product, *product_url; // the usual daemon of the coin; the URL may be NULL
     enum own_daemon own;
     const char *daemon;                        // the same as one of VIEW_OWN_DAEMONS
     int64_t daemon_height, wanted_height;      // of one that syncs; -1: unknown

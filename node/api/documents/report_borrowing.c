@@ -24,6 +24,10 @@
            "What `seeking` or `active` means for miners; else null.", .null = IF_ZERO), \
     COLUMN("advice", view_borrowing, advice.text, TEXT, "What to do about it; else null.", \
            .null = IF_ZERO), \
+    COLUMN("product", view_borrowing, product, TEXT, \
+           "Name of the coin's usual full node, such as `Bitcoin Cash Node`."), \
+    COLUMN("product_url", view_borrowing, product_url, TEXT, "The page with its downloads.", \
+           .null = IF_ZERO), \
     COLUMN("daemon", view_borrowing, daemon, TEXT, "State of the node's best own daemon.", \
            .words = VIEW_OWN_DAEMONS), \
     COLUMN("daemon_height", view_borrowing, daemon_height, INTEGER, \
