@@ -167,7 +167,8 @@ void network_lend(struct network *network, enum coin coin, const struct bytes_vi
 
 struct loan_stats network_loans(const struct network *network, enum coin coin, struct now now)
 {
-    struct loan_stats stats = {.borrowers = peer_lender_borrowers(network->lender, coin, now)};
+    struct loan_stats stats = {.borrowers = peer_lender_borrowers(network->lender, coin, now),
+                               .has_refused = peer_lender_has_refused(network->lender, coin, now)};
     peer_borrower_stats(network->borrower, coin, now, &stats);
     return stats;
 }

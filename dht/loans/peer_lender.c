@@ -32,6 +32,7 @@ struct offer {
     bool has_template;
     bool is_new; // the borrowers do not have it yet
     bool was_lent;
+    struct mono_time refused_until; // the last loan that was refused would end then
     struct loan_slot borrowers[LOAN_BORROWERS_MAX];
 };
 
@@ -160,10 +161,12 @@ static void receive_borrow(struct peer_lender *lender, uint32_t peer, struct tok
     if (!token_bucket_take(requests, &requests_allowed, 1, now.mono))
         return;
     end_loan(offer, peer);
-    if (offer->has_template && begin_loan(offer, peer, now))
+    if (offer->has_template && begin_loan(offer, peer, now)) {
         lend(lender, message->coin, peer);
-    else
-        answer(lender, peer, &(struct peer_message){.type = PEER_TEMPLATE, .coin = message->coin});
+        return;
+    }
+    offer->refused_until = mono_after(now.mono, LOAN_EXPIRY_MS);
+    answer(lender, peer, &(struct peer_message){.type = PEER_TEMPLATE, .coin = message->coin});
 }
 
 static void send_receipt(const struct peer_lender *lender, uint32_t peer, uint32_t request,
@@ -248,4 +251,9 @@ size_t peer_lender_borrowers(const struct peer_lender *lender, enum coin coin, s
     for (size_t i = 0; i < LOAN_BORROWERS_MAX; i++)
         count += !mono_is_due(lender->offers[coin].borrowers[i].until, now);
     return count;
+}
+
+bool peer_lender_has_refused(const struct peer_lender *lender, enum coin coin, struct now now)
+{
+    return !mono_is_due(lender->offers[coin].refused_until, now);
 }

@@ -38,5 +38,6 @@ void peer_lender_receive(struct peer_lender *lender, uint32_t peer,
                          struct now now);
 void peer_lender_peer_closed(struct peer_lender *lender, uint32_t peer);
 size_t peer_lender_borrowers(const struct peer_lender *lender, enum coin coin, struct now now);
+bool peer_lender_has_refused(const struct peer_lender *lender, enum coin coin, struct now now);
 
 #endif

@@ -277,7 +277,9 @@ enum loan_receipt lender_complete(struct lender *lender, const struct bytes_view
 
 struct lender_view lender_view(const struct lender *lender)
 {
+    struct loan_stats loans = swarm_loans(lender->swarm, lender->coin);
     return (struct lender_view){.is_on = is_on(lender->core),
-                                .borrowers = swarm_loans(lender->swarm, lender->coin).borrowers,
+                                .has_refused = loans.has_refused,
+                                .borrowers = loans.borrowers,
                                 .blocks_completed = lender->completed_count};
 }

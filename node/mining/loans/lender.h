@@ -30,7 +30,8 @@ struct node_blocks;
 struct swarm;
 
 struct lender_view {
-    bool is_on; // by the key lend-templates
+    bool is_on;       // by the key lend-templates
+    bool has_refused; // see struct loan_stats
     size_t borrowers;
     uint64_t blocks_completed; // since the start
 };
