@@ -152,7 +152,7 @@ static const struct config_row rows[] = {
              "several. A lender chooses the transactions, and can spoil or withhold a found "
              "block. In a pool with a secret, all nodes are trusted",
      .reload = CONFIG_AT_ONCE},
-    {"lend-templates", "", CONFIG_CHOICE, FIELD(lend_templates), "auto", NO_RANGE,
+    {"lend-templates", "", CONFIG_CHOICE, FIELD(lend_templates), "1", NO_RANGE,
      .value_name = "0|1|auto", .range = "0, 1 or auto",
      .help = "Send the block templates of this node's full nodes to peers that borrow them, and "
              "submit the blocks that their miners find. auto: 1 in built-in pools, else 0",

@@ -126,13 +126,12 @@ static void advise_loan(const struct config *config, const struct borrow_status 
     else if (config->lender.count > 0)
         error_append(advice,
                      " To borrow, ask the owner of your lender whether its full node works, "
-                     "and whether it lends.");
+                     "and to set lend-templates = 1 there.");
     else if (status->state == BORROW_ACTIVE && config->secret[0] == '\0')
         error_append(advice, " To earn the fees until then, set lender to a node that you trust.");
     else
         error_append(advice,
-                     " To borrow, the node must reach a node of the pool that has a full node "
-                     "and lends; ask a member for that.");
+                     " To borrow, ask a member with a full node to set lend-templates = 1 there.");
 }
 
 static void explain(const struct view *view, enum coin coin, struct view_borrowing *borrowing)

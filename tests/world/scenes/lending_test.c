@@ -101,9 +101,11 @@ static void assert_no_work(struct shoal *borrower)
     assert_true(truth_at(shoal_ask(borrower, "status"), "stratum.is_paused"));
 }
 
-WORLD_TEST(nodes_lend_unasked_only_in_a_built_in_pool)
+WORLD_TEST(auto_lends_only_in_a_built_in_pool)
 {
-    struct scene own = scene_begin(world);
+    struct scene own = scene_prepare(world);
+    shoal_configure(own.node, "lend-templates = auto");
+    scene_start(&own);
     struct shoal *borrower = loans_add_borrower(&own, "borrower", own.node);
     shoal_start(borrower);
     world_advance(world, 2 * MINUTE);
@@ -116,6 +118,7 @@ WORLD_TEST(nodes_lend_unasked_only_in_a_built_in_pool)
     built_in.daemon = coin_daemon_new_built_in(world, "regtest", &built_in.pool);
     built_in.node = scene_add_node(&built_in, "member");
     shoal_configure(built_in.node, "first-node =\nrendezvous-node = 127.0.0.1:6881");
+    shoal_configure(built_in.node, "lend-templates = auto");
     scene_start(&built_in);
     borrower = loans_add_borrower(&built_in, "newcomer", built_in.node);
     shoal_configure(borrower, "rendezvous = 0");
