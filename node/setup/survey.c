@@ -176,10 +176,11 @@ static void write_configured(struct json_writer *writer, const struct config *co
 }
 
 // Several chains may have this port and these cookie files, so the daemon's answers decide.
-static void write_found_at_port(struct json_writer *writer, const struct chain_params *usual)
+static void write_found_at_port(struct json_writer *writer, const struct chain_params *usual,
+                                const char *data)
 {
     struct trial_daemon found;
-    if (!trial_daemon_find(usual, &found))
+    if (!trial_daemon_find(usual, data, &found))
         return;
     const struct trial_daemon place = found;
     const struct pool_daemon daemon = {.url = place.url, .cookie_file = place.cookie};
@@ -188,24 +189,25 @@ static void write_found_at_port(struct json_writer *writer, const struct chain_p
     setup_survey_write_daemon(writer, NULL, &found);
 }
 
-static void write_found(struct json_writer *writer)
+static void write_found(struct json_writer *writer, const char *data)
 {
     const struct chain_params *chain;
     json_begin_array(writer, "found");
     for (size_t i = 0; (chain = chain_params_row(i)) != NULL; i++) {
         if (find_by_port(chain, NULL) == chain)
-            write_found_at_port(writer, chain);
+            write_found_at_port(writer, chain, data);
     }
     json_end_array(writer);
 }
 
-static void write_found_aux(struct json_writer *writer, const struct config_daemons *configured)
+static void write_found_aux(struct json_writer *writer, const struct config *config)
 {
+    const struct config_daemons *configured = &config->aux_daemon;
     struct trial_daemon found;
     json_write_text(writer, "aux_url", shown_url(configured));
     json_begin_array(writer, "found_aux");
     for (size_t i = 0; configured->urls.count == 0 && aux_chain_row(i) != NULL; i++) {
-        if (trial_daemon_find(&aux_chain_row(i)->params, &found))
+        if (trial_daemon_find(&aux_chain_row(i)->params, config->data, &found))
             setup_survey_write_daemon(writer, NULL, &found);
     }
     json_end_array(writer);
@@ -298,8 +300,8 @@ void setup_survey_write(struct json_writer *writer, const struct config *config,
     if (config->daemon.urls.count > 0)
         write_configured(writer, config);
     else
-        write_found(writer);
-    write_found_aux(writer, &config->aux_daemon);
+        write_found(writer, config->data);
+    write_found_aux(writer, config);
     write_locked(writer, config);
     write_ports(writer, config);
 }

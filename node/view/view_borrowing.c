@@ -5,6 +5,7 @@
 #include "node/io/pool/pool_coins.h"
 #include "node/mining/loans/lender.h"
 #include "node/view/view_daemons.h"
+#include "node/view/view_network.h"
 #include "node/view/view_state.h"
 
 // A daemon that is behind or has just failed stays in use while the peers offer nothing better.
@@ -33,10 +34,15 @@ bool view_mines_coin(const struct view *view, enum coin coin)
 static void find_own_daemon(const struct view *view, enum coin coin,
                             struct view_borrowing *borrowing)
 {
-    struct view_daemons daemons;
-    view_daemons(view, coin, &daemons);
-    for (size_t i = 0; i < daemons.backend.daemons_count; i++) {
-        const struct daemon_view *daemon = &daemons.backend.daemons[i];
+    const struct node_daemons *daemons = &view->mining->coins[coin].daemons;
+    const struct config_daemons *configured =
+        coin == COIN_AUX ? &view->config->aux_daemon : &view->config->daemon;
+    struct backend_view seen;
+    backend_get_view(daemons->backend != NULL ? daemons->backend : daemons->sought, &seen);
+    for (size_t i = 0; i < seen.daemons_count; i++) {
+        const struct daemon_view *daemon = &seen.daemons[i];
+        if (configured->urls.count == 0 && daemon->answered_ms_ago < 0)
+            continue; // the node only looks for it
         enum own_daemon own = daemon->state == DAEMON_READY     ? OWN_DAEMON_READY
                               : daemon->state == DAEMON_SYNCING ? OWN_DAEMON_SYNCING
                                                                 : OWN_DAEMON_FAILING;
@@ -50,12 +56,17 @@ static void find_own_daemon(const struct view *view, enum coin coin,
 }
 
 // The way to templates of the node's own.
-static void advise(struct view_borrowing *borrowing, enum coin coin, const char *program)
+static void advise(struct view_borrowing *borrowing, enum coin coin)
 {
+    const char *program = borrowing->product;
     struct error *advice = &borrowing->advice;
     switch (borrowing->own) {
     case OWN_DAEMON_NONE:
-        error_append(advice, "Install %s, and %s.", program,
+        error_append(advice, "Install %s", program);
+        if (borrowing->product_url != NULL)
+            error_append(advice, " (%s) with the configuration from Settings",
+                         borrowing->product_url);
+        error_append(advice, ". If it runs on another machine, %s.",
                      coin == COIN_AUX ? "set aux-daemon to its URL" : "set daemon to its URL");
         break;
     case OWN_DAEMON_FAILING:
@@ -112,10 +123,18 @@ static void explain_bar(const struct borrow_status *status, int64_t left_ms, str
                  status->has_spoiled_block ? "spoiled a block" : "sent an invalid template", left);
 }
 
+static bool has_peers(const struct view *view)
+{
+    struct view_network network;
+    view_network(view, &network);
+    return network.peers > 0;
+}
+
 // The way to a lender's templates.
-static void advise_loan(const struct config *config, const struct borrow_status *status,
+static void advise_loan(const struct view *view, const struct borrow_status *status,
                         struct error *advice)
 {
+    const struct config *config = view->config;
     if (status->lack == BORROW_LACKS_CONNECTION)
         error_append(advice, " To borrow, check that your lender runs and can be reached, and "
                              "compare the node id in lender.");
@@ -129,7 +148,7 @@ static void advise_loan(const struct config *config, const struct borrow_status 
                      "and to set lend-templates = 1 there.");
     else if (status->state == BORROW_ACTIVE && config->secret[0] == '\0')
         error_append(advice, " To earn the fees until then, set lender to a node that you trust.");
-    else
+    else if (has_peers(view)) // the first node of a pool has no member to ask
         error_append(advice,
                      " To borrow, ask a member with a full node to set lend-templates = 1 there.");
 }
@@ -144,11 +163,11 @@ static void explain(const struct view *view, enum coin coin, struct view_borrowi
         explain_source(status->source, chain_title(chain), &borrowing->text);
     else
         explain_lack(status->lack, chain_title(chain), &borrowing->text);
-    advise(borrowing, coin, chain->daemon_name);
+    advise(borrowing, coin);
     if (barred_ms > 0)
         explain_bar(status, barred_ms, &borrowing->text);
     else if (!is_active || status->source == BORROW_EMPTY_BLOCKS)
-        advise_loan(view->config, status, &borrowing->advice);
+        advise_loan(view, status, &borrowing->advice);
     if (status->is_bar_lasting)
         error_append(&borrowing->advice, " To replace the barred lender, set lender to a node that "
                                          "you trust. To use it again, turn borrowing off and on.");

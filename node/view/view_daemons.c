@@ -70,6 +70,7 @@ struct view_self_check view_self_check(const struct view *view, enum coin coin)
     return (struct view_self_check){
         .state = view_self_check_states[result->state],
         .program = chain->daemon_name,
+        .product = chain->daemon_product,
         .is_answered = result->state != SELF_CHECK_NOT_YET,
         .checked_at = result->checked_at,
         .daemon = result->daemon,

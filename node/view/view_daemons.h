@@ -29,9 +29,9 @@ extern const char *const view_self_check_states[VIEW_SELF_CHECK_STATES_COUNT];
 
 // The last test block that a daemon has checked (docs/daemons.md, The self-check).
 struct view_self_check {
-    const char *state;   // one of view_self_check_states
-    const char *program; // usual name of the daemon
-    bool is_answered;    // else the members below are empty
+    const char *state;             // one of view_self_check_states
+    const char *program, *product; // daemon_name and daemon_product of the chain
+    bool is_answered;              // else the members below are empty
     struct wall_time checked_at;
     const char *daemon; // its URL
     const char *user;   // of the share's miner; empty for the block of a fresh job

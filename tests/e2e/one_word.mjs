@@ -142,7 +142,7 @@ await script('one_word', async () => {
     user.start('--pool', POOL);
     await user.logs('the log says what becomes public', 'Anyone can list the IP addresses');
     await user.logs('it names the port that it tried',
-                    `no litecoind found on this machine (tried http://127.0.0.1:${RPC_PORT}`);
+                    `no Litecoin Core found on this machine (tried http://127.0.0.1:${RPC_PORT}`);
     await user.logs('it says what miners lose without dogecoind', "the pool's own coin only");
     const daemon = await startDaemon(user.home);
     await user.logs('the node finds a full node that starts later', `cookie_file=${daemon.cookie}`);

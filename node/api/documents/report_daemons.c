@@ -41,6 +41,7 @@ static const struct column self_check_columns[] = {
         .words = "not_yet valid refused stopped unsupported"),
     COLUMN("program", view_self_check, program, TEXT,
            "Usual name of the daemon, such as litecoind."),
+    COLUMN("product", view_self_check, product, TEXT, "The same for people: Litecoin Core."),
     COLUMN("checked_at", view_self_check, checked_at, TIME, "Null: not yet.",
            .null = UNLESS(view_self_check, is_answered)),
     COLUMN("daemon", view_self_check, daemon, TEXT,

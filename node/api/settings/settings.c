@@ -354,12 +354,28 @@ static bool keep_way_back(struct settings_change *change)
     return is_kept;
 }
 
+// A node that has found its daemon by itself has none in its settings. Once it may no longer mine
+// without one, its next start would wait for the setup, so the change saves that daemon too.
+static bool keep_found_daemon(struct settings_change *change)
+{
+    if (change->is_first_start || !change->fresh.setup || change->fresh.daemon.urls.count > 0 ||
+        config_setup_needs_no_daemon(&change->fresh))
+        return true;
+    if (!settings_daemon_edit_local(change))
+        return false;
+    if (change->setup.daemon.urls.count == 0)
+        return true;
+    private_file_abandon(change->path);
+    return settings_daemon_keep_aux(change) && prepare(change, change->path, &change->setup) &&
+           read_again(change);
+}
+
 void settings_change_run(struct settings_change *change)
 {
     if (!settings_change_edit(change) || !prepare(change, change->path, &change->setup))
         return;
-    if (!read_again(change) || !settings_loans_check(change) || !test_cards(change) ||
-        change->is_test || !keep_way_back(change))
+    if (!read_again(change) || !keep_found_daemon(change) || !settings_loans_check(change) ||
+        !test_cards(change) || change->is_test || !keep_way_back(change))
         private_file_abandon(change->path);
 }
 

@@ -138,7 +138,8 @@ static bool edit_typed(struct settings_change *change, bool is_aux)
 static bool find_local(const struct settings_change *change, bool is_aux,
                        struct trial_daemon *found)
 {
-    return trial_daemon_find(chain_of(change, is_aux), found) && !error_is_set(&found->error);
+    return trial_daemon_find(chain_of(change, is_aux), change->before.data, found) &&
+           !error_is_set(&found->error);
 }
 
 static bool edit_local(struct settings_change *change, bool is_aux)
@@ -148,12 +149,13 @@ static bool edit_local(struct settings_change *change, bool is_aux)
         return set_daemon(change, is_aux, found.url, found.cookie);
     if (found.state.is_accepted)
         return settings_refuse(change, 400, "place", "The test failed: %s", found.error.text);
-    return settings_refuse(change, 400, "place",
-                           found.state.is_reached
-                               ? "The node found no cookie file that %s at %.40s accepts. Enter "
-                                 "its URL, user and password."
-                               : "No %s answers at %.40s. Start it, or enter its URL.",
-                           chain_of(change, is_aux)->daemon_name, found.url);
+    return settings_refuse(
+        change, 400, "place",
+        found.state.is_reached
+            ? "The node found no cookie file that %s at %.40s accepts. Restart it with the rpcauth "
+              "line from Settings, or enter its URL, user and password."
+            : "No %s answers at %.40s. Start it, or enter its URL.",
+        chain_of(change, is_aux)->daemon_product, found.url);
 }
 
 // Neither a locked key nor a missing daemon is a problem.
@@ -266,16 +268,16 @@ static bool test(struct settings_change *change, bool is_aux)
     struct trial_daemon found = {.chain = NULL};
     if (daemons->urls.count == 0 && config_setup_needs_no_daemon(&change->fresh)) {
         snprintf(change->result, sizeof(change->result), "Without %s, the node %s.",
-                 chain->daemon_name, settings_loans_describe(change));
+                 chain->daemon_product, settings_loans_describe(change));
         return true;
     }
     if (daemons->urls.count == 0 && !is_aux)
         return settings_refuse(change, 400, "url",
                                "No %s was found on this machine. Enter its URL.",
-                               chain->daemon_name);
+                               chain->daemon_product);
     if (daemons->urls.count == 0) {
         snprintf(change->result, sizeof(change->result), "The node has no URL of %s.",
-                 chain->daemon_name);
+                 chain->daemon_product);
         return true;
     }
     if (!(is_aux ? trial_daemon_check(&daemon, chain, &found)
@@ -297,7 +299,7 @@ bool settings_daemon_anchor(struct settings_change *change, struct pool *pool)
     if (daemon.url[0] == '\0')
         return settings_refuse(change, 409, NULL,
                                "A new pool needs a block of %s. Set up the full node first.",
-                               pool->chain->daemon_name);
+                               pool->chain->daemon_product);
     return pool_daemon_anchor(&daemon, pool, &error) || settings_fail(change, NULL, error.text);
 }
 
@@ -309,7 +311,7 @@ static bool edit_first(struct settings_change *change)
     settings_member_plain(change, "url", url);
     settings_member_plain(change, "cookie", cookie);
     if (cookie[0] != '\0')
-        return trial_daemon_is_usual(url, cookie)
+        return trial_daemon_is_usual(change->before.data, url, cookie)
                    ? set_daemon(change, false, url, cookie)
                    : settings_fail(change, NULL, TRIAL_DAEMON_UNUSUAL);
     return (url[0] == '\0' && edited_daemon(change, false).url[0] != '\0') ||

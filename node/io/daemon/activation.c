@@ -21,7 +21,7 @@ void activation_describe(const struct coin_daemon *daemon, struct error *warning
     error_clear(warning);
     if (its->time == 0 && its->spacing_s == 0 && !activation_disagrees(daemon))
         return;
-    error_set(warning, "%s at %s ", params->daemon_name, daemon->client.shown);
+    error_set(warning, "%s at %s ", params->daemon_product, daemon->client.shown);
     calendar_write_time(its->time, 0, when);
     if (its->spacing_s != 0)
         error_append(warning, "expects a block every %lld s", (long long)its->spacing_s);

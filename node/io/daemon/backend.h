@@ -28,6 +28,7 @@ struct backend_daemon_config {
     // No daemon is configured, and `url` is the usual one of this machine (local.h). Without other
     // credentials, the usual cookie files are tried.
     bool is_local;
+    const char *data; // with is_local: the data directory, which has one of these files
 };
 
 // Durations of 0 select the default, which is given in the comment.

@@ -15,7 +15,7 @@
 void cookie_describe_unread(const struct chain_params *params, const char *path, int reason,
                             struct error *error)
 {
-    const char *name = params == NULL ? "the full node" : params->daemon_name;
+    const char *name = params == NULL ? "the full node" : params->daemon_product;
     bool has_options = params == NULL || params->daemon_rpc_option != NULL; // devchain has flags
     bool has_perms = params != NULL && params->daemon_has_cookie_perms;
     error_set(error, "cannot read the cookie file %.120s (%s): ", path, strerror(reason));
@@ -91,7 +91,7 @@ static void take_file(struct cookie *cookie, const char *bytes, size_t size)
         error_set(&cookie->error,
                   "cookie file %.150s does not contain %s: check that it is the one that %s %s",
                   cookie->path, is_conf ? "rpcpassword" : "user:password",
-                  cookie->params->daemon_name, is_conf ? "reads" : "writes");
+                  cookie->params->daemon_product, is_conf ? "reads" : "writes");
     explicit_bzero(text, plain.size);
     free(text);
 }
@@ -115,8 +115,8 @@ static int read_path(struct cookie *cookie)
 static void describe_search(struct cookie *cookie, char paths[][COOKIE_PATH_SIZE])
 {
     error_set(&cookie->error, "%s on this machine needs a password, and no cookie file fits (tried",
-              cookie->params->daemon_name);
-    for (size_t i = 0; i < LOCAL_COOKIES_COUNT; i++) {
+              cookie->params->daemon_product);
+    for (size_t i = 0; i < LOCAL_OWN_COOKIE; i++) {
         const char *shown = is_configuration(paths[i]) ? strrchr(paths[i], '/') + 1 : paths[i];
         error_append(&cookie->error, "%s %.*s", i == 0 ? "" : ",", i == 0 ? 100 : 50, shown);
     }
@@ -129,7 +129,7 @@ static void search(struct cookie *cookie)
     char paths[LOCAL_COOKIES_COUNT][COOKIE_PATH_SIZE];
     size_t first = 0;
     for (size_t i = 0; i < LOCAL_COOKIES_COUNT; i++) {
-        local_cookie_path(cookie->params, i, paths[i], COOKIE_PATH_SIZE);
+        local_cookie_path(cookie->params, cookie->data, i, paths[i], COOKIE_PATH_SIZE);
         first = strcmp(paths[i], cookie->path) == 0 ? i : first;
     }
     describe_search(cookie, paths);

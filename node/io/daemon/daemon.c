@@ -19,7 +19,7 @@ bool daemon_client_init(struct daemon_client *client, const struct backend_daemo
         return error_set(error,
                          "invalid URL of a full node: write http://host:port, for %s usually "
                          "http://127.0.0.1:%u",
-                         params->daemon_name, (unsigned)params->rpc_port);
+                         params->daemon_product, (unsigned)params->rpc_port);
     }
     snprintf(client->shown, sizeof(client->shown), "%.127s", client->url.url);
     const char *password = config->password != NULL ? config->password : "";
@@ -41,6 +41,7 @@ bool daemon_client_init(struct daemon_client *client, const struct backend_daemo
             return error_set(error, "path of the full node's cookie file is too long");
         snprintf(client->cookie_file, sizeof(client->cookie_file), "%s", config->cookie_file);
     }
+    snprintf(client->data, sizeof(client->data), "%s", config->data == NULL ? "" : config->data);
     client->searches_cookie = config->is_local && !has_cookie_file;
     return true;
 }
@@ -61,16 +62,35 @@ static void describe_refused(const struct daemon_client *client, struct error *e
     if (client->is_local)
         error_set(error,
                   "no %s found on this machine (tried %s): start it%s%s, or set %s to its URL",
-                  params->daemon_name, client->shown, with, option, local_config_key(params));
+                  params->daemon_product, client->shown, with, option, local_config_key(params));
     else
         error_set(error, "connection refused by %s: start %s%s%s, or correct the URL",
-                  client->shown, params->daemon_name, with, option);
+                  client->shown, params->daemon_product, with, option);
+    if (client->is_local && params->daemon_site != NULL)
+        error_append(error, " (download: %s)", params->daemon_site);
+}
+
+// From release 32, Bitcoin Core closes the connection of a client outside rpcallowip, where earlier
+// releases answer with status 403.
+static void describe_broken(const struct daemon_client *client, const struct http_answer *answer,
+                            struct error *error)
+{
+    const struct chain_params *params = client->params;
+    if (answer->is_cut_off && params->daemon_rpc_option != NULL)
+        error_set(error,
+                  "%s closed the connection without an answer: check that its rpcallowip includes "
+                  "this machine, ",
+                  client->shown);
+    else
+        error_set(error, "incomplete or invalid HTTP answer from %s: ", client->shown);
+    error_append(error, "start %s if it has stopped, or correct the port (usually %u)",
+                 params->daemon_product, (unsigned)params->rpc_port);
 }
 
 static void describe_failure(const struct daemon_client *client, const struct daemon_call *call,
                              const struct http_answer *answer, struct error *error)
 {
-    const char *name = client->params->daemon_name;
+    const char *name = client->params->daemon_product;
     const char *url = client->shown;
     switch (answer->result) {
     case HTTP_OK:
@@ -86,14 +106,11 @@ static void describe_failure(const struct daemon_client *client, const struct da
                   (long long)call->timeout_ms, name,
                   client->params->daemon_rpc_option == NULL
                       ? ""
-                      : ", or other clients use all its rpcthreads");
+                      : ", or other clients use all its rpcthreads (or rpcmaxconnections, if it "
+                        "has that option)");
         break;
     case HTTP_BROKEN:
-        error_set(
-            error,
-            "incomplete or invalid HTTP answer from %s: start %s if it has stopped, or correct "
-            "the port (usually %u)",
-            url, name, (unsigned)client->params->rpc_port);
+        describe_broken(client, answer, error);
         break;
     case HTTP_TOO_LARGE:
         error_set(error,
@@ -136,7 +153,7 @@ static const char *login_advice(const struct daemon_client *client)
 static bool describe_refusal(const struct daemon_client *client, const struct http_answer *answer,
                              struct error *error)
 {
-    const char *name = client->params->daemon_name;
+    const char *name = client->params->daemon_product;
     const char *url = client->shown;
     if (answer->status == 401) {
         error_set_code(error, ERROR_LOGIN, "%s rejected the user and password: %s", url,
@@ -330,6 +347,7 @@ static bool wait_for_cookie(struct daemon_call *call, struct error *error)
     if (!client->is_reading) {
         struct cookie *cookie = memory_new(1, sizeof(*cookie));
         memcpy(cookie->path, client->cookie_file, sizeof(cookie->path));
+        memcpy(cookie->data, client->data, sizeof(cookie->data));
         cookie->params = client->params;
         cookie->is_searched = client->searches_cookie;
         memcpy(cookie->user, client->url.user, sizeof(cookie->user));
@@ -444,20 +462,20 @@ void daemon_describe_rule(const struct daemon_client *client, const char *rule, 
             client->shown);
     else if (!chain_has_segwit(client->params))
         error_set(error,
-                  "%s is not on %s: it requires the consensus rule \"%s\"; write the URL of a %s "
+                  "%s is not on %s: it requires the consensus rule \"%s\"; write the URL of %s "
                   "on that chain",
-                  client->shown, client->params->name, rule, client->params->daemon_name);
+                  client->shown, client->params->name, rule, client->params->daemon_product);
     else
         error_set(error,
                   "%s requires the consensus rule \"%s\", which this version of shoal does not "
-                  "support: update shoal, or use a %s on the pool's chain",
-                  client->shown, rule, client->params->daemon_name);
+                  "support: update shoal, or use %s on the pool's chain",
+                  client->shown, rule, client->params->daemon_product);
 }
 
 void daemon_describe_reply(const struct daemon_client *client, int status, const char *method,
                            const struct rpc_reply *reply, struct error *error)
 {
-    const char *name = client->params->daemon_name;
+    const char *name = client->params->daemon_product;
     const char *url = client->shown;
     char rule[RPC_RULE_SIZE];
     if (reply == NULL)

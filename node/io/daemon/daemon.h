@@ -20,6 +20,7 @@ struct daemon_client {
     char shown[128];                    // the URL for messages, truncated if it is long
     char cookie_file[COOKIE_PATH_SIZE]; // empty: user and password are configured
     bool is_local;                      // as in struct backend_daemon_config
+    char data[COOKIE_PATH_SIZE];        // the same
     bool searches_cookie;               // cookie_file is the last one tried; empty before the first
     unsigned cookies_count;             // number of different cookies read so far
     bool skips_keys;                    // a leading rpcuser= or rpcpassword= is not sent

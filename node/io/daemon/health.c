@@ -195,7 +195,7 @@ void coin_daemon_describe_slow(const struct coin_daemon *daemon, struct error *e
     error_set(error,
               "%s at %s is slow: an answer has taken more than %lld s, so new blocks reach miners "
               "late; check its log, and the disk and memory of its machine",
-              config->params->daemon_name, daemon->client.shown,
+              config->params->daemon_product, daemon->client.shown,
               (long long)config->request_timeout_ms / 1000);
 }
 
@@ -309,7 +309,7 @@ static void report_sync(struct coin_daemon *daemon, struct now now)
 {
     const struct backend_config *config = &daemon->backend->config;
     struct error error;
-    error_set(&error, "%s at %s is still downloading the chain, ", config->params->daemon_name,
+    error_set(&error, "%s at %s is still downloading the chain, ", config->params->daemon_product,
               daemon->client.shown);
     if (daemon->lag.is_lagging)
         error_append(&error, "%lld blocks behind its headers (block %lld of %lld)",

@@ -114,8 +114,9 @@ bool lineage_is_right(const struct lineage *lineage, const char *url, struct err
     return error_set(
         error,
         "%s has another block at height %lld than the pool's anchor (%s instead of %s): "
-        "use a %s on the chain %s",
-        url, (long long)lineage->anchor_height, found, anchor, wanted->daemon_name, wanted->name);
+        "use %s on the chain %s",
+        url, (long long)lineage->anchor_height, found, anchor, wanted->daemon_product,
+        wanted->name);
 }
 
 bool lineage_is_open(const struct lineage *lineage)

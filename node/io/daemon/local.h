@@ -8,14 +8,20 @@
 
 #define LOCAL_URL_SIZE      32
 #define LOCAL_WORD_SIZE     32
-#define LOCAL_COOKIES_COUNT 4
+#define LOCAL_COOKIES_COUNT 5
+#define LOCAL_OWN_COOKIE    (LOCAL_COOKIES_COUNT - 1)
 
 void local_url(const struct chain_params *params, char url[LOCAL_URL_SIZE]);
 // The word in the names of the daemon's directories: "bitcoin" for bitcoind.
 void local_coin_word(const struct chain_params *params, char word[LOCAL_WORD_SIZE]);
 // Usual path i of the cookie file, i < LOCAL_COOKIES_COUNT. The first is in the home directory.
 // The second is the configuration file there, which replaces the cookie file if it has a password.
-void local_cookie_path(const struct chain_params *params, size_t i, char *path, size_t size);
+// The last, LOCAL_OWN_COOKIE, is the node's own login in its data directory (own_login.h).
+void local_cookie_path(const struct chain_params *params, const char *data, size_t i, char *path,
+                       size_t size);
+void local_own_cookie_path(const char *data, char *path, size_t size);
+// The product of an earlier row that has the same program name, and so the same folder; else NULL.
+const char *local_namesake(const struct chain_params *params);
 // The key that configures a daemon of this chain instead, for messages.
 const char *local_config_key(const struct chain_params *params);
 

@@ -24,7 +24,7 @@ void notice_describe_expiry(const struct coin_daemon *daemon, struct error *warn
         error_set(
             warning,
             "%s at %s expires and then answers no call: upgrade the full node. It reports \"%s\"",
-            daemon->backend->config.params->daemon_name, daemon->client.shown, daemon->notice);
+            daemon->backend->config.params->daemon_product, daemon->client.shown, daemon->notice);
 }
 
 void notice_describe(const struct coin_daemon *daemon, struct error *notice)
@@ -32,7 +32,7 @@ void notice_describe(const struct coin_daemon *daemon, struct error *notice)
     error_clear(notice);
     if (!daemon->is_expiring && daemon->notice[0] != '\0')
         error_set(notice, "%s at %s reports \"%s\": check its log",
-                  daemon->backend->config.params->daemon_name, daemon->client.shown,
+                  daemon->backend->config.params->daemon_product, daemon->client.shown,
                   daemon->notice);
 }
 

@@ -172,7 +172,7 @@ static void take_info(struct coin_daemon *daemon, const struct rpc_reply *reply)
                   daemon->client.shown, chain,
                   daemon->backend->config.is_aux ? "the auxiliary chain of this pool is"
                                                  : "this pool is on",
-                  params->name, params->rpc_chain_names[0], params->daemon_name);
+                  params->name, params->rpc_chain_names[0], params->daemon_product);
         coin_daemon_fail(daemon, DAEMON_WRONG_CHAIN, error.text, false);
         return;
     }

@@ -218,7 +218,7 @@ void templates_describe_oversized(const struct backend *backend, struct error *w
     error_set(warning,
               "%s at %s offers more transactions than a block of this pool can hold, so blocks are "
               "empty and earn no fees: add %s to its configuration and restart it",
-              params->daemon_name, backend->daemons[templates->daemon].client.shown,
+              params->daemon_product, backend->daemons[templates->daemon].client.shown,
               params->daemon_size_option);
 }
 
@@ -322,10 +322,10 @@ static void describe_job(const struct template_job *job, const struct daemon_cli
         daemon_describe_rule(client, job->rule, error);
         return;
     }
-    error_set(error,
-              "invalid block template from %s: %s (%s): check that it is an up-to-date %s on %s",
-              client->shown, template_result_text(job->result),
-              job->field != NULL ? job->field : "-", job->params->daemon_name, job->params->name);
+    error_set(
+        error, "invalid block template from %s: %s (%s): check that it is an up-to-date %s on %s",
+        client->shown, template_result_text(job->result), job->field != NULL ? job->field : "-",
+        job->params->daemon_product, job->params->name);
 }
 
 static void receive_job(struct backend *backend, struct template_job *job)

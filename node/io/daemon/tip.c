@@ -109,7 +109,7 @@ static void check_mismatch(struct backend *backend, struct mono_time now)
         daemon_call_is_pending(&templates->get.call) || templates->get_job != NULL)
         return;
     error_set(&error, "the templates of %s do not build on its own tip: restart %s",
-              daemon->client.shown, backend->config.params->daemon_name);
+              daemon->client.shown, backend->config.params->daemon_product);
     coin_daemon_fail(daemon, DAEMON_DOWN, error.text, true);
 }
 

@@ -40,7 +40,7 @@ void version_describe(const struct coin_daemon *daemon, struct error *warning)
     error_set(warning,
               "%s at %s has version %s, which is too old for mainnet: it lacks consensus rules or "
               "fixes, so blocks may be lost; upgrade to %s or later",
-              params->daemon_name, daemon->client.shown, own, least);
+              params->daemon_product, daemon->client.shown, own, least);
 }
 
 // Other programs for the same coin count their releases in their own way.

@@ -104,6 +104,8 @@ static void finish(struct http_exchange *exchange, CURLcode code)
         answer.result = HTTP_PROXY_FAILED;
     curl_easy_getinfo(exchange->easy, CURLINFO_RESPONSE_CODE, &status);
     curl_easy_getinfo(exchange->easy, CURLINFO_RETRY_AFTER, &retry_after_s);
+    answer.is_cut_off = status == 0 && (code == CURLE_GOT_NOTHING || code == CURLE_RECV_ERROR ||
+                                        code == CURLE_SEND_ERROR);
     answer.retry_after_s = retry_after_s;
     curl_multi_remove_handle(exchange->client->multi, exchange->easy);
     LIST_REMOVE(exchange, list_entry);

@@ -30,6 +30,7 @@ const char *http_result_text(enum http_result result);
 struct http_answer {
     enum http_result result;
     int status;            // 0 unless HTTP_OK
+    bool is_cut_off;       // with HTTP_BROKEN: the connection ended before a status line
     int64_t retry_after_s; // of the header Retry-After; 0: none
     // Empty unless HTTP_OK. The callback may take over its memory and leave an empty buffer.
     struct buffer *body;

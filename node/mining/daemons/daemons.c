@@ -31,6 +31,7 @@ static struct backend *open_backend(const struct node_daemons *daemons,
             .password = settings->password,
             .cookie_file = settings->cookie[0] == '\0' ? NULL : settings->cookie,
             .is_local = is_local,
+            .data = daemons->core->config->data,
         };
     if (is_local)
         log_event(daemons->core->log, LOG_INFO, "backend",

@@ -83,7 +83,8 @@ bool trial_daemon_detect(const struct pool_daemon *daemon, struct trial_daemon *
     return false;
 }
 
-bool trial_daemon_find(const struct chain_params *chain, struct trial_daemon *found)
+bool trial_daemon_find(const struct chain_params *chain, const char *data,
+                       struct trial_daemon *found)
 {
     *found = (struct trial_daemon){.chain = NULL};
     local_url(chain, found->url);
@@ -92,7 +93,7 @@ bool trial_daemon_find(const struct chain_params *chain, struct trial_daemon *fo
     if (is_good || !found->state.is_reached)
         return is_good;
     for (size_t i = 0; !found->state.is_accepted && i < LOCAL_COOKIES_COUNT; i++) {
-        local_cookie_path(chain, i, found->cookie, sizeof(found->cookie));
+        local_cookie_path(chain, data, i, found->cookie, sizeof(found->cookie));
         daemon.cookie_file = found->cookie;
         if (access(found->cookie, R_OK) == 0)
             (void)trial_daemon_check(&daemon, chain, found);
@@ -103,7 +104,7 @@ bool trial_daemon_find(const struct chain_params *chain, struct trial_daemon *fo
     return true;
 }
 
-bool trial_daemon_is_usual(const char *url, const char *cookie)
+bool trial_daemon_is_usual(const char *data, const char *url, const char *cookie)
 {
     const struct chain_params *chain;
     char usual[CONFIG_TEXT_SIZE];
@@ -111,7 +112,7 @@ bool trial_daemon_is_usual(const char *url, const char *cookie)
         local_url(chain, usual);
         bool has_url = strcmp(url, usual) == 0;
         for (size_t j = 0; has_url && j < LOCAL_COOKIES_COUNT; j++) {
-            local_cookie_path(chain, j, usual, sizeof(usual));
+            local_cookie_path(chain, data, j, usual, sizeof(usual));
             if (strcmp(cookie, usual) == 0)
                 return true;
         }

@@ -26,10 +26,12 @@ bool trial_daemon_detect(const struct pool_daemon *daemon, struct trial_daemon *
 // Looks for a daemon of this chain on this machine, with its usual port and cookie file. False if
 // nothing listens there; found->error is set if the daemon needs a user and a password, or if it
 // has accepted the node and is not usable, for example because it runs another coin.
-bool trial_daemon_find(const struct chain_params *chain, struct trial_daemon *found);
+// data: the data directory.
+bool trial_daemon_find(const struct chain_params *chain, const char *data,
+                       struct trial_daemon *found);
 // True if trial_daemon_find may find this pair. A page may choose no other cookie file: the node
 // would send any of its files to any address.
-bool trial_daemon_is_usual(const char *url, const char *cookie);
+bool trial_daemon_is_usual(const char *data, const char *url, const char *cookie);
 #define TRIAL_DAEMON_UNUSUAL                                                                       \
     "Choose a cookie file that the node has found, or enter user and password."
 

@@ -176,9 +176,9 @@ static const struct fault_case faults[] = {
     {FAULT_NOT_HTTP, "incomplete or invalid HTTP answer"},
     {FAULT_HTTP_500, "is not JSON-RPC (HTTP 500)"},
     {FAULT_EMPTY, "empty answer from"},
-    {FAULT_CLOSE_AT_ONCE, "start bitcoind if it has stopped"},
-    {FAULT_RESET, "start bitcoind if it has stopped"},
-    {FAULT_CLOSE_MID_BODY, "start bitcoind if it has stopped"},
+    {FAULT_CLOSE_AT_ONCE, "its rpcallowip includes this machine, start Bitcoin Core if it has"},
+    {FAULT_RESET, "its rpcallowip includes this machine, start Bitcoin Core if it has"},
+    {FAULT_CLOSE_MID_BODY, ": start Bitcoin Core if it has stopped"},
     {FAULT_HUGE, "is larger than 64 MiB"},
     {FAULT_DRIP, "no answer from"},
     {FAULT_REDIRECT, "redirect (HTTP 302)"},
@@ -314,7 +314,7 @@ static void daemon_of_another_chain_is_refused_with_what_to_do(void **state)
     assert_int_equal(harness_daemon_view(&harness, 0).state, DAEMON_WRONG_CHAIN);
     assert_error(&harness, 0,
                  "is on the chain \"test\", but this pool is on regtest (\"regtest\")");
-    assert_error(&harness, 0, "start bitcoind on that chain");
+    assert_error(&harness, 0, "start Bitcoin Core on that chain");
     harness_clear(&harness);
 }
 

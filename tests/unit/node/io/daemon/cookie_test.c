@@ -32,11 +32,11 @@ static void only_bitcoind_can_share_its_cookie_with_a_group(void **state)
 static void password_is_advised_for_a_cookie_of_another_user(void **state)
 {
     (void)state;
-    assert_true(advises(chain_params_by_name("bitcoin"), EACCES, "rpcpassword, for bitcoind"));
+    assert_true(advises(chain_params_by_name("bitcoin"), EACCES, "rpcpassword, for Bitcoin Core"));
     assert_true(advises(chain_params_by_name("litecoin"), EACCES,
-                        "set rpcauth, or rpcuser and rpcpassword, for litecoind"));
+                        "set rpcauth, or rpcuser and rpcpassword, for Litecoin Core"));
     assert_true(
-        advises(&aux_chain_by_name("dogecoin")->params, EPERM, "rpcpassword, for dogecoind"));
+        advises(&aux_chain_by_name("dogecoin")->params, EPERM, "rpcpassword, for Dogecoin Core"));
     assert_false(advises(chain_params_by_name("devchain"), EACCES, "rpcauth"));
 }
 
@@ -44,7 +44,7 @@ static void missing_cookie_may_mean_that_the_daemon_has_a_password(void **state)
 {
     (void)state;
     assert_true(advises(chain_params_by_name("litecoin"), ENOENT,
-                        "start litecoind; if it has an rpcpassword it writes no cookie file"));
+                        "start Litecoin Core; if it has an rpcpassword it writes no cookie file"));
 }
 
 int main(void)

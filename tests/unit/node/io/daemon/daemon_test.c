@@ -30,7 +30,8 @@ static void advice_fits_the_daemon_of_the_chain(void **state)
     (void)state;
     static const struct {
         const char *chain, *advice;
-    } cases[] = {{"regtest", "start bitcoind with server=1, or"},
+    } cases[] = {{"regtest", "start Bitcoin Core with server=1, or"},
+                 {"bitcoincash-regtest", "start Bitcoin Cash Node with server=1, or"},
                  {"devchain", "start devchain, or"}};
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct harness harness;
@@ -187,7 +188,7 @@ static void refusals_of_the_http_server_name_the_setting_to_change(void **state)
     } cases[] = {
         {401, NULL, "check rpcuser and rpcpassword"},
         {403, NULL, "check rpcallowip and rpcwhitelist"},
-        {404, NULL, "write the URL of bitcoind without a path"},
+        {404, NULL, "write the URL of Bitcoin Core without a path"},
         {500, "Work queue depth exceeded", "raise rpcthreads and rpcworkqueue"}, // litecoind 0.21
         {503, "Work queue depth exceeded", "raise rpcthreads and rpcworkqueue"},
     };
@@ -272,7 +273,7 @@ static void litecoind_in_place_of_dogecoind_is_named(void **state)
     harness_run_until(&harness, has_error);
     assert_non_null(strstr(harness_daemon_view(&harness, 0).error.text,
                            "is not on dogecoin-regtest: it requires the consensus rule \"segwit\"; "
-                           "write the URL of a dogecoind"));
+                           "write the URL of Dogecoin Core"));
     harness_clear(&harness);
 }
 
@@ -288,7 +289,7 @@ static void auxiliary_daemon_on_another_chain_is_named_as_such(void **state)
     harness_run_until(&harness, has_error);
     assert_non_null(strstr(harness_daemon_view(&harness, 0).error.text,
                            "is on the chain \"test\", but the auxiliary chain of this pool is "
-                           "dogecoin-regtest (\"regtest\"): start dogecoind on that chain"));
+                           "dogecoin-regtest (\"regtest\"): start Dogecoin Core on that chain"));
     harness_clear(&harness);
 }
 

@@ -15,7 +15,7 @@ static void cookie_path_names_the_daemon_on_an_unusual_port(void **state)
     const struct pool_daemon daemon = {.url = "http://127.0.0.1:1",
                                        .cookie_file = "/nowhere/litecoin/.cookie"};
     assert_false(trial_daemon_detect(&daemon, &found));
-    assert_non_null(strstr(found.error.text, "start litecoind"));
+    assert_non_null(strstr(found.error.text, "start Litecoin Core"));
 }
 
 int main(void)
