@@ -10,6 +10,10 @@ import { movedPage } from './settings_kinds.js';
 import { sentence } from './units.js';
 
 /** @typedef {import('./settings_kinds.js').Sources} Sources */
+/**
+ * Instructions between the fields and the buttons of a card.
+ * @typedef {{ element: HTMLElement, show: (sources: Sources, typed: Values) => void }} CardGuide
+ */
 
 /**
  * @param {{ result: string, is_saved: boolean, restarts: boolean, problem: string | null }} answer
@@ -39,7 +43,8 @@ export class SettingsCard {
         const test = make('button', { class: 'action', type: 'button' }, 'Test');
         this.buttons = make('p', { class: 'buttons' }, test,
                             make('button', { class: 'button' }, 'Save'));
-        this.form.element.append(this.buttons, this.outcome);
+        this.guide = kind.makeGuide?.();
+        this.form.element.append(this.guide?.element ?? '', this.buttons, this.outcome);
         const form = make('form', { autocomplete: 'off' }, this.form.element);
         this.parts.body.append(form);
         this.isBusy = false;
@@ -57,8 +62,9 @@ export class SettingsCard {
         const state = sources && this.form.show(
             (typed, wrong) => this.kind.state?.(sources, typed, wrong) ?? null, sources.settings.locked);
         this.card.hidden = state === null;
-        if (state === null)
+        if (sources === null || state === null)
             return;
+        this.guide?.show(sources, this.form.typed());
         this.stored = state.values;
         setTitle(this.parts, state.title);
         setLead(this.parts, state.lead);

@@ -23,6 +23,7 @@ import { PASSWORD, hasProxy, lines, valueOf } from './settings_values.js';
  * @property {(sources: Sources, typed: Values, wrong: string) => CardState | null} [state]
  * @property {(start: Start, typed: Values, wrong: string) => CardState | null} [first]
  * @property {(typed: Values, start?: Start) => Values | Promise<Values>} [body]
+ * @property {() => import('./settings_card.js').CardGuide} [makeGuide] - In Settings.
  * @property {(typed: Values, stored: Values) => string | undefined} [question] - Before saving.
  */
 
