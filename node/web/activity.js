@@ -28,7 +28,8 @@ function rateFigures(activity, now) {
         // The average outlasts a connection.
         hasStopped(activity) ? { label: 'Now', value: hashrate(0) } :
             { label: 'Last 10 minutes', value: hashrate(all),
-              note: here < all ? `${hashrate(here)} here, the rest for a fall-back pool` : undefined },
+              note: !(here < all) ? undefined :
+                  `${here > 0 ? `${hashrate(here)} here, the rest` : 'all'} for a fall-back pool` },
         { label: isNew ? 'So far' : '24 hours', value: hashrate(activity.hashrate_24h) },
         { label: 'Shares', value: count(activity.shares.accepted ?? 0) },
         { label: 'Last share', value: last === null ? 'none yet' : shortlyAgo(last, now) },
@@ -129,11 +130,10 @@ function makeBestRow({ value, part, worker, when, at, isNew }) {
 function distanceWords(best, needed) {
     if (needed === null)
         return '';
-    const block = `A block needs difficulty ${difficulty(needed)}.`;
+    const block = `A block needs difficulty ${difficulty(needed)}`;
     const times = Number((needed / best).toPrecision(2));
-    return best >= needed ? `${block} The best share has reached that.` :
-        `${block} That is ${times < 10 ? times : count(times)} times the best so far, but each ` +
-            'share has the same chance.';
+    return best >= needed ? `${block}.` :
+        `${block}, ${times < 10 ? times : count(times)} times the best so far.`;
 }
 
 export function makeBest() {

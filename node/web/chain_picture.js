@@ -1,6 +1,7 @@
 // The share-chain as a bar chart: one column per link with the link being mined at the right end,
 // and below them the coin's blocks on which the links were mined.
 import { make, partOf, rebuild, setText, syncChildren } from './dom.js';
+import { sharesOf } from './parts.js';
 import { ago, count, counted } from './units.js';
 
 const LINKS_SHOWN = 40;
@@ -22,7 +23,7 @@ const NEXT = 'next'; // the id of the column of the next link
 const LEGEND = [
     ['paid', 'paid by the pool’s next block'],
     ['waiting', 'credited, counts for later blocks'],
-    ['next', 'grains for the next link'],
+    ['next', 'shares for the next link'],
     ['found', 'also a block'],
 ];
 
@@ -69,19 +70,24 @@ function columnClass(link, { paidHeight, chosen }) {
             link.id === chosen ? 'is-chosen' : ''].filter(Boolean).join(' ');
 }
 
+/** @param {Drawn} link @returns {number} The next link lacks its own share. */
+function sizeOf(link) {
+    return link.isNext ? link.grains : sharesOf(link);
+}
+
 /** @param {Picture} picture @param {Options} options */
 function fillColumns(picture, options) {
-    const most = Math.max(1, ...picture.all.map((link) => link.grains));
+    const most = Math.max(0, ...picture.all.map(sizeOf));
     syncChildren(picture.columns, picture.all, {
         key: (link) => link.id,
         create: () => make('div', {}, make('span', { class: 'column-bar' })),
         update: (column, link) => {
             column.className = columnClass(link, options);
-            const height = `${(100 * link.grains / most).toFixed(1)}%`;
+            const height = `${(100 * sizeOf(link) / (most || 1)).toFixed(1)}%`;
             partOf(column, '.column-bar').style.height = height;
         },
     });
-    setText(picture.scale, `Tallest column: ${counted(most, 'grain')}`);
+    setText(picture.scale, most === 0 ? '' : `Tallest column: ${counted(most, 'share')}`);
 }
 
 /** @param {Drawn[]} links */
@@ -113,18 +119,18 @@ function fillStrip({ strip, all }) {
 function describe(links) {
     if (links.length === 0)
         return 'The share-chain has no link yet.';
-    const grains = links.reduce((sum, link) => sum + link.grains, 0);
+    const shares = links.reduce((sum, link) => sum + sizeOf(link), 0);
     return `The newest ${links.length} links, heights ${links[0].height} to ` +
-        `${links[links.length - 1].height}; together they include ${counted(grains, 'grain')}.`;
+        `${links[links.length - 1].height}; together they include ${counted(shares, 'share')}.`;
 }
 
 /** @param {Drawn} link @param {number} now */
 function describeLink(link, now) {
     if (link.isNext)
-        return `Next link, ${count(link.height)}: ${counted(link.grains, 'grain')} so far, after ` +
+        return `Next link, ${count(link.height)}: ${counted(sizeOf(link), 'share')} so far, after ` +
             `block ${count(link.tip_height)}`;
     const block = link.is_found_block ? ', also a block' : '';
-    return `Link ${count(link.height)}: ${counted(link.grains, 'grain')}, found ` +
+    return `Link ${count(link.height)}: ${counted(sizeOf(link), 'share')}, found ` +
         `${ago(link.time ?? 0, now)}, after block ${count(link.tip_height)}${block}`;
 }
 
@@ -140,7 +146,7 @@ function showReadout(picture) {
     const link = all.find((each) => each.id === pointed) ??
         all.findLast((each) => !each.isNext);
     setText(picture.readout, link ? describeLink(link, now) :
-        'No link yet. A connected miner will find the first one.');
+        'No link yet.');
 }
 
 /** @param {Picture} picture @param {Drawn[]} links - Oldest first. @param {Options} options */

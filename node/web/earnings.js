@@ -1,5 +1,5 @@
-// What mining for an address earns: the state of its workers, figures and odds, for the overview
-// and for the page of the address. The node computes all numbers (docs/api-reference.md, Address).
+// What mining for an address earns: the state of its workers, figures and odds, for the overview,
+// the address's page and Payments. The node computes all numbers (docs/api-reference.md, Address).
 //
 // An average per day suggests daily payments. While a payment is more than RARE_S away, the figures
 // are its chance and its size instead.
@@ -86,13 +86,20 @@ function isMining({ workers_mining: mining, credited }) {
     return mining > 0 || credited.is_elsewhere;
 }
 
+/** @param {Api['Address']} miner @returns {boolean} Whether a fall-back pool gets all its work. */
+export function isAtFallBack({ workers_mining: mining, earnings }) {
+    return mining > 0 && earnings.split_hashrate > 0 && !(earnings.hashrate > 0) &&
+        earnings.solo === null;
+}
+
 /**
  * @param {Api['Address']} miner
  * @param {number} now - The node's clock, in seconds.
  * @returns {Sentence} Whether its workers mine.
  */
-export function stateOf({ is_known_here: isKnown, last_share_at: last, workers_mining: mining,
-                          workers_away: away, workers_silent: silent, address, credited }, now) {
+export function stateOf(miner, now) {
+    const { is_known_here: isKnown, last_share_at: last, workers_mining: mining, workers_away: away,
+            workers_silent: silent, address, credited } = miner;
     const all = mining + away + silent;
     const recorded = `last recorded share ${ago(credited.last_share_at ?? 0, now)}`;
     if (all === 0 && credited.is_elsewhere)
@@ -108,7 +115,8 @@ export function stateOf({ is_known_here: isKnown, last_share_at: last, workers_m
         return { tone: 'bad', text: `Not mining here: ${share}.`,
                  advice: ' Check the power and network of your miner.' };
     const words = workersWords(mining, all);
-    return { tone: mining < all ? 'warn' : 'ok', text: `${words} mining here; ${share}.`,
+    const where = isAtFallBack(miner) ? 'at the fall-back pool' : 'here';
+    return { tone: mining < all ? 'warn' : 'ok', text: `${words} mining ${where}; ${share}.`,
              link: { words, href: `#/miners?address=${encodeURIComponent(address ?? '')}` } };
 }
 
@@ -214,7 +222,7 @@ function gainFigures({ times_solo: times, solo_wait_s: wait }) {
     const rounded = Number(times.toPrecision(2));
     return [{ label: 'The pool pays you',
               value: `${rounded < 10 ? rounded : count(rounded)} times as often`,
-              note: `as solo mining, with its average wait of ${average(wait)}` }];
+              note: `as solo (every ${average(wait)})` }];
 }
 
 /**
@@ -256,9 +264,8 @@ function rareWords(miner) {
     if (prospects.length === 0 || !sats || soonest(prospects).wait_s <= RARE_S)
         return '';
     const value = worth(sats, auxSats);
-    return `On average, a payment comes every ${waitWords(prospects)}. Spread evenly, that would ` +
-        `be ${bothCoins(sats, auxSats)}${value === '' ? '' : ` (${value})`} a day.` +
-        (prospects[0].work_part > 0.5 ? ' A larger pool pays more often.' : '');
+    return `On average, a payment comes every ${waitWords(prospects)}: that is ` +
+        `${bothCoins(sats, auxSats)}${value === '' ? '' : ` (${value})`} a day.`;
 }
 
 /** @param {Api['Address']['earnings']} earnings @returns {string} For a mix of solo and pool. */
@@ -268,33 +275,36 @@ function soloWords({ solo, hashrate: shared }) {
         `within a year: ${chance(solo.block_chance_year ?? 0)}.`;
 }
 
-/** @param {Api['Address']['earnings']} earnings @returns {string} The part of another pool. */
-function splitWords({ split_hashrate: there, split_sats_per_day: sats, hashrate: shared, solo }) {
+/** @param {Api['Address']} miner @returns {string} The part of another pool; may be empty. */
+export function splitWords(miner) {
+    const { split_hashrate: there, split_sats_per_day: sats, hashrate: shared, solo } = miner.earnings;
+    if (isAtFallBack(miner))
+        return 'Your fall-back pool gets all your work now, and pays for it itself.';
     const here = hashrate(shared + (solo?.hashrate ?? 0));
-    return !(there > 0) ? '' : `Income and odds count only the ${here} that works here. ` +
-        `A fall-back pool gets ${hashrate(there)} and pays for that itself` +
-        `${sats ? `: ${roughly(sats)} a day, if it mines this coin without a fee` : ''}.`;
+    return !isMining(miner) || !(there > 0) ? '' : `Income and odds count only the ${here} mined ` +
+        `here. Your fall-back pool pays for the other ${hashrate(there)}` +
+        `${sats ? `: ${roughly(sats)} a day on this coin, before fees` : ''}.`;
 }
 
 /** @param {Api['Address']} miner @returns {string} The footnote to its figures; may be empty. */
 export function oddsWords(miner) {
     return !isMining(miner) ? '' :
-        [rareWords(miner), soloWords(miner.earnings), splitWords(miner.earnings)]
-            .filter(Boolean).join(' ');
+        [rareWords(miner), soloWords(miner.earnings), splitWords(miner)].filter(Boolean).join(' ');
 }
 
 /** @param {Api['Address']} miner @returns {string} The chance of its own workers; may be empty. */
 export function findingWords({ workers_mining: mining, earnings }) {
     const { block_chance_year: year, solo } = earnings;
     return mining === 0 || solo !== null || !year || year > CERTAIN ? '' :
-        `Chance that your own workers find a block within a year: ${chance(year)}.`;
+        `Your chance to find a block within a year: ${chance(year)}.`;
 }
 
 /** @param {Api['Status']} status @returns {string} What a new miner can expect; may be empty. */
-export function newcomerWords({ income }) {
+export function newcomerWords({ income, job }) {
     const { first_payment_s: wait, sats_per_day: sats } = income;
-    const first = wait === null ? '' : `A new miner waits about ${average(wait)} for its first ` +
-        'payment; small miners wait longer. ';
-    return sats === null ? '' : `${first}On average, ${hashrate(income.hashrate).replace('.00', '')} ` +
-        `earns ${bothCoins(sats, income.aux_sats_per_day)} a day, paid when the pool finds a block.`;
+    // The blocks of a node that is alone pay a newcomer nothing.
+    const first = wait === null || job?.is_alone ? ', paid only when a block is found.' :
+        `. The first payment takes about ${average(wait)}, or longer for a small miner.`;
+    return sats === null ? '' : `On average, ${hashrate(income.hashrate).replace('.00', '')} ` +
+        `earns ${bothCoins(sats, income.aux_sats_per_day)} a day${first}`;
 }

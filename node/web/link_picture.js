@@ -1,7 +1,7 @@
 // The content of a link: a square for each grain in the colour of its miner, a legend of the
 // miners, and a table of the grains. Grains and miners link to their pages.
 import { make, rebuild, syncChildren } from './dom.js';
-import { minerLink, payeeCell, setLead, setTitle, shareLink } from './parts.js';
+import { minerLink, payeeCell, setLead, setTitle, shareLink, sharesOf } from './parts.js';
 import { fillTable, makeTable } from './table.js';
 import { ago, bareAddress, count, counted, difficulty, percent } from './units.js';
 
@@ -13,7 +13,7 @@ const COLOURS = 6;
 
 /** @type {Column<Grain>[]} */
 const grainColumns = [
-    { label: 'Grain', kind: 'wide', cell: ({ id }) => ({ mainId: id, href: shareLink(id) }) },
+    { label: 'Share', kind: 'wide', cell: ({ id }) => ({ mainId: id, href: shareLink(id) }) },
     { label: 'Found by', kind: 'wide', cell: (grain) => payeeCell(grain) },
     { label: 'Work', kind: 'number', cell: ({ weight }) => ({
         main: `${difficulty(Number(weight))} hashes` }) },
@@ -24,7 +24,7 @@ export function makeLink(parent) {
     const squares = make('div', { class: 'grains', role: 'img', 'aria-label': 'Loading' });
     const miners = make('ul', { class: 'legend of-miners' });
     const own = make('a', {}, 'All details of this link');
-    const table = makeTable('Grains of the link', grainColumns);
+    const table = makeTable('Shares of the link', grainColumns);
     const details = make('details', {}, make('summary', {}, 'Show as table'), table.table);
     own.hidden = details.hidden = true;
     const view = { squares, miners, own, table, details, grains: /** @type {Grain[]} */ ([]) };
@@ -70,7 +70,7 @@ function* minerChildren({ address, part, colour }) {
 
 /** @param {Grain[]} grains @param {Miner[]} miners */
 function describe(grains, miners) {
-    return grains.length === 0 ? 'No grains' : `${counted(grains.length, 'grain')} by work: ` +
+    return grains.length === 0 ? 'No other shares' : `${counted(grains.length, 'other share')} by work: ` +
         miners.map(({ address, part }) =>
             `${address ?? 'script without an address'} ${percent(part)}`).join(', ');
 }
@@ -87,9 +87,8 @@ export function fillLink(view, card, document_, { now, isNewest }) {
     const colours = new Map(miners.map(({ address, colour }) => [address, colour]));
     setTitle(card, `Inside link ${count(document_.height)}` +
         (isNewest ? ', the newest' : ''));
-    setLead(card, `${counted(grains.length, 'grain')}, found ${ago(document_.time, now)}.` +
-        (grains.length === 0 ? '' : ' Each square is a grain, coloured by miner. Select one for ' +
-            'details.'));
+    setLead(card, `${counted(sharesOf({ grains: grains.length }), 'share')}: the link itself, found ` +
+        `${ago(document_.time, now)}${grains.length === 0 ? '' : ', and these, coloured by miner'}.`);
     rebuild(view.squares, grains.map(({ id, address }) => ({
         id, colour: colours.get(address) ?? COLOURS })), (all) => all.map(({ id, colour }) =>
                 make('span', { class: `grain is-colour-${colour}`, title: id })));

@@ -149,8 +149,8 @@ function lostColumnsOf(money) {
  * @returns {(losses: Pick<Api['Blocks'], 'lost' | 'lost_total'> | null, now: number) => void}
  */
 function makeLost(root, id, money) {
-    const card = makeCard(id, '', 'These blocks are not in the chain, and pay nothing. Every ' +
-        'pool loses a race now and then. A fault lies with the finder’s node, full node or lender.');
+    const card = makeCard(id, '', 'They pay nothing. A lost race is bad luck; a fault lies with ' +
+        'the finder’s node, full node or lender.');
     const place = makeTablePlace(card.body, 'Lost blocks', lostColumnsOf(money));
     root.append(card.card);
     return (losses, now) => {
@@ -193,9 +193,8 @@ function makeAux(root) {
     const place = makeTablePlace(card.body, 'Blocks of the second coin found by miners of this ' +
         'node', blockColumnsOf(AUX_MONEY));
     const pager = makePager(card.body, 'aux', 'Pages of blocks of the second coin');
-    const lost = makeCard('unseen', '', 'Shares of these addresses prove blocks that the ' +
-        'full node of this node never received. Single ones can get lost. If there are ' +
-        'many, the nodes that these miners use withhold blocks or have a broken full node.');
+    const lost = makeCard('unseen', '', 'Shares of these addresses prove blocks that your full node ' +
+        'never received. If there are many, their nodes are broken or withhold blocks.');
     const unseen = makeTablePlace(lost.body, 'Blocks that never arrived', unseenColumns);
     root.append(card.card, lost.card);
     return ({ blocks: found, auxHistory }, context) => {
@@ -215,9 +214,7 @@ function makeAux(root) {
 }
 
 function maturityWords() {
-    return `A new block is mature after ${count(blocksIn(100))} confirmations: its coins can be ` +
-        'spent. Luck above 100 % means that the block took less work than average. Single blocks ' +
-        'vary widely.';
+    return `Spendable after ${count(blocksIn(100))} confirmations. Luck above 100 % is good.`;
 }
 
 /** @type {Page} */
@@ -234,7 +231,7 @@ export const blocks = {
         const figures = makeFigures('Luck', 'of-three');
         const pool = makeCard('pool-blocks', '');
         const list = makeFold('blocks', '');
-        const next = makeCard('template', 'The block being mined');
+        const next = makeFold('template', 'The block being mined');
         const facts = makeFacts();
         next.body.append(facts);
         root.append(figures, pool.card);
@@ -251,7 +248,7 @@ export const blocks = {
                                          poolColumnsOf(OWN_MONEY).concat(luckColumn));
         const poolPager = makePager(pool.body, 'pool', 'Pages of blocks of the whole pool');
         return (documents) => {
-            setLead(pool, maturityWords());
+            setLead(pool, documents.history?.blocks.length ? maturityWords() : '');
             const now = context.now();
             showAux(documents, context);
             showAuxPool(documents, context);
@@ -265,8 +262,9 @@ export const blocks = {
             figures.hidden = !documents.luck?.spans.some(({ found }) => found > 0);
             showProblem(next, context.problem('template'));
             const template = documents.template?.template ?? null;
+            setText(next.note, template === null ? 'none' : count(template.height));
             fillFacts(facts, template === null ? [{ label: 'Block', tone: 'idle',
-                words: 'no work yet' }] :
+                words: 'none for this pool yet' }] :
                 templateRows(template, documents.status));
             showProblem(pool, context.problem(pathAt(HISTORY, context.places, 'pool')));
             if (documents.history !== null) {

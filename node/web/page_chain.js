@@ -4,7 +4,7 @@ import { fillPicture, makePicture } from './chain_picture.js';
 import { make } from './dom.js';
 import { fillLink, makeLink } from './link_picture.js';
 import { fillPager, makePager, pathAt } from './pager.js';
-import { fillFigures, makeCard, makeFigures, linkLink, payeeCell, setLead, showProblem }
+import { fillFigures, makeCard, makeFigures, linkLink, payeeCell, setLead, sharesOf, showProblem }
     from './parts.js';
 import { fillPlace, makeTablePlace } from './table.js';
 import { ago, count, counted, duration, hashrate } from './units.js';
@@ -14,17 +14,14 @@ const LIST = 'links?limit=12';
 /** @typedef {Api['Links']['links'][number]} Link */
 
 const STEPS = [
-    ['Share', 'Proof of work: a hash below the target that the node gave the miner.'],
-    ['Grain', 'A harder share. Every node checks and stores it as a receipt for work.'],
-    ['Link', 'A still harder share. It includes all grains found since the previous link and ' +
-        'credits them to their miners.'],
-    ['Block', 'A share hard enough for the coin’s own chain. It pays all miners for the work ' +
-        'credited at least six blocks of the coin earlier, or sixty if they take one minute.'],
+    ['Share', 'Your miner’s proof of work.'],
+    ['Recorded share', 'A harder share, also called a grain. Every node checks and stores it.'],
+    ['Link', 'A still harder share. It adds the latest recorded shares to the share-chain.'],
+    ['Block', 'A share hard enough for the coin’s own chain. It pays for recent shares (PPLNS).'],
 ];
 
-const DRAWN = 'A block has room for a limited number of payouts. Large miners get their exact ' +
-    'part from every block. The remaining payouts are drawn by lot among small miners; more work ' +
-    'means a higher chance. Over many blocks, every miner receives its part.';
+const DRAWN = 'Every block pays large miners their exact part. Small miners are drawn by lot, and ' +
+    'get the same on average.';
 
 function makeSteps() {
     return make('ol', { class: 'ladder' }, ...STEPS.map(([name, text]) => make('li', {},
@@ -37,7 +34,7 @@ const linkColumns = [
         main: count(link.height), href: linkLink(link.id) }) },
     { label: 'Found', kind: 'text', cell: (link) => ({
         main: ago(link.time, link.now), time: link.time }) },
-    { label: 'Grains', kind: 'number', cell: (link) => ({ main: count(link.grains) }) },
+    { label: 'Shares', kind: 'number', cell: (link) => ({ main: count(sharesOf(link)) }) },
     { label: 'After block', kind: 'number', isMinor: true, cell: (link) => ({
         main: count(link.tip_height), note: link.is_found_block ? 'also a block' : '' }) },
     { label: 'Found by', kind: 'wide', isMinor: true, cell: (link) => payeeCell(link) },
@@ -51,16 +48,16 @@ function spacingOf(links) {
 
 /** @param {Shown} documents @param {number} now @returns {Figure[]} */
 function figures({ status, links }, now) {
-    const { tip } = status;
+    const { tip, income: { pool_hashrate: rate } } = status;
     const spacing = links === null || links.links.length === 0 ? null : spacingOf(links.links);
     return [
         { label: 'Newest link', value: count(tip.height),
           note: tip.height === 0 ? 'none yet' : `found ${ago(tip.time, now)}` },
         { label: 'Time between links', value: spacing === null ? 'unknown' : duration(spacing),
           note: 'average of the newest links' },
-        { label: 'For the next link', value: counted(status.job?.grains ?? 0, 'grain'),
+        { label: 'For the next link', value: counted(status.job?.grains ?? 0, 'share'),
           note: `${counted(status.counts.shares_loose, 'share')} not yet credited` },
-        { label: 'Pool hashrate', value: hashrate(status.income.pool_hashrate),
+        { label: 'Pool hashrate', value: rate > 0 ? hashrate(rate) : 'not measured yet',
           note: 'all nodes together' },
     ];
 }
@@ -87,14 +84,13 @@ export const chain = {
 
     make(root, context) {
         const top = makeFigures('At a glance');
-        const map = makeCard('picture', 'Newest links', 'Each column is a link, the newest on ' +
-            'the right. Its height is the number of grains. The strip below shows the coin’s ' +
-            'blocks. Select a column for details.');
+        const map = makeCard('picture', 'Newest links', 'One column per link, above the coin’s blocks.');
         const inside = makeCard('inside', 'Inside a link');
         const list = makeCard('links', 'All links');
         const steps = makeCard('steps', 'From share to payout');
         steps.body.append(makeSteps(), make('p', { class: 'after exactness' }, DRAWN));
-        root.append(top, map.card, inside.card, steps.card, list.card);
+        root.append(make('p', { class: 'lead' }, 'The pool records its shares in batches, called links.'),
+                    top, map.card, inside.card, steps.card, list.card);
         const picture = makePicture(map.body, (id) => { location.hash = linkLink(id); });
         const link = makeLink(inside.body);
         const place = makeTablePlace(list.body, 'Links of the share-chain', linkColumns);

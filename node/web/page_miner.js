@@ -1,22 +1,21 @@
 // The page of one payout address: its workers, its payouts so far and what it can expect.
 import { activityPathOf, hasStopped, makeBest } from './activity.js';
 import { make, rebuild, setText } from './dom.js';
-import { blocksWords, earningFigures, findingWords, oddsWords, pathOf, paymentsPathOf, powerPathOf,
-         stateOf, workFigures } from './earnings.js';
+import { earningFigures, findingWords, pathOf, paymentsPathOf, powerPathOf, splitWords, stateOf,
+         workFigures } from './earnings.js';
 import { followActions, makeOutcome } from './forms.js';
 import { makeHistory } from './history_chart.js';
 import { rejectionWords } from './page_miners.js';
 import { fillPager, makePager, pathAt } from './pager.js';
 import { blockLink, fateOf, fillFigures, fillVerdict, isPaid, makeCard, makeFigures, makeFold,
-         makeLookup, makeVerdict, paidCell, setLead, setTitle, shareLink, showProblem, troubleOf }
-    from './parts.js';
+         makeLookup, makeVerdict, paidCell, paymentsLink, setLead, setTitle, shareLink, showProblem,
+         troubleOf } from './parts.js';
 import { makePower } from './power.js';
 import { setMessage } from './remedies.js';
 import { hasRole } from './roles.js';
 import { subscriptionWords } from './settings_notifications.js';
 import { fillPlace, makeTablePlace } from './table.js';
-import { ago, AUX_MONEY, count, counted, epochWords, explorerLink, OWN_MONEY, percent, roughly,
-         sentence } from './units.js';
+import { ago, AUX_MONEY, count, explorerLink, OWN_MONEY, percent } from './units.js';
 import { fillWorkers, makeWorkers, removalDeed } from './workers.js';
 
 const ROWS_SHOWN = 6;
@@ -50,23 +49,6 @@ function stateOfMiner(documents, miner, now) {
 function shareFigures(miner) {
     return !miner.is_known_here ? [] : [{ label: 'Shares', note: rejectionWords(miner),
                                           value: `${count(miner.shares.accepted ?? 0)} accepted` }];
-}
-
-/**
- * Explains the payout: exact, or drawn for small miners. is_exact is null if neither applies.
- * @param {Api['Address']} miner
- */
-function payoutWords({ window, is_exact: isExact, next_block_sats: sats, explanation, earnings }) {
-    const { payment } = earnings;
-    if (isExact === null || payment === null)
-        return sentence(explanation);
-    const part = `You have ${percent(window.part)} of the pool’s recent work`;
-    if (isExact)
-        return `${part}. If the pool finds a block now, it pays you exactly that part: ` +
-            `${roughly(Number(sats))}.`;
-    return `${part}, which is less than the smallest payout. Therefore ` +
-        `${blocksWords(payment)}, chosen by chance, pays you about ${roughly(payment.sats)}. ` +
-        'On average this equals your part.';
 }
 
 /** @typedef {Api['Address']['paid'][number] & { money: import('./units.js').Money }} Paid */
@@ -106,8 +88,7 @@ function paidRows({ paid, aux }, now) {
 const auxColumns = [
     { label: 'Address', kind: 'wide', cell: ({ address, script }) => ({
         mainId: address ?? script,
-        href: address === null ? undefined :
-            `#/payments/${encodeURIComponent(address)}?coin=aux` }) },
+        href: address === null ? undefined : `${paymentsLink(address)}?coin=aux` }) },
     { label: 'Part of your work', kind: 'number', cell: ({ part }) => ({
         main: percent(part), bar: part }) },
     { label: 'Pool’s next block', kind: 'number', cell: (row) => ({
@@ -136,39 +117,21 @@ function makeParts(root, address) {
         verdict: makeVerdict('verdict'),
         figures: makeFigures('At a glance', 'of-three'),
         odds: make('p', { class: 'after', id: 'odds' }),
-        next: makeCard('expected', 'Your payout'),
         aux: makeCard('aux', ''),
         power: makeCard('power', 'Power'),
-        chart: makeCard('history', 'Your hashrate here'),
+        chart: makeCard('history', 'Hashrate of your workers'),
         workers: makeCard('workers', 'Workers'),
-        shares: makeFold('shares', 'Your recorded work', 'Your large shares, checked and stored ' +
-            'by every node of the pool. They decide your payouts.'),
-        paid: makeCard('paid', 'Blocks that paid you', 'Each block pays you directly. Its coins ' +
-            'can be spent when it is mature.'),
+        shares: makeFold('shares', 'Your recorded shares',
+                         'Only your hardest shares are recorded. They decide your payouts.'),
+        paid: makeCard('paid', 'Blocks that paid you'),
         more: make('p', { class: 'links' },
-            make('a', { href: `#/payments/${encodeURIComponent(address)}` },
-                 'All payments and files for tax records'),
+            make('a', { href: paymentsLink(address) }, 'Payments and tax file'),
             make('a', { href: `#/history/${encodeURIComponent(address)}` }, 'History'), explorer),
     };
-    root.append(parts.whole, parts.verdict, parts.figures, parts.odds, parts.workers.card,
-                parts.power.card, parts.chart.card, parts.paid.card, parts.next.card,
-                parts.aux.card, parts.best.card, parts.shares.card, parts.more, parts.lookup);
+    root.append(parts.whole, parts.verdict, parts.figures, parts.odds, parts.more,
+                parts.workers.card, parts.power.card, parts.chart.card, parts.paid.card,
+                parts.aux.card, parts.best.card, parts.shares.card, parts.lookup);
     return parts;
-}
-
-/** @param {Api['Address']} miner */
-function pendingWords({ pending, window, paid }) {
-    const credited = Number(pending.credited);
-    const total = credited + Number(window.weight);
-    const loose = pending.loose_count === 0 ? '' :
-        ` Waiting to be counted: ${counted(pending.loose_count, 'new share')}.`;
-    if (!(total > 0) && paid.some(isPaid))
-        return `All earlier work of this address has been paid.${loose}`;
-    if (!(total > 0))
-        return 'No work is recorded for this address yet. A small miner can need hours for its ' +
-            `first record.${loose}`;
-    return credited === 0 ? loose.trim() : 'Your latest work is recorded, too. New work counts for ' +
-        `payouts after ${epochWords()}.${loose}`;
 }
 
 /**
@@ -185,8 +148,8 @@ function makeAux(card) {
         if (aux === undefined)
             return;
         setTitle(card, `Your payout in ${AUX_MONEY.chain()}`);
-        setLead(card, aux.addresses.length === 0 ? '' : 'Your work also pays the addresses ' +
-            'below. If one is not yours, leave the node that you mine at.');
+        setLead(card, aux.addresses.length === 0 ? '' :
+            'If an address is not yours, leave the node that you mine at.');
         setMessage(advice, aux.advice ?? '');
         advice.hidden = aux.advice === null;
         fillPlace(place, aux.addresses, { key: (each) => each.script, empty: '' });
@@ -219,7 +182,7 @@ function makeWorkersPart({ workers: card, verdict: words }, address) {
         fillVerdict(words, stateOfMiner(documents, miner_, options.now));
         fillWorkers(list, workers.map((worker) => ({ ...worker, address: owner })),
                     { ...options, empty: 'No workers yet.' });
-        setText(all, `All ${count(total)} workers, with search and groups`);
+        setText(all, `All ${count(total)} workers`);
         more.hidden = workers.length === total;
     };
 }
@@ -235,9 +198,6 @@ export const miner = {
 
     make(root, context) {
         const parts = makeParts(root, context.parameter);
-        const exact = make('p', { class: 'exactness' });
-        const pending = make('p', { class: 'after' });
-        parts.next.body.append(exact, pending);
         const showHistory = makeHistory(parts.chart.body, ['hour', 'day', 'week']);
         const showWorkers = makeWorkersPart(parts, context.parameter);
         const showPower = makePower(parts.power);
@@ -255,7 +215,7 @@ export const miner = {
         const pager = makePager(parts.shares.body, 'shares', 'Pages of recorded shares');
         return (documents) => {
             const now = context.now();
-            showProblem(parts.next, context.problem(pathOf(context.parameter)));
+            showProblem({ card: root }, context.problem(pathOf(context.parameter)));
             parts.shares.card.hidden = !documents.shares?.shares.length;
             if (documents.shares !== null) {
                 fillPlace(shares, documents.shares.shares.map((each) => ({ ...each, now })), {
@@ -273,9 +233,7 @@ export const miner = {
             fillFigures(parts.figures, [...earningFigures(last, documents.payments, now),
                                         ...workFigures(last, documents.status),
                                         ...shareFigures(last)]);
-            setText(parts.odds, `${oddsWords(last)} ${findingWords(last)}`.trim());
-            setText(exact, payoutWords(last));
-            setText(pending, pendingWords(last));
+            setText(parts.odds, `${splitWords(last)} ${findingWords(last)}`.trim());
             if (documents.activity !== null) {
                 showHistory(documents.activity.history, documents.activity.now,
                             hasStopped(documents.activity));

@@ -325,12 +325,10 @@ export const miners = {
 
     make(root, context) {
         const workers = makeWorkersCard(context);
-        const byAddress = makeFold('addresses', 'Payout addresses',
-            'Open an address to see its payouts.');
+        const byAddress = makeFold('addresses', 'Payout addresses');
         byAddress.card.open = context.places.has('addresses');
         const connections = makeConnections(context);
-        const refused = makeCard('refused', 'Refused miners',
-            'These miners got no work for this pool. Each row gives the reason.');
+        const refused = makeCard('refused', 'Refused miners', 'They got no work for this pool.');
         const bans = makeBans();
         const connect = makeConnect();
         const outcome = makeOutcome();

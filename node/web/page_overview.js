@@ -7,7 +7,7 @@ import { ADDRESSES_PATH, earningFigures, newcomerWords, oddsWords, pathOf, payme
 import { makeHealth, recentRefusals } from './health.js';
 import { fillNotified, makeNotified } from './notified.js';
 import { fillFigures, fillVerdict, makeCard, makeFigures, makeLookup, makeVerdict, minerLink,
-         onlyAddress, ownerAddress, setLead, troubleOf } from './parts.js';
+         onlyAddress, ownerAddress, paymentsLink, setLead, troubleOf } from './parts.js';
 import { makePool, poolDocuments } from './pool_life.js';
 import { messageWords, setMessage } from './remedies.js';
 import { ago, sentence } from './units.js';
@@ -93,8 +93,9 @@ function makeOwn() {
     const { card, body } = makeCard('own', 'Your earnings');
     const [verdict, figures, lookup] = [makeVerdict(), makeFigures('Your earnings'), makeLookup()];
     const words = make('p', { class: 'after', id: 'odds' });
-    const link = make('a', {}, 'Payments and details');
-    const more = make('p', { class: 'after' }, link);
+    const link = make('a', {}, 'Payments and tax file');
+    const details = make('a', {}, 'Details');
+    const more = make('p', { class: 'after links' }, link, details);
     body.append(verdict, figures, lookup, words, more);
     /** @param {Shown} documents @param {number} now */
     const show = (documents, now) => {
@@ -104,8 +105,9 @@ function makeOwn() {
         figures.hidden = more.hidden = !isKnown;
         // Before the first miner, the form above asks for the address.
         lookup.hidden = isKnown || documents.addresses?.total === 0;
-        setMessage(words, miner === null || shown.length === 0 ? newcomerWords(status) :
-            `${oddsWords(miner)} ${miner.aux?.advice ?? ''}`.trim());
+        const odds = miner === null ? '' : oddsWords(miner);
+        setMessage(words, shown.length === 0 ? odds || newcomerWords(status) :
+            `${odds} ${miner?.aux?.advice ?? ''}`.trim());
         card.hidden = figures.hidden && lookup.hidden && words.textContent === '';
         // The headline is about the only address already.
         verdict.hidden = miner === null || miner.address === onlyAddress(documents);
@@ -116,7 +118,8 @@ function makeOwn() {
         fillVerdict(verdict, { tone: tone === 'ok' && troubleOf(documents) !== null ? 'warn' : tone,
                                text: text + advice, link: workers });
         fillFigures(figures, shown);
-        link.setAttribute('href', minerLink(miner.address) ?? '#/miners');
+        link.setAttribute('href', paymentsLink(miner.address ?? ''));
+        details.setAttribute('href', minerLink(miner.address) ?? '#/miners');
     };
     return { card, show };
 }
@@ -129,7 +132,7 @@ function makeHistory() {
     /** @param {Shown} documents @param {number} now */
     const show = ({ notified, addresses }, now) => {
         // Their amounts are sums, unlike those under "Your earnings".
-        setLead(parts, (addresses?.total ?? 0) > 1 ? 'For all addresses of this node together.' : '');
+        setLead(parts, (addresses?.total ?? 0) > 1 ? 'For all addresses of this node.' : '');
         card.hidden = !notified?.entries.length;
         fillNotified(list, notified?.entries ?? [], now);
     };

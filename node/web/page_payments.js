@@ -1,10 +1,14 @@
-// All payments to one address, with sums by period and files for spreadsheets, and statements that
-// divide a sum among its workers.
+// The Payments tab: the next payout of one address, its past payments with sums by period, the file
+// for tax records, and statements that divide a sum among its workers. Without an address in the
+// page address it is about the owner's, or asks for one.
+import { choicePathOf, makeAddressChoice } from './address_choice.js';
 import { make, partOf, rebuild, setText, setTone } from './dom.js';
+import { ADDRESSES_PATH, pathOf as minerPathOf } from './earnings.js';
 import { makeField, makeOutcome } from './forms.js';
+import { makeNextPayout } from './next_payout.js';
 import { fillPager, makePager, pathAt } from './pager.js';
-import { blockLink, fateOf, makeCard, makeChoice, makeFold, makeLookup, markChoice, minerLink,
-         paidCell, setLead, setTitle, showProblem } from './parts.js';
+import { blockLink, fateOf, makeCard, makeChoice, makeFold, markChoice, minerLink, ownerAddress,
+         paidCell, paymentsLink, setLead, setTitle, showProblem } from './parts.js';
 import { setMessage } from './remedies.js';
 import { fillPlace, makeTablePlace } from './table.js';
 import { ago, AUX_MONEY, count, counted, difficulty, earlierMoney, OWN_MONEY, percent, sentence }
@@ -18,6 +22,7 @@ const PERIODS = [['month', 'Months'], ['year', 'Years'], ['day', 'Days']];
 const REVOKE_MS = 60000;
 
 /** @typedef {{ money: import('./units.js').Money }} Paid */
+/** @typedef {{ address: string, places: URLSearchParams }} Chosen - What the page shows now. */
 
 /**
  * @param {string} address
@@ -127,7 +132,7 @@ function makeQuery(fields, deeds) {
 /** @type {Column<Api['Payments']['sums'][number] & Paid & { index: number }>[]} */
 const sumColumns = [
     { label: 'Period', kind: 'text', cell: ({ period }) => ({ main: period }) },
-    { label: 'Payments', kind: 'number', cell: ({ payments: number }) => ({
+    { label: 'Payments', kind: 'number', isMinor: true, cell: ({ payments: number }) => ({
         main: count(number) }) },
     { label: 'Amount', kind: 'number', cell: (sum) => paidCell(sum.money, sum) },
 ];
@@ -164,27 +169,21 @@ function sumRows(payments) {
         .sort((a, b) => b.period.localeCompare(a.period));
 }
 
-/** @param {Api['Payments']} payments @returns {string[]} Why sums may be incomplete. */
-function notesOf({ gaps, notes }) {
-    return [...gaps, ...notes, { text: zoneWords() }].map(({ text }) => text).filter(Boolean);
-}
-
 /** @type {Column<Api['Payments']['related'][number]>[]} */
 const relatedColumns = [
     { label: 'Address', kind: 'wide', cell: ({ address, script, ...paid }) => ({
         mainId: address ?? script, href: address === null ? undefined :
-            `#/payments/${encodeURIComponent(address)}?${new URLSearchParams(coinOf(paid))}` }) },
+            `${paymentsLink(address)}?${new URLSearchParams(coinOf(paid))}` }) },
     { label: 'Payments', kind: 'number', cell: ({ total }) => ({
         main: total === null ? 'see its page' : count(total) }) },
 ];
 
 /** @type {Column<Api['Payments']['payments'][number] & Paid & Now & { isEarlier: boolean }>[]} */
 const paymentColumns = [
-    { label: 'Block', kind: 'number', cell: ({ height, id, isEarlier }) => ({
-        main: count(height), href: isEarlier ? undefined : blockLink(id) }) },
-    { label: 'Found', kind: 'text', cell: ({ found_at: at, now }) => ({
-        main: ago(at, now), time: at }) },
-    { label: 'State', kind: 'text', cell: (payment) => (payment.isEarlier ?
+    { label: 'Block', kind: 'number', cell: ({ height, id, isEarlier, found_at: at, now }) => ({
+        main: count(height), href: isEarlier ? undefined : blockLink(id), note: ago(at, now),
+        noteTime: at }) },
+    { label: 'State', kind: 'text', isMinor: true, cell: (payment) => (payment.isEarlier ?
         { main: 'recorded', note: 'in an earlier pool' } : fateOf({ fate: null, ...payment })) },
     { label: 'Amount', kind: 'number', cell: (payment) => paidCell(payment.money, payment) },
 ];
@@ -196,14 +195,14 @@ function showNotes(place, texts) {
 
 /**
  * Saves the file of payments, and shows its notes: that of a tax program has no rows for them.
- * @param {Context} context
+ * @param {Chosen} chosen
  * @param {Values} values
  * @param {HTMLElement} outcome
  * @param {HTMLElement} notes
  */
-async function downloadPayments({ parameter, places }, values, outcome, notes) {
+async function downloadPayments({ address, places }, values, outcome, notes) {
     showNotes(notes, []);
-    const answer = await request(pathOf(parameter, 'payments/file', {
+    const answer = await request(pathOf(address, 'payments/file', {
         ...values, zone: zone(), ...chosenCoin(places) }), outcome);
     if (answer === null)
         return;
@@ -215,12 +214,9 @@ async function downloadPayments({ parameter, places }, values, outcome, notes) {
     showNotes(notes, file.notes.map(({ text }) => `Note on this file: ${text}`));
 }
 
-/** @param {Context} context */
-function makeFileCard(context) {
-    const card = makeCard('payments-file', 'File for tax records', 'A CSV file with date, block, ' +
-        'hash, amount, address and transaction id of each payment, for a spreadsheet or a tax ' +
-        'program. A price adds the value. For several prices, write each after the date from ' +
-        'which it applies: 2026-01 61000.00 2026-02 58000.00.');
+/** @param {Chosen} chosen */
+function makeFileCard(chosen) {
+    const card = makeFold('payments-file', 'Tax file');
     const hint = make('p', { class: 'after', hidden: '' });
     const notes = make('div', { role: 'status' });
     const form = makeQuery([
@@ -228,12 +224,13 @@ function makeFileCard(context) {
         { name: 'price', label: 'Price of one coin (optional)', optional: true },
         { name: 'aux_price', label: 'Price of the second coin (optional)', optional: true },
         { name: 'format', label: 'Format', options: FORMATS, value: usualFormat() },
-    ], { 'Download CSV': (values, outcome) => downloadPayments(context, values, outcome, notes) });
+    ], { 'Download CSV': (values, outcome) => downloadPayments(chosen, values, outcome, notes) });
     form.addEventListener('change', () => {
         setText(hint, IMPORT_HINTS[String(new FormData(form).get('format'))]?.() ?? '');
         hint.hidden = hint.textContent === '';
     });
-    card.body.append(form, hint, notes);
+    card.body.append(form, hint, notes, make('p', { class: 'after' },
+        'For a price per month, write: 2026-01 610.00 2026-02 580.00'));
     return card;
 }
 
@@ -253,11 +250,9 @@ function labelPrices({ body }, payments) {
 
 /** @type {Record<string, string>} */
 const METHODS = {
-    proportional: 'Each worker gets the part of the sum that it has of all work in the period.',
-    pplns: 'Only the last N shares of the period count, and each worker gets the part of the sum ' +
-        'that it has of them.',
-    fixed: 'Each worker gets a fixed price for each of its shares in the period, and the rest of ' +
-        'the sum stays with the site.',
+    proportional: 'Each worker gets its part of all work in the period.',
+    pplns: 'Each worker gets its part of the period’s last N shares.',
+    fixed: 'Each worker gets a fixed price per share. The site keeps the rest.',
 };
 
 /** @type {Column<Api['Statement']['workers'][number]>[]} */
@@ -287,17 +282,17 @@ function fieldOf(form, name) {
     return /** @type {HTMLElement} */ (partOf(form, `[name="${name}"]`).parentElement);
 }
 
-/** @param {Context} context */
-function makeStatementCard(context) {
-    const card = makeFold('statement', 'Divide a sum among workers', 'For sites that mine for ' +
-        'several owners under this address. Work is counted in difficulty-1 shares, per UTC day.');
+/** @param {Chosen} chosen */
+function makeStatementCard(chosen) {
+    const card = makeFold('statement', 'Divide a sum among workers',
+                          'For hosting sites. Counts difficulty-1 shares per UTC day.');
     const explanation = make('p', { class: 'after' });
     const covered = make('p', { class: 'after', role: 'status' });
     const result = make('div', {});
     const place = makeTablePlace(result, 'Parts of the workers', workerColumns);
     const rest = make('p', { class: 'after' });
     const path = (/** @type {string} */ what, /** @type {Values} */ values) =>
-        pathOf(context.parameter, what, values);
+        pathOf(chosen.address, what, values);
     const form = makeQuery([
         ...dateFields(new Date(new Date().getFullYear(), new Date().getMonth(), 1)),
         ...statementFields,
@@ -332,7 +327,7 @@ function makeStatementCard(context) {
 /** @param {string} address @param {URLSearchParams} places @param {string} by */
 function hrefOf(address, places, by) {
     const query = new URLSearchParams({ by, ...chosenCoin(places) });
-    return `#/payments/${encodeURIComponent(address)}?${query}`;
+    return `${paymentsLink(address)}?${query}`;
 }
 
 /** @param {string} address @param {URLSearchParams} places */
@@ -379,9 +374,8 @@ function makeList(id, name, context) {
 
 /** @param {Context} context */
 function makeUnconfirmed(context) {
-    const card = makeCard('unconfirmed', 'Unconfirmed payments', 'No full node that follows the ' +
-        'coin’s chain has confirmed these blocks. Once one works, each payment is confirmed or ' +
-        'disappears.');
+    const card = makeCard('unconfirmed', 'Unconfirmed payments',
+                          'Each is confirmed or disappears once your full node works.');
     const place = makeTablePlace(card.body, 'Unconfirmed payments by block', paymentColumns);
     /** @param {Known['payments']} payments */
     const show = (payments) => {
@@ -394,64 +388,112 @@ function makeUnconfirmed(context) {
     return { card: card.card, show };
 }
 
+/** @param {Api['Payments']} payments @returns {number} In both coins. */
+function totalOf({ total, related }) {
+    return related.reduce((sum, each) => sum + (each.total ?? 0), total);
+}
+
+/** @param {Api['Payments']} payments @returns {boolean} Only such an address has workers. */
+function isPayoutAddress({ is_aux: isAux, is_earlier_coin: isEarlier }) {
+    return !isAux && !isEarlier;
+}
+
+/** @param {Context} context */
+function makeSums(context) {
+    const card = makeCard('sums', 'Past payments');
+    const [notes, choice] = [make('div', {}), makeChoice('Period', PERIODS)];
+    const place = makeTablePlace(card.body, 'Payments by period', sumColumns);
+    const gaps = make('div');
+    const fold = make('details', {}, make('summary', {}, 'The records have a gap'), gaps);
+    card.body.prepend(choice);
+    card.body.append(notes, fold);
+    /** @param {Api['Payments']} last */
+    const show = (last) => {
+        const { places, parameter } = context;
+        const total = totalOf(last);
+        markChoice(choice, places.get('by') ?? 'month', (by) => hrefOf(parameter, places, by));
+        showNotes(notes, [...last.notes.map(({ text }) => text), zoneWords()].filter(Boolean));
+        showNotes(gaps, last.gaps.map(({ text }) => text));
+        fold.hidden = last.gaps.length === 0;
+        choice.hidden = total === 0;
+        setLead(card, total === 0 ? '' : `${counted(total, 'payment')}, dated in ${last.zone}` +
+            (moneyOf(last).worth(1) === '' ? '.' : ' and valued at the price that is set now.'));
+        fillPlace(place, sumRows(last), {
+            key: ({ period, index }) => `${period} ${index}`, shownMax: ROWS_SHOWN,
+            empty: last.unconfirmed.length > 0 ? 'No payment is confirmed yet.' :
+                'None from this pool yet. Its blocks pay straight to your wallet.' });
+    };
+    return { ...card, show };
+}
+
+/** @param {ReturnType<typeof makeFileCard>} file @param {Api['Payments']} last */
+function showFile(file, last) {
+    const isEmpty = totalOf(last) === 0;
+    labelPrices(file, last);
+    file.body.hidden = isEmpty;
+    setText(file.note, isEmpty ? 'after the first payment' : 'CSV, Koinly, CoinTracking');
+    setLead(file, 'Lists each confirmed payment with its date, amount and transaction.');
+}
+
+/** @param {string} parameter @param {Known} documents @returns {string} Empty without one. */
+function addressOf(parameter, documents) {
+    return parameter || (ownerAddress(documents) ?? '');
+}
+
 /** @type {Page} */
 export const payments = {
-    section: '#/miners',
+    section: '#/payments',
     title: () => 'Payments',
-    documents: (address, known, places) => (address === '' ? {} : {
-        payments: listPathOf(address, places), ...auxDocuments(known.payments ?? null, places) }),
+    documents(parameter, known, places) {
+        const address = addressOf(parameter, known);
+        const { payments: last = null, miner = null } = known;
+        // The next payout stays while another page of the payments is on its way.
+        const hasMiner = last === null ? miner !== null : isPayoutAddress(last);
+        return { addresses: ADDRESSES_PATH, choices: choicePathOf(places), ...(address === '' ? {} : {
+            payments: listPathOf(address, places), ...auxDocuments(last, places),
+            ...(hasMiner ? { miner: minerPathOf(address) } : {}) }) };
+    },
 
     make(root, context) {
-        const address = make('a', { href: minerLink(context.parameter) ?? '#/miners' },
-                             context.parameter);
-        const whole = make('p', { class: 'whole-id' }, address);
-        const lookup = makeLookup();
-        const sums = makeCard('sums', 'Sums');
+        const chosen = { address: '', places: context.places };
+        const whole = make('p', { class: 'whole-id' });
+        const [next, sums, choice] = [makeNextPayout(), makeSums(context), makeAddressChoice(context)];
         const list = makeList('payments', 'page', context);
         const auxList = makeList('aux-payments', 'aux_page', context);
         const unconfirmed = makeUnconfirmed(context);
-        const related = makeCard('related', '', 'Miners have named these together with this address.');
-        const file = makeFileCard(context);
-        const notes = make('div', {});
+        const related = makeFold('related', '', 'Miners have named these together with this address.');
         const relatedPlace = makeTablePlace(related.body, 'Addresses for the other coin',
                                             relatedColumns);
-        const statement = makeStatementCard(context);
-        const choice = makeChoice('Period', PERIODS);
-        const sumPlace = makeTablePlace(sums.body, 'Payments by period', sumColumns);
-        sums.body.prepend(notes, choice);
-        root.append(whole, sums.card, unconfirmed.card, file.card, list.card, auxList.card,
-                    related.card, statement.card, lookup);
-        return ({ payments: last = null, auxPayments = null }) => {
-            const { places, parameter } = context;
-            showProblem(sums, context.problem(listPathOf(parameter, places)));
-            lookup.hidden = last !== null;
-            for (const { card } of [file, related, statement])
-                card.hidden = !lookup.hidden;
+        const [file, statement] = [makeFileCard(chosen), makeStatementCard(chosen)];
+        root.append(whole, next.card, sums.card, unconfirmed.card, file.card, list.card,
+                    auxList.card, related.card, statement.card, choice.card);
+        return (documents) => {
+            const { payments: last = null, auxPayments = null, miner = null } = documents;
+            const address = addressOf(context.parameter, documents);
+            const problem = context.problem(listPathOf(address, context.places));
+            const isValid = address !== '' && problem === null;
+            Object.assign(chosen, { address, places: context.places });
+            whole.hidden = sums.card.hidden = address === '';
+            rebuild(whole, [address, miner === null], () => [
+                miner === null ? address : make('a', { href: minerLink(address) }, address)]);
+            showProblem(sums, problem);
+            next.show(documents, context.now());
+            choice.show(documents.choices, isValid ? address : null);
+            if (isValid && last === null)
+                return; // the next page is on its way
+            sums.body.hidden = file.card.hidden = last === null;
+            related.card.hidden = !last?.related.length;
+            statement.card.hidden = last === null || !isPayoutAddress(last);
             unconfirmed.show(last);
             list.show(last);
             auxList.show(auxPayments);
-            markChoice(choice, places.get('by') ?? 'month', (by) => hrefOf(parameter, places, by));
             if (last === null)
                 return;
-            if (last.is_earlier_coin) // it has no page of a miner
-                address.removeAttribute('href');
-            related.card.hidden = last.related.length === 0;
+            sums.show(last);
+            showFile(file, last);
             if (last.related.length > 0)
                 setTitle(related, `${moneyOf(last.related[0]).chain()} addresses`);
             fillPlace(relatedPlace, last.related, { key: ({ script }) => script, empty: '' });
-            labelPrices(file, last);
-            showNotes(notes, notesOf(last));
-            const total = last.related.reduce((sum, each) => sum + (each.total ?? 0), last.total);
-            statement.card.hidden = last.is_aux || last.is_earlier_coin;
-            file.card.hidden = choice.hidden = total === 0;
-            setLead(sums, total === 0 ? '' : `${counted(total, 'payment')} by blocks that ` +
-                `the full node has accepted. Dates are in ${last.zone}.` +
-                (moneyOf(last).worth(1) === '' ? '' : ' Values in money use the price that is ' +
-                    'set now, not that of the day of the payment.'));
-            fillPlace(sumPlace, sumRows(last), {
-                key: ({ period, index }) => `${period} ${index}`, shownMax: ROWS_SHOWN,
-                empty: last.unconfirmed.length > 0 ? 'No payment is confirmed yet.' :
-                    'No block has paid this address yet.' });
         };
     },
 };

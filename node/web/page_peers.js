@@ -1,9 +1,10 @@
 // The peer network: connected peers, bans, the invitation,
 // peer discovery and the state of share-chain sync.
 import { banActions, banDeeds, fillBans, makeBans } from './bans.js';
+import { setText } from './dom.js';
 import { followActions, makeOutcome } from './forms.js';
 import { makeInvitation } from './invitation.js';
-import { fillFacts, fillFigures, makeCard, makeFacts, makeFigures, makePair, setLead, showProblem }
+import { fillFacts, fillFigures, makeCard, makeFacts, makeFigures, makeFold, showProblem }
     from './parts.js';
 import { hasRole } from './roles.js';
 import { fillPlace, makeTablePlace } from './table.js';
@@ -21,7 +22,7 @@ function peerCell(peer) {
 
 /** @param {Peer} peer @returns {Cell} */
 function tipCell(peer) {
-    return { main: `link ${count(peer.height)}`,
+    return { main: `height ${count(peer.height)}`,
              note: `${percent(peer.work_part)} of our chain` };
 }
 
@@ -36,7 +37,7 @@ const peerColumns = [
     { label: 'Share-chain', kind: 'number', cell: tipCell },
     { label: 'Delivered first', kind: 'number', isMinor: true, cell: usefulCell },
     { label: 'Round trip', kind: 'number', isMinor: true, cell: (peer) => ({
-        main: latency(peer.round_trip_ms), note: `score ${count(peer.score)}` }) },
+        main: latency(peer.round_trip_ms), note: `ban score ${count(peer.score)} of 100` }) },
     { label: 'Traffic', kind: 'number', isMinor: true, cell: (peer) => ({
         main: `${bytes(peer.bytes_received)} in`, note: `${bytes(peer.bytes_sent)} out` }) },
     { label: 'Connected', kind: 'number', cell: (peer) => ({
@@ -75,7 +76,7 @@ function rendezvousRow(rendezvous) {
 function dhtRows(dht, isSignedIn) {
     const { own, requests } = dht;
     const id = isSignedIn && own.node_id ? [{ label: 'Node id', words: own.node_id,
-        note: 'for the trusted lenders of another node; an invitation contains it' }] : [];
+        note: 'for another node’s trusted lenders' }] : [];
     if (dht.is_behind_proxy)
         return [{ label: 'This node', tone: 'ok', words: 'behind a proxy',
                   note: 'publishes no address, and accepts no connections' }, ...id,
@@ -87,9 +88,9 @@ function dhtRows(dht, isSignedIn) {
     return [
         { label: 'This node', tone: reach[0], words: reach[1],
           note: [own.ipv4, own.ipv6].filter(Boolean).join(', ') ||
-              (own.port === 0 ? 'accepts no connections' : `port ${own.port}`) },
+              (own.port === 0 ? 'accepts no connections' : `peer port ${own.port}`) },
         ...(isSignedIn && own.seed ? [{ label: 'Seed line', words: own.seed,
-            note: 'for the seeds of another node; an invitation contains it' }] : []),
+            note: 'for another node’s seeds' }] : []),
         ...id,
         { label: 'DHT', tone: dht.is_joined ? 'ok' : dht.is_private ? 'idle' : 'warn',
           words: dht.is_private && !dht.rendezvous.is_enabled ?
@@ -133,11 +134,11 @@ export const peers = {
         const bans = makeBans();
         const invitation = makeInvitation();
         const dht = makeCard('dht', 'Peer discovery');
-        const chain = makeCard('sync', 'Share-chain sync');
+        const chain = makeFold('sync', 'Share-chain sync');
         const facts = { dht: makeFacts(), chain: makeFacts() };
         dht.body.append(facts.dht);
         chain.body.append(facts.chain);
-        root.append(top, list.card, bans.card, invitation.card, makePair(dht, chain));
+        root.append(top, list.card, bans.card, invitation.card, dht.card, chain.card);
         const place = makeTablePlace(list.body, 'Nodes connected to this one', peerColumns);
         const outcome = makeOutcome();
         list.card.append(outcome);
@@ -154,14 +155,13 @@ export const peers = {
             fillBans(bans, document_?.bans ?? [], { now, mayAct });
             if (document_ !== null) {
                 fillFigures(top, figures(document_, documents.dht));
-                setLead(list, document_.peers.length === 0 ? '' : 'The score counts protocol ' +
-                    'violations and fades over time. At 100 the node is banned.');
                 fillPlace(place, document_.peers.map((peer) => ({ ...peer, now, mayAct })), {
                     key: (peer) => peer.number, shownMax: ROWS_SHOWN,
-                    empty: 'No other node is connected. This node mines alone until it finds one.' });
+                    empty: 'No other node is connected.' });
             }
             if (documents.dht !== null)
                 fillFacts(facts.dht, dhtRows(documents.dht, context.role() !== 'public'));
+            setText(chain.note, documents.chain?.sync.phase ?? '');
             if (documents.chain !== null)
                 fillFacts(facts.chain, chainRows(documents.chain, documents.status));
         };

@@ -29,7 +29,7 @@ function blockFigures(money, { expected_s: wait, value_sats: sats, is_solo: isSo
     return [
         ...(wait === null ? [] : [{ label: `Finds a ${money.chain()} block every`,
                                     value: average(wait), note: 'on average' }]),
-        { label: `Its next ${money.chain()} block pays`, value: money.roughly(Number(sats)),
+        { label: `The next ${money.chain()} block pays`, value: money.roughly(Number(sats)),
           worth: money.worth(sats),
           note: isSolo ? 'all to its finder' : `to ${counted(outputs, 'address', 'addresses')}` },
     ];
@@ -40,14 +40,14 @@ function figuresOf({ job, income: { pool_hashrate: rate } }) {
     const aux = job?.aux ?? null;
     const isBehind = aux === null || aux.height === null || aux.is_stale;
     return [{ label: 'Pool hashrate', value: rate > 0 ? hashrate(rate) : 'not measured yet',
-              note: 'all nodes together' },
+              note: job?.is_alone ? 'without this node, which mines solo' : 'all nodes together' },
             ...(job === null ? [] : blockFigures(OWN_MONEY, job)),
             ...(isBehind ? [] : blockFigures(AUX_MONEY, aux))];
 }
 
 // The pool's hashrate; the page address stores the time span: "#/pool?span=week".
 
-const SPANS = [['hour', 'Hour'], ['day', 'Day'], ['week', 'Week'], ['window', 'Payout window']];
+const SPANS = [['hour', 'Hour'], ['day', 'Day'], ['week', 'Week'], ['window', 'PPLNS window']];
 
 /** @param {URLSearchParams} places */
 function spanOf(places) {
@@ -121,9 +121,9 @@ function soloRows({ upcoming }, money) {
 /** @param {Payouts} payouts @param {Api['Status']} status */
 function payoutLead({ next_block: next, upcoming }, status) {
     if (next === null)
-        return 'Waiting for work from the full node.';
+        return 'This node does not mine for the pool yet.';
     if (status.job === null)
-        return 'Miners get no work now. Payouts planned for the last work:';
+        return 'This node does not mine for the pool now. Its last plan:';
     if (next.is_solo && upcoming.payees.length === 0)
         return sentence(next.explanation);
     return `${sentence(next.explanation)} ${next.is_solo ? 'Work recorded so far:' :
@@ -192,8 +192,7 @@ export const pool = {
 
     make(root, context) {
         const figures = makeFigures('At a glance', 'of-three');
-        const card = makeCard('hashrate', 'Pool hashrate', 'All nodes together, estimated from ' +
-            'the work that the pool has recorded.');
+        const card = makeCard('hashrate', 'Pool hashrate', 'Estimated from recorded shares.');
         const spans = makeChoice('Time span', SPANS);
         const plot = make('div', {});
         card.body.append(spans, plot);

@@ -91,8 +91,7 @@ function makeSecondFactor(context, name, isOn) {
 /** @param {Context} context @param {{ role: string, name: string }} session */
 function* sessionChildren(context, { role, name }) {
     if (role === 'public') {
-        yield make('p', { class: 'lead' }, 'Sign in with the account that you created in the ' +
-            'setup, to change settings and notifications.');
+        yield make('p', { class: 'lead' }, 'Sign in with the account from the setup.');
         yield makeLogin(context);
         yield make('p', { class: 'after' }, 'Without an account, run “shoal account add NAME ' +
             '--role admin” on the node’s machine.');
@@ -157,13 +156,13 @@ function* deeds(context) {
                               { name: 'seconds', label: 'Duration', type: 'number',
                                 options: BAN_DURATIONS },
                               { name: 'reason', label: 'Reason', optional: true }],
-                     done: 'Banned. The page “Peers” lists all bans.' });
+                     done: 'Banned. The Peers page lists all bans.' });
 }
 
 /** @param {Context} context */
 function makeBackup(context) {
-    const backup = makeFold('backup', 'Backup', 'One file with the node’s keys, accounts, ' +
-        'settings, payments and share-chain. It contains passwords, so keep it private.');
+    const backup = makeFold('backup', 'Backup', 'Keys, accounts, settings and payments in one ' +
+        'file. It contains passwords: keep it private.');
     backup.body.append(
         make('a', { class: 'button', href: 'api/v1/backup.tar', download: '' }, 'Download backup'),
         make('h3', {}, 'Restore a backup'),

@@ -14,10 +14,8 @@ function pathOf(id) {
 
 const KINDS = {
     block: ['Block', 'This share is a block of the coin. It paid the miners of the pool.'],
-    link: ['Link', 'This share extended the share-chain. It includes all grains found since the ' +
-        'previous link and credits them to their miners.'],
-    grain: ['Grain', 'A receipt for work, checked by every node of the pool. It counts for its ' +
-        'miner’s payouts once a link includes it.'],
+    link: ['Link', 'This share added the latest recorded shares to the share-chain.'],
+    grain: ['Share', 'Checked by every node. It counts for payouts once a link includes it.'],
 };
 
 /** @param {Api['Share']} share */
@@ -60,7 +58,7 @@ function rowsOf(share, now) {
         { label: 'Difficulty', words: difficulty(share.difficulty),
           note: 'reached by luck; it does not change the payout' },
         creditRow(share), nextBlockRow(share),
-        ...(share.is_link ? [{ label: 'Link', words: 'included grains',
+        ...(share.is_link ? [{ label: 'Link', words: 'included shares',
                                href: linkLink(share.id) }] : []),
         ...(share.is_block ? [{ label: 'Block', words: 'status and payouts',
                                 href: blockLink(share.block_id) }] : []),

@@ -9,7 +9,8 @@ import { fillFigures, fillVerdict, makeCard, makeFigures, makeVerdict, minerLink
 import { hasRole } from './roles.js';
 import { fillPlace, makeTablePlace } from './table.js';
 import { ago, count, difficulty, duration, hashrate } from './units.js';
-import { hashrateNow, ignoredWords, makeRemoval, removalDeed, stateOf } from './workers.js';
+import { hashrateNow, ignoredWords, makeRemoval, modeWords, removalDeed, stateOf }
+    from './workers.js';
 
 /** @param {string} parameter - "ADDRESS/NAME". @returns {{ address: string, name: string }} */
 function worked(parameter) {
@@ -43,8 +44,9 @@ function verdictOf(documents, worker, now) {
     const trouble = troubleOf(documents);
     const words = state.charAt(0).toUpperCase() + state.slice(1);
     const obstacle = documents.miners?.miners.find((each) => each.split_obstacle)?.split_obstacle;
-    const text = [`${words} for ${duration(now - since)}.`, advice, obstacle, ignoredWords(worker)]
-        .filter(Boolean).join(' ');
+    const mode = worker.is_online ? modeWords(worker) : '';
+    const text = [`${words} for ${duration(now - since)}${mode && ` (${mode})`}.`, advice, obstacle,
+                  ignoredWords(worker)].filter(Boolean).join(' ');
     return trouble === null ? { tone, text } : { tone: trouble.tone, text: `${trouble.text} ${text}` };
 }
 

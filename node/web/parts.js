@@ -237,6 +237,11 @@ export function minerLink(address) {
     return address ? `#/miner/${encodeURIComponent(address)}` : undefined;
 }
 
+/** @param {string} address */
+export function paymentsLink(address) {
+    return `#/payments/${encodeURIComponent(address)}`;
+}
+
 /**
  * @param {{ address?: string | null, script?: string | null }} payee
  * @param {string} [name] - Empty for none.
@@ -254,6 +259,11 @@ export function payeeCell(payee, name = '') {
  */
 export function hashrateCell({ hashrate_10m: now, hashrate_24h: day }, isConnected) {
     return { main: hashrate(isConnected ? now : 0), note: `24 h: ${hashrate(day)}` };
+}
+
+/** @param {{ grains: number }} link @returns {number} A link is a share itself. */
+export function sharesOf({ grains }) {
+    return grains + 1;
 }
 
 // Shares, links and blocks share one id; blocks show its bytes in reverse order.
@@ -419,16 +429,17 @@ export function ownerAddress(documents) {
 
 /**
  * @param {string} address
- * @returns {Promise<boolean>} True for a coin that only an earlier pool has paid. Such an address
- *     has payments, but no page of a miner.
+ * @returns {Promise<boolean>} True for the second coin, and for one that only an earlier pool has
+ *     paid. Such an address has payments, but no page of a miner.
  */
-async function isOfEarlierCoin(address) {
+async function isOfOtherCoin(address) {
     const { document: paid, problem } =
         await send('GET', `addresses/${encodeURIComponent(address)}/payments?limit=1`, undefined, '');
-    return problem === undefined && paid.is_earlier_coin === true;
+    return problem === undefined && (paid.is_earlier_coin || paid.is_aux);
 }
 
-export function makeLookup() {
+/** @param {(address: string) => string} [linkOf] - The page to open. */
+export function makeLookup(linkOf = (address) => minerLink(address)) {
     const input = make('input', { id: 'lookup', name: 'address', required: '', type: 'text',
                                   autocomplete: 'off', autocapitalize: 'none', spellcheck: 'false',
                                   placeholder: 'payout address' });
@@ -445,15 +456,15 @@ export function makeLookup() {
             return;
         const { document: miner, problem } =
             await send('GET', `addresses/${encodeURIComponent(address)}?limit=1`, undefined, '');
-        if (problem !== undefined && await isOfEarlierCoin(address)) {
-            location.hash = `#/payments/${encodeURIComponent(address)}`;
+        if (problem !== undefined && await isOfOtherCoin(address)) {
+            location.hash = paymentsLink(address);
             return;
         }
         setMessage(outcome, problem === undefined ? '' : sentence(problem.detail));
         if (problem !== undefined)
             return;
         keepAddress(miner.address ?? address);
-        location.hash = minerLink(String(miner.address ?? address));
+        location.hash = linkOf(String(miner.address ?? address));
     });
     return form;
 }

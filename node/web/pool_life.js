@@ -1,6 +1,6 @@
-// The overview's card of the pool: its miners and nodes, the owner's place, and its newest links.
+// The overview's card of the pool: its miners and nodes, the owner's place, and its latest work.
 import { make, partOf, setText, syncChildren } from './dom.js';
-import { fillFigures, linkLink, makeCard, makeFigures } from './parts.js';
+import { fillFigures, linkLink, makeCard, makeFigures, sharesOf } from './parts.js';
 import { ago, AUX_MONEY, average, count, counted, hashrate, OWN_MONEY, percent, shortlyAgo }
     from './units.js';
 
@@ -44,14 +44,13 @@ function paceWords({ status: { job }, luck }, now) {
     const aux = job.aux?.expected_s ?
         ` and a ${AUX_MONEY.chain()} block every ${average(job.aux.expected_s)}` : '';
     const last = luck?.round.last_block_at ?? null;
-    return `On average, the pool finds a ${block} every ${average(job.expected_s)}${aux}. ` +
-        (last === null ? 'It has found none yet.' : `It found its last ${block} ${ago(last, now)}` +
+    return `The pool finds a ${block} every ${average(job.expected_s)}${aux}, on average. ` +
+        (last === null ? 'None so far.' : `It found its last ${block} ${ago(last, now)}` +
             `${luck?.round.is_unconfirmed ? ' (unconfirmed)' : ''}.`);
 }
 
 function makeLinkTile() {
-    return make('li', {}, make('a', {}, make('strong'), make('span', { class: 'link-shares' }),
-                               make('span', { class: 'link-age' }),
+    return make('li', {}, make('a', {}, make('strong'), make('span', { class: 'link-age' }),
                                make('span', { class: 'link-finder' })));
 }
 
@@ -65,8 +64,7 @@ function fillLinkTile(tile, link, own, now) {
     const isOwn = link.address !== null && link.address === own;
     tile.className = isOwn ? 'is-own' : '';
     partOf(tile, 'a').setAttribute('href', linkLink(link.id));
-    setText(partOf(tile, 'strong'), count(link.height));
-    setText(partOf(tile, '.link-shares'), counted(link.grains + 1, 'share'));
+    setText(partOf(tile, 'strong'), counted(sharesOf(link), 'share'));
     setText(partOf(tile, '.link-age'), shortlyAgo(link.time, now));
     setText(partOf(tile, '.link-finder'), isOwn ? 'by you' : `…${(link.address ?? '').slice(-6)}`);
 }
@@ -75,8 +73,7 @@ export function makePool() {
     const { card, body } = makeCard('pool', 'The pool');
     const [figures, pace] = [makeFigures('The pool'), make('p', { class: 'after' })];
     const strip = make('ol', { class: 'link-strip' });
-    const links = make('div', { id: 'newest-links' }, make('h3', {}, 'Newest links'),
-        make('p', { class: 'note' }, 'Each link records the latest work of all miners.'), strip);
+    const links = make('div', { id: 'newest-links' }, make('h3', {}, 'Latest recorded work'), strip);
     body.append(figures, links, pace);
     /** @param {Shown} documents @param {number} now */
     const show = (documents, now) => {
@@ -86,13 +83,13 @@ export function makePool() {
         card.hidden = isApart || pace.textContent === '';
         fillFigures(figures, figuresOf(documents));
         const newest = documents.links?.links ?? [];
-        const most = 1 + Math.max(...newest.map(({ grains }) => grains)); // fills its tile
+        const most = Math.max(...newest.map(sharesOf)); // fills its tile
         links.hidden = newest.length === 0;
         syncChildren(strip, newest, {
             key: ({ id }) => id, create: makeLinkTile,
             update: (tile, link) => {
                 fillLinkTile(tile, link, documents.own?.address, now);
-                tile.style.setProperty('--level', `${Math.round(100 * (link.grains + 1) / most)}%`);
+                tile.style.setProperty('--level', `${Math.round(100 * sharesOf(link) / most)}%`);
             } });
     };
     return { card, show };

@@ -2,14 +2,14 @@
 // option "devices" have these figures.
 import { fillFigures, makeFigures } from './parts.js';
 import { fillPlace, makeTablePlace } from './table.js';
-import { counted } from './units.js';
+import { counted, inCurrency } from './units.js';
 
 const SHOWN_MAX = 10;
 
 /**
  * A number with at most three digits behind the first ones: 17.5, 3,420, 0.084.
  * @param {number | null} value - null: unknown.
- * @param {string} unit - Follows the number; empty for money, whose currency the node does not know.
+ * @param {string} unit - Follows the number; empty for money.
  * @returns {string}
  */
 function figure(value, unit) {
@@ -17,7 +17,8 @@ function figure(value, unit) {
         return 'unknown';
     const digits = value !== 0 && Math.abs(value) < 1 ? { maximumSignificantDigits: 2 } :
         { maximumFractionDigits: Math.abs(value) < 100 ? 2 : 0 };
-    return `${value.toLocaleString(undefined, digits)}${unit === '' ? '' : ` ${unit}`}`;
+    const number = value.toLocaleString(undefined, digits);
+    return unit === '' ? inCurrency(number) : `${number}\u00a0${unit}`;
 }
 
 /** @type {Column<Api['Power']['workers'][number]>[]} */

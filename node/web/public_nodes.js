@@ -1,6 +1,6 @@
 // The card of the pool's page with the nodes at which anyone can mine, and the risk of doing so.
 import { make } from './dom.js';
-import { makeCard } from './parts.js';
+import { makeCard, setLead } from './parts.js';
 import { fillPlace, makeTablePlace } from './table.js';
 
 /** @type {Column<Api['PublicNodes']['nodes'][number]>[]} */
@@ -13,19 +13,19 @@ const columns = [
 
 /** @returns {{ card: HTMLElement, show(document: Known['publicNodes']): void }} */
 export function makePublicNodes() {
-    const { card, body } = makeCard('public-nodes', 'Public nodes', 'Without a node of your own, ' +
-        'enter one of these URLs in your miner, with your payout address as the user name.');
+    const { card, body, lead } = makeCard('public-nodes', 'Public nodes');
     const place = makeTablePlace(body, 'Nodes that serve the miners of others', columns);
-    const risk = make('p', { class: 'after' }, 'Anyone can run such a node, and it could credit ' +
-        'your work to itself. To check it, enter your address under ',
-    make('a', { href: '#/miners' }, 'Workers'), ', at a node that you do not mine at. That page ' +
-        'must show about the hashrate of your miner; a small miner needs hours for that.');
+    const risk = make('p', { class: 'after' }, 'Such a node could keep your work for itself. To ' +
+        'check, look up your address under ', make('a', { href: '#/miners' }, 'Workers'),
+    ' at another node: after some hours it must show about your hashrate.');
     body.append(risk);
     const show = (/** @type {Known['publicNodes']} */ document) => {
         card.hidden = document === null;
         if (document === null)
             return;
         risk.hidden = document.nodes.length === 0;
+        setLead({ lead }, risk.hidden ? '' :
+            'Mine at one of these without a node, with your payout address as the user name.');
         fillPlace(place, document.nodes, {
             key: ({ url, is_own: isOwn }) => `${isOwn} ${url}`,
             empty: document.is_hidden ? 'Sign in to see them: this pool is private.' :

@@ -25,10 +25,8 @@ export const publicNode = {
                label: 'Serve the miners of others' }],
     state: ({ config, dht }) => (hasProxy(config) ? BEHIND_PROXY : {
         title: 'Public node', note: valueOf(config, 'stratum-public') === '1' ? 'on' : 'off',
-        lead: 'People without a node can mine at this one, for their own addresses and without a ' +
-            'fee. Other nodes then show your IP address on their page Pool, and anyone can ' +
-            'connect miners. These appear among your workers and in your notifications. The ' +
-            'dashboard and the full nodes stay closed. A change restarts the node.',
+        lead: 'Anyone can then mine here without a fee, and appears in your workers and ' +
+            'notifications. Other nodes show your IP address. A change restarts the node.',
         values: { public: valueOf(config, 'stratum-public') },
         hints: { public: portWords(dht?.own) } }),
 };

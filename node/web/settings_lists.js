@@ -47,8 +47,8 @@ const tokenColumns = [
 
 /** @param {Context} context */
 export function makeTokens(context) {
-    const list = makeList('tokens', 'API tokens', 'A token gives a program the rights of a role ' +
-        'until it expires or is revoked. It is shown only once.', tokenColumns);
+    const list = makeList('tokens', 'API tokens', 'A token gives a program a role. It is shown only once.',
+                          tokenColumns);
     const formFor = (/** @type {Api['Role']} */ account) => makeForm({
         label: 'Create token', path: () => 'tokens', csrf: context.csrf,
         fields: [{ name: 'label', label: 'Label' },
@@ -85,9 +85,8 @@ const accountColumns = [
 
 /** @param {Context} context */
 export function makeAccounts(context) {
-    const list = makeList('accounts', 'Accounts', 'Viewers see addresses and the configuration. ' +
-        'Operators also control the node. Admins also manage accounts, settings and backups.',
-        accountColumns);
+    const list = makeList('accounts', 'Accounts', 'Viewers read, operators also control the node, ' +
+        'and admins also change settings.', accountColumns);
     const form = makeForm({
         label: 'Add account', path: () => 'accounts', csrf: context.csrf,
         fields: [{ name: 'name', label: 'Name' },
@@ -117,9 +116,8 @@ const configColumns = [
 ];
 
 export function makeConfiguration() {
-    const list = makeList('config', 'Configuration', 'Current values and where they were set. ' +
-        'The first of these applies: flag, environment, configuration file, browser. Secrets ' +
-        'are hidden.', configColumns);
+    const list = makeList('config', 'Configuration', 'The first source wins: flag, environment, ' +
+        'file, browser.', configColumns);
     return { ...list, show: (/** @type {Api['Config']} */ { values }) =>
         fillPlace(list.place, values, { key: (row) => row.key, empty: 'No values.' }) };
 }
@@ -139,8 +137,7 @@ const auditColumns = [
 
 /** @param {Context} context */
 export function makeAudit(context) {
-    const list = makeList('audit', 'Audit log', 'All changes and sign-in attempts, the newest ' +
-        'first.', auditColumns);
+    const list = makeList('audit', 'Audit log', 'All changes and sign-in attempts.', auditColumns);
     const pager = makePager(list.body, 'audit', 'Pages of the audit log');
     return { ...list, show: (/** @type {Api['Audit']} */ { entries, next, now }) => {
         fillPlace(list.place, entries.map((entry) => ({ ...entry, now })), {

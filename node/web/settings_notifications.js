@@ -262,8 +262,8 @@ export function* subscriptionWords(url) {
  * @returns {{ card: HTMLElement, show: (document: Api['Notifications']) => void }}
  */
 export function makeNotifications(context) {
-    const { card, body } = makeFold('notifications', 'Notifications', 'The node reports stopped ' +
-        'miners, payments, found blocks and its own problems to your phone or by mail.');
+    const { card, body } = makeFold('notifications', 'Notifications', 'Stopped miners, payments, ' +
+        'blocks and problems, on your phone or by mail.');
     const list = make('div', {});
     const outcome = makeOutcome();
     body.append(list, outcome, makeAddition(context));

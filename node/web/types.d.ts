@@ -16,6 +16,7 @@ interface Named {
     block: Api['Block'];
     blocks: Api['Blocks'];
     chain: Api['Chain'];
+    choices: Api['Addresses'];
     config: Api['Config'];
     dht: Api['Dht'];
     hashrates: Api['Hashrate'];

@@ -160,6 +160,13 @@ function auxAmount(sats) {
         `${NO_BREAK}${auxCoin}`;
 }
 
+/** @param {string} number @returns {string} As "85 EUR" or "-$85"; bare without a currency. */
+export function inCurrency(number) {
+    const currency = prices?.currency ?? '';
+    return /^$|[$£¥]$/.test(currency) ? number.replace(/^-?/, (sign) => sign + currency) :
+        `${number}${NO_BREAK}${currency}`;
+}
+
 /**
  * @param {number} sats - Of the pool's coin.
  * @param {number | null} [auxSats] - Of the second coin.
@@ -171,9 +178,10 @@ export function worth(sats, auxSats) {
         Number(SATS_PER_COIN);
     if (!(value > 0))
         return '';
-    const number = value >= 999.995 ? count(value) : value < 0.005 ? 'under 0.01' : value.toFixed(2);
-    return prices?.currency ? `${value < 0.005 ? '' : `≈${NO_BREAK}`}${number}${NO_BREAK}` +
-        prices.currency : `worth ${number}`;
+    const number = value >= 999.995 ? count(value) : Math.max(value, 0.01).toFixed(2);
+    if (!prices?.currency)
+        return `worth ${value < 0.005 ? 'under ' : ''}${number}`;
+    return `${value < 0.005 ? 'under ' : `≈${NO_BREAK}`}${inCurrency(number)}`;
 }
 
 /**

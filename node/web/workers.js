@@ -83,7 +83,7 @@ export function detailsOf(worker, now) {
     return [
         ['State', `${state} for ${duration(now - worker.state_since)}`],
         ['Last share', worker.last_share_at === null ? 'none yet' : ago(worker.last_share_at, now)],
-        ['Average of a day', hashrate(worker.hashrate_24h)],
+        ['24 h average', hashrate(worker.hashrate_24h)],
         ...(state === 'low' && usual !== null ? [['Usual hashrate', hashrate(usual)]] : []),
         ['Shares', `${count(shares.accepted ?? 0)} accepted, ${count(rejected)} rejected`],
         ['Best share', worker.best_difficulty === null ? 'none yet' :

@@ -7,6 +7,7 @@ import { judgeLoss } from './dashboard/loss.mjs';
 import { judgeMerged } from './dashboard/merged.mjs';
 import { judgeOverview } from './dashboard/overview.mjs';
 import { judgeFarm, judgeNewPool, judgeOwner } from './dashboard/owner.mjs';
+import { judgePayments } from './dashboard/payments.mjs';
 import { judgeRenewal } from './dashboard/renewal.mjs';
 import { judgeClosed, judgeSettings } from './dashboard/settings.mjs';
 import { judgeBeginning, judgeVisitor } from './dashboard/visitor.mjs';
@@ -19,8 +20,8 @@ import { Scene } from './lib/devchain_scene.mjs';
 // the parts of a group share one.
 const VISITING = [
     { 'a new pool': judgeNewPool, 'the first blocks': judgeBeginning, 'long lists': judgeLists,
-      'the overview': judgeOverview, 'an owner': judgeOwner, 'a visitor': judgeVisitor,
-      'looks': judgeLooks, 'renewal': judgeRenewal },
+      'the overview': judgeOverview, 'an owner': judgeOwner, 'payments': judgePayments,
+      'a visitor': judgeVisitor, 'looks': judgeLooks, 'renewal': judgeRenewal },
 ];
 const OPERATING = [
     { 'settings': judgeSettings },

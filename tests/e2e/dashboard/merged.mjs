@@ -46,7 +46,7 @@ async function judgeEarlierCoin(watched, scene) {
         await watched.waitForText('#payments', 'in an earlier pool');
         check('payments of an earlier coin have its unit, and no link to a block or a miner',
               (await watched.text('#payments')).includes('BTC') &&
-              await watched.page.locator('#payments td a, .whole-id a[href]').count() === 0);
+              await watched.page.locator('#payments tbody a, .whole-id a[href]').count() === 0);
     });
 }
 
@@ -104,6 +104,7 @@ async function judgePayments(watched, scene) {
     await watched.goTo(`payments/${address}?coin=aux`);
     await watched.waitForText('#payments', 'in the chain');
     const { page } = watched;
+    await watched.unfold('payments-file');
     const [file] = await Promise.all([page.waitForEvent('download'),
                                       page.click('#payments-file button')]);
     const text = readFileSync(await file.path(), 'utf8');
@@ -112,6 +113,8 @@ async function judgePayments(watched, scene) {
     await watched.goTo(`payments/${scene.address('p2wpkh')}`);
     await watched.waitForText('#sums', 'aux coins');
     await watched.waitForText('#aux-payments', 'aux coins');
+    await watched.waitForText('#expected', 'aux coins');
+    await watched.unfold('payments-file');
     await page.fill('#payments-file input[name=price]', '90');
     await page.fill('#payments-file input[name=aux_price]', '0.2');
     const [both] = await Promise.all([page.waitForEvent('download'),

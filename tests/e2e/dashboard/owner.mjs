@@ -103,9 +103,6 @@ async function judgeGone(scene, watched) {
               /not paid yet,[^,]*coins\s*,nothing/.test(amounts), amounts);
         const best = await figure(watched, 'Best share');
         check('the page says how close the best share came', /1\/3\s400\s000 of/.test(best), best);
-        const lead = await watched.text('#expected');
-        check('beside payments the page does not say that nothing was credited',
-              !lead.includes('No work is recorded'), lead);
         const power = await watched.text('#power');
         check('power, temperature and margin of its device are there',
               ['17.5', '58.25', '14.6', '0.066'].every((number) => power.includes(number)), power);
@@ -114,6 +111,9 @@ async function judgeGone(scene, watched) {
             const split = await watched.splitNumbers();
             check(`${width} pixels: every number is in one line`, split.length === 0, split.join());
         }
+        await watched.goTo(`payments/${scene.address('p2wpkh')}`);
+        await watched.checkText('beside payments the page does not say that nothing was credited',
+                                '#expected', (text) => text.includes('no recent work'));
     });
 }
 
@@ -265,15 +265,13 @@ async function judgeRare(scene, watched) {
               top <= PHONE.height - 150);
         const height = await watched.page.evaluate(() => document.body.scrollHeight);
         check(`the overview is ${height} pixels long on a phone`, height <= OVERVIEW_MAX);
-        for (const name of ['', `miner/${address}`]) {
+        for (const name of ['', `miner/${address}`, 'payments']) {
             await watched.goTo(name);
             const text = await watched.page.locator('main').textContent();
             check(`“${name}” says how often a small miner is paid`,
                   text.includes('1 in 3 blocks of the pool') && !text.includes('does not pay'),
                   text);
-            check(`“${name}” has no jargon but the links that it explains`,
-                  !/\b(links?|grains?|served)\b/i.test(
-                      text.replace('Newest linksEach link records', '')), text);
+            check(`“${name}” has no jargon`, !/\b(links?|grains?|served)\b/i.test(text), text);
         }
         await watched.page.evaluate(() => localStorage.clear());
     });

@@ -57,6 +57,9 @@ async function judgeUnits() {
                plain([units.worth(5e7), units.worth(5e9), units.worth(1),
                       units.worth(5e7, 1)].join()),
                '≈ 40.00 EUR,≈ 4 000 EUR,under 0.01 EUR,');
+    units.setPrices({ coin: 80, aux_coin: null, currency: '$' });
+    checkEqual('a dollar sign comes first', plain(`${units.worth(5e9)} ${units.inCurrency('-1')}`),
+               '≈ $4 000 -$1');
     units.setCoins({ coin_name: 'Bitcoin Cash', coin: 'BCH', explorer: 'https://a.example/bch' });
     checkEqual('amounts are in the coin of the pool',
                plain(`${units.OWN_MONEY.chain()}: ${units.amount('312500000')}`),
@@ -191,6 +194,12 @@ async function judgeBlocks(watched) {
 }
 
 async function judgeChain(watched) {
+    await watched.goTo('');
+    const tile = watched.page.locator('.link-strip a').first();
+    const shares = await tile.locator('strong').innerText();
+    await tile.click();
+    await watched.checkText('a link has as many shares as the overview says', '#inside-lead',
+                            (text) => text.startsWith(shares));
     await watched.goTo('chain');
     const columns = watched.page.locator('.column:not(.is-next)');
     await watched.until('links in the picture', async () => await columns.count() > 3);
@@ -259,8 +268,8 @@ async function judgeManual(watched) {
 
 async function judgeNavigation(watched) {
     const { page } = watched;
-    checkEqual('there are four tabs', (await page.locator('#pages a').allInnerTexts()).join(),
-               'Overview,Workers,Pool,Settings');
+    checkEqual('there are five tabs', (await page.locator('#pages a').allInnerTexts()).join(),
+               'Overview,Workers,Payments,Pool,Settings');
     for (const name of PAGES) {
         await page.locator(`.top nav a[href="#/${name}"]`).first().click();
         await watched.waitUntilAt(name);
@@ -346,10 +355,11 @@ async function judgeAway(scene, watched) {
 
 async function judgeMiner(scene, watched) {
     const address = scene.address('p2wpkh');
-    await watched.goTo(`miner/${address}`);
-    await watched.waitForText('#workers', 'ana');
+    await watched.goTo(`payments/${address}`);
     await watched.waitForText('#expected', 'pays you exactly');
     check('a miner reads that he is paid exactly', true);
+    await watched.goTo(`miner/${address}`);
+    await watched.waitForText('#workers', 'ana');
     await watched.waitForText('#verdict', 'mining here; last share');
     await watched.checkText('and that his worker mines', '#workers',
                             (text) => text.includes('mining'));
@@ -373,7 +383,7 @@ async function judgeMiner(scene, watched) {
     await watched.goTo(`miner/${scene.address('p2pkh')}`);
     await watched.waitForText('#verdict', 'Not mining here');
     check('who lost his only worker reads it at once', true);
-    await watched.goTo(`miner/${scene.address('p2wsh')}`);
+    await watched.goTo(`payments/${scene.address('p2wsh')}`);
     await watched.waitForText('#expected', 'No work is recorded');
     check('a stranger sees that nothing is credited to him', true);
     watched.judgeQuiet('pages of miners');

@@ -21,7 +21,7 @@ const EVERYWHERE = ['/status', '/addresses?', '/blocks?', '/payouts/history?'];
 const OF_OWNER = '/addresses/';
 
 export const POOL_PAGES = ['pool', 'blocks', 'standings', 'chain', 'peers'];
-export const PAGES = ['', 'miners', ...POOL_PAGES, 'settings'];
+export const PAGES = ['', 'miners', 'payments', ...POOL_PAGES, 'settings'];
 
 /** Runs `use` with a browser that resolves no names.
  *  @param {Record<string, string>} hosts exceptions: addresses by name */
@@ -143,7 +143,7 @@ export class WatchedPage {
 
     // Goes to a page that has only the documents of all pages, and has those fetched again.
     async dropDocuments() {
-        await this.goTo('payments');
+        await this.goTo('manual');
         const renewed = [];
         const note = (sent) => sent.response().then((answer) => answer?.finished())
             .then(() => renewed.push(sent.url()), () => {});
