@@ -1,4 +1,5 @@
 // The cards of the two coins' daemons (settings_kinds.js).
+import { makeDaemonSteps } from './daemon_steps.js';
 import { describeLoans } from './settings_kinds_loans.js';
 import { PASSWORD, valueOf } from './settings_values.js';
 import { count } from './units.js';
@@ -37,11 +38,11 @@ export function describeDaemon(
 }
 
 /** @param {Api['SettingsDaemon']} daemon @param {boolean} borrows */
-function daemonLead({ program, url, cookie, count: daemons }, borrows) {
+function daemonLead({ product, url, cookie, count: daemons }, borrows) {
     if (url === '')
-        return `No URL of ${program} is set.` +
-            (borrows ? ' Without that full node, the node mines through its peers.' : '');
-    return `The node uses ${program} at ${url}` +
+        return `With ${product}, your node makes its own blocks.` +
+            (borrows ? ' Without it, the node mines through its peers.' : '');
+    return `The node uses ${product} at ${url}` +
         (cookie === null ? '.' : `, with the cookie file ${cookie}.`) +
         (daemons > 1 ? ` Another URL replaces all ${daemons} full nodes.` : '');
 }
@@ -49,19 +50,21 @@ function daemonLead({ program, url, cookie, count: daemons }, borrows) {
 /** @param {number} index @returns {NonNullable<CardKind['state']>} */
 function stateOf(index) {
     return (sources, { place }) => {
-        const { config, settings } = sources;
+        const { config, settings, status } = sources;
         const daemon = settings.daemons[index];
         if (daemon === undefined)
             return null;
-        const { url, user, program } = daemon;
+        const { url, user, program, product } = daemon;
+        const seen = index === 0 ? status?.borrowing : status?.aux_borrowing;
+        const usual = url === '' && daemon.configuration_file !== null ? 'local' : 'url';
         return {
             title: settings.daemons.length > 1 ? `${daemon.coin} full node` : 'Full node',
             lead: daemonLead(daemon, valueOf(config, 'borrow-templates') === '1'),
-            note: url === '' ? 'not set' : program,
+            note: url === '' && seen?.daemon === 'none' ? 'not set' : product,
             options: { place: [
                 { value: 'url', words: 'At this URL' },
-                { value: 'local', words: 'On the node’s machine, by its cookie file' }, NONE] },
-            values: { place: 'url', ...((place ?? 'url') === 'url' ? { url, user, password: '' } : {}) },
+                { value: 'local', words: 'On the node’s machine' }, NONE] },
+            values: { place: usual, ...((place ?? usual) === 'url' ? { url, user, password: '' } : {}) },
             hints: {
                 place: place === NONE.value ? describeLoans(sources) : '',
                 url: `For example 192.168.1.20:${daemon.usual_port}` +
@@ -151,6 +154,7 @@ export const daemon = {
     fields: [{ key: 'daemon', name: 'place', id: 'found', label: 'Full node', type: 'choice' },
              ...loginFields('daemon'), MEANWHILE],
     state: stateOf(0),
+    makeGuide: () => makeDaemonSteps('daemon', 0),
     first(start, typed) {
         const isLocked = start.locked.some(({ key }) => key === 'daemon');
         return {
@@ -182,6 +186,7 @@ export const auxDaemon = {
                type: 'choice' }, ...loginFields('aux-daemon', 'aux_'),
              { ...MEANWHILE, id: 'aux_borrow' }],
     state: stateOf(1),
+    makeGuide: () => makeDaemonSteps('aux-daemon', 1),
     first(start, typed) {
         const aux = auxCoinOf(start);
         if (aux === null)
