@@ -247,9 +247,8 @@ export function earningFigures(miner, payments, now) {
     if (soonest(prospects).wait_s > RARE_S)
         return [chanceFigure(soonest(prospects)), sizeFigure(prospects, 'Size of a payment', blocks),
                 ...gainFigures(earnings), ...paid];
-    return [...dayFigures(miner),
-            sizeFigure(prospects, 'Next payment', `average wait: ${waitWords(prospects)}`),
-            ...paid, ...gainFigures(earnings)];
+    return [sizeFigure(prospects, 'Next payment', `average wait: ${waitWords(prospects)}`),
+            ...dayFigures(miner), ...paid, ...gainFigures(earnings)];
 }
 
 /** @param {number} sats @param {number | null} [auxSats] */

@@ -40,6 +40,7 @@ export function makeNextPayout() {
     const { card, body } = makeCard('expected', 'Next payout');
     const figures = makeFigures('Next payout');
     const [reason, odds] = [make('p', { class: 'after' }), make('p', { class: 'after', id: 'odds' })];
+    card.classList.add('sea');
     body.append(figures, reason, odds);
     /** @param {Shown} documents @param {number} now */
     const show = ({ miner = null, status }, now) => {

@@ -147,6 +147,7 @@ const STATES_SHOWN = [['', 'All'], ['away', 'Away'], ['silent', 'Silent'], ['low
 const ORDERS = [['', 'Problems first'], ['name', 'By name'], ['hashrate', 'Highest hashrate'],
                 ['share', 'Longest without a share']];
 const TYPING_MS = 250;
+const SEARCHED_FROM = 5; // workers; fewer need no search or order
 
 /** @param {URLSearchParams} places - Of the page address. @returns {string} */
 function workersPath(places) {
@@ -254,8 +255,9 @@ function makeWorkersCard(context) {
     const controls = makeControls(context);
     const all = make('a', {}, 'Show the workers of all addresses');
     const ofAddress = make('p', { class: 'after' }, all);
-    parts.body.append(controls.states, make('div', { class: 'worker-controls' }, controls.search,
-                                            controls.groups, controls.order), ofAddress);
+    const tools = make('div', { hidden: '' }, controls.states,
+        make('div', { class: 'worker-controls' }, controls.search, controls.groups, controls.order));
+    parts.body.append(tools, ofAddress);
     const list = makeWorkers(parts.body, 'Workers');
     const pager = makePager(parts.body, 'workers', 'Pages of workers');
     return { ...parts, show: (workers, options) => {
@@ -267,6 +269,8 @@ function makeWorkersCard(context) {
         all.setAttribute('href', hrefWith(places, 'address', ''));
         if (workers === null)
             return; // the next page is on its way
+        tools.hidden &&= workers.workers_count < SEARCHED_FROM &&
+            !CHOICES.some((name) => name !== 'address' && places.has(name));
         showControls(controls, workers, places);
         fillWorkers(list, workers.workers, { ...options, empty: workers.workers_count === 0 ?
             'No miner has worked here yet.' : 'No worker matches.' });

@@ -180,7 +180,7 @@ const relatedColumns = [
 
 /** @type {Column<Api['Payments']['payments'][number] & Paid & Now & { isEarlier: boolean }>[]} */
 const paymentColumns = [
-    { label: 'Block', kind: 'number', cell: ({ height, id, isEarlier, found_at: at, now }) => ({
+    { label: 'Block', kind: 'text', cell: ({ height, id, isEarlier, found_at: at, now }) => ({
         main: count(height), href: isEarlier ? undefined : blockLink(id), note: ago(at, now),
         noteTime: at }) },
     { label: 'State', kind: 'text', isMinor: true, cell: (payment) => (payment.isEarlier ?
@@ -216,7 +216,8 @@ async function downloadPayments({ address, places }, values, outcome, notes) {
 
 /** @param {Chosen} chosen */
 function makeFileCard(chosen) {
-    const card = makeFold('payments-file', 'Tax file');
+    const card = makeFold('payments-file', 'Tax file',
+                          'Each confirmed payment, for a spreadsheet, Koinly or CoinTracking.');
     const hint = make('p', { class: 'after', hidden: '' });
     const notes = make('div', { role: 'status' });
     const form = makeQuery([
@@ -431,8 +432,7 @@ function showFile(file, last) {
     const isEmpty = totalOf(last) === 0;
     labelPrices(file, last);
     file.body.hidden = isEmpty;
-    setText(file.note, isEmpty ? 'after the first payment' : 'CSV, Koinly, CoinTracking');
-    setLead(file, 'Lists each confirmed payment with its date, amount and transaction.');
+    setText(file.note, isEmpty ? 'empty so far' : 'CSV');
 }
 
 /** @param {string} parameter @param {Known} documents @returns {string} Empty without one. */

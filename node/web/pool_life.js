@@ -1,7 +1,7 @@
 // The overview's card of the pool: its miners and nodes, the owner's place, and its latest work.
 import { make, partOf, setText, syncChildren } from './dom.js';
 import { fillFigures, linkLink, makeCard, makeFigures, sharesOf } from './parts.js';
-import { ago, AUX_MONEY, average, count, counted, hashrate, OWN_MONEY, percent, shortlyAgo }
+import { ago, AUX_MONEY, average, count, hashrate, OWN_MONEY, percent, shortlyAgo }
     from './units.js';
 
 const LINKS_SHOWN = 9;
@@ -50,7 +50,8 @@ function paceWords({ status: { job }, luck }, now) {
 }
 
 function makeLinkTile() {
-    return make('li', {}, make('a', {}, make('strong'), make('span', { class: 'link-age' }),
+    return make('li', {}, make('a', {}, make('strong'), make('span', { class: 'link-shares' }),
+                               make('span', { class: 'link-age' }),
                                make('span', { class: 'link-finder' })));
 }
 
@@ -64,7 +65,8 @@ function fillLinkTile(tile, link, own, now) {
     const isOwn = link.address !== null && link.address === own;
     tile.className = isOwn ? 'is-own' : '';
     partOf(tile, 'a').setAttribute('href', linkLink(link.id));
-    setText(partOf(tile, 'strong'), counted(sharesOf(link), 'share'));
+    setText(partOf(tile, 'strong'), count(sharesOf(link)));
+    setText(partOf(tile, '.link-shares'), sharesOf(link) === 1 ? 'share' : 'shares');
     setText(partOf(tile, '.link-age'), shortlyAgo(link.time, now));
     setText(partOf(tile, '.link-finder'), isOwn ? 'by you' : `…${(link.address ?? '').slice(-6)}`);
 }

@@ -69,12 +69,11 @@ export const templates = {
             title: 'Borrow and lend',
             note: borrowers > 0 ? counted(borrowers, 'borrower') : borrow === '1' ? 'may borrow' :
                 lending.is_on ? 'may lend' : 'off',
-            lead: 'A template is the next block as a full node proposes it. A pool needs at ' +
-                'least one node that lends, or its nodes without a full node have no work.' +
+            lead: 'Nodes without a full node borrow their block templates from one that lends.' +
                 (lending.is_on ? ` This node lends to ${counted(borrowers, 'node')} now.` : ''),
             values: { borrow, lenders: lines(valueOf(config, 'lender')),
                       lend: lending.is_on ? '1' : '0' },
-            hints: { borrow: `${describeLoans(sources)} A working full node of this node always comes first.`,
+            hints: { borrow: `${describeLoans(sources)} Your own full node always comes first.`,
                      lenders: LENDERS,
                      lend: 'The node then also submits the blocks that they find.' + (dht?.own.node_id ?
                          ` To trust this node, their owners enter its node id: ${dht.own.node_id}` : '') } };

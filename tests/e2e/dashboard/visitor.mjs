@@ -199,7 +199,7 @@ async function judgeChain(watched) {
     const shares = await tile.locator('strong').innerText();
     await tile.click();
     await watched.checkText('a link has as many shares as the overview says', '#inside-lead',
-                            (text) => text.startsWith(shares));
+                            (text) => text.startsWith(`${shares}\u00a0share`));
     await watched.goTo('chain');
     const columns = watched.page.locator('.column:not(.is-next)');
     await watched.until('links in the picture', async () => await columns.count() > 3);
