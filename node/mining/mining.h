@@ -14,6 +14,7 @@
 #include "node/mining/work/coin_mining.h"
 #include "node/mining/loans/lender.h"
 #include "node/mining/work/merged.h"
+#include "node/mining/firsts.h"
 #include "node/mining/miners/miners.h"
 #include "node/mining/miners/own_shares.h"
 #include "node/mining/self_check/self_check.h"
@@ -34,6 +35,7 @@ struct mining {
     struct node_work work;
     struct node_own_shares own_shares;
     struct node_miners miners;
+    struct firsts firsts;
     bool has_tidied_bans; // the stored ones that had ended, once after the start
 };
 

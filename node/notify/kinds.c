@@ -239,6 +239,7 @@ static const char *good_news_of(enum problem_kind kind)
         [PROBLEM_NO_LENDER] = "The node has templates again",
         [PROBLEM_LENDER_LOST] = "The node no longer waits for a trusted lender",
         [PROBLEM_BORROWING] = "The node no longer borrows templates",
+        [PROBLEM_LENDING_OFF] = "No member waits for this node to lend",
         [PROBLEM_WORK_REFUSED] = "The full node accepts the blocks of this node again",
         [PROBLEM_HEADERS] = "The node has all block headers",
         [PROBLEM_DAEMON_SLOW] = "The full node is fast enough again",

@@ -47,8 +47,74 @@ static const struct {
     [PROBLEM_UNTRUSTED_LENDER] = {.code = "untrusted_lender", .aux_code = "aux_untrusted_lender"},
     [PROBLEM_LENDER_LOST] = {.code = "lender_lost"},
     [PROBLEM_BORROWING] = {.code = "borrowing", .aux_code = "aux_borrowing"},
+    [PROBLEM_LENDING_OFF] = {.code = "lending_off"},
     [PROBLEM_RECEIVER] = {.code = "notify"},
 };
+
+static const struct {
+    const char *title;
+    enum problem_subject subject;
+    enum problem_cost cost;
+} meanings[PROBLEM_KINDS_COUNT] = {
+    [PROBLEM_STOPPING] = {"The node is stopping", SUBJECT_OPERATOR, COST_NONE},
+    [PROBLEM_DISK] = {"The disk cannot save data", SUBJECT_DISK, COST_NONE},
+    [PROBLEM_CLOCK] = {"The clock is wrong", SUBJECT_CLOCK, COST_NONE},
+    [PROBLEM_NO_DAEMON] = {"Your full node is not working", SUBJECT_SOURCE, COST_WORK},
+    [PROBLEM_DAEMON_BEHIND] = {"Your full node gets no blocks", SUBJECT_SOURCE, COST_WORK},
+    [PROBLEM_DAEMON_FORK] = {"Your full node is on a fork", SUBJECT_OWN, COST_NONE},
+    [PROBLEM_NO_LENDER] = {"No peer lends work", SUBJECT_SOURCE, COST_WORK},
+    [PROBLEM_WORK_REFUSED] = {"Your full node refuses the work", SUBJECT_SOURCE, COST_WORK},
+    [PROBLEM_HEADERS] = {"Fetching block headers", SUBJECT_SOURCE, COST_NONE},
+    [PROBLEM_DAEMON_SLOW] = {"Your full node is slow", SUBJECT_SOURCE, COST_WORK},
+    [PROBLEM_DRAINED] = {"Drained by the operator", SUBJECT_OPERATOR, COST_NONE},
+    [PROBLEM_PROXY] = {"The proxy is not usable", SUBJECT_PEERS, COST_WORK},
+    [PROBLEM_PROXY_SETTING] = {"Proxy and settings differ", SUBJECT_OWN, COST_NONE},
+    [PROBLEM_TWIN] = {"A copy of this node is running", SUBJECT_PEERS, COST_NONE},
+    [PROBLEM_NETWORK] = {"No other node is connected", SUBJECT_PEERS, COST_NONE},
+    [PROBLEM_UPSTREAM_REJECTS] = {"A fall-back pool refuses work", SUBJECT_FALL_BACK, COST_DIRECT},
+    [PROBLEM_UPSTREAM] = {"Mining at a fall-back pool", SUBJECT_EFFECT, COST_NONE},
+    [PROBLEM_SPLIT] = {"The split leaves out miners", SUBJECT_FALL_BACK, COST_NONE},
+    [PROBLEM_SOLO] = {"Mining solo", SUBJECT_EFFECT, COST_NONE},
+    [PROBLEM_NO_SOLO] = {"Solo mining is not possible", SUBJECT_OWN, COST_NONE},
+    [PROBLEM_PAUSED] = {"Miners get no work", SUBJECT_EFFECT, COST_WORK},
+    [PROBLEM_BLOCK_REJECTED] = {"A found block was rejected", SUBJECT_OWN, COST_DIRECT},
+    [PROBLEM_BLOCK_LOST] = {"A found block is missing", SUBJECT_OWN, COST_DIRECT},
+    [PROBLEM_DAEMON_REFUSES] = {"A test block was refused", SUBJECT_OWN, COST_NONE},
+    [PROBLEM_SHARE_REFUSED] = {"A miner makes invalid blocks", SUBJECT_OWN, COST_NONE},
+    [PROBLEM_CERTIFICATE] = {"Renew the V2 certificate", SUBJECT_OWN, COST_DIRECT},
+    [PROBLEM_V2_FILES] = {"The V2 keys are unusable", SUBJECT_OWN, COST_NONE},
+    [PROBLEM_AUTHORITY_KEY] = {"The authority key is still here", SUBJECT_OWN, COST_NONE},
+    [PROBLEM_RULE_CHANGE] = {"Update this node", SUBJECT_OWN, COST_NONE},
+    [PROBLEM_DAEMON_DISAGREES] = {"Update shoal and your full node", SUBJECT_SOURCE, COST_WORK},
+    [PROBLEM_COIN_UPGRADE] = {"The coin's upgrade may differ", SUBJECT_OWN, COST_NONE},
+    [PROBLEM_DAEMON_VERSION] = {"A full node is too old", SUBJECT_OWN, COST_NONE},
+    [PROBLEM_TEMPLATE_SIZE] = {"Block templates are too large", SUBJECT_OWN, COST_NONE},
+    [PROBLEM_DAEMON_WARNING] = {"A full node reports a warning", SUBJECT_OWN, COST_NONE},
+    [PROBLEM_MINERS_REFUSED] = {"A limit keeps miners out", SUBJECT_OWN, COST_DIRECT},
+    [PROBLEM_BOOK_FULL] = {"Too many workers to list", SUBJECT_OWN, COST_NONE},
+    [PROBLEM_DEVICE_FAILS] = {"A miner fails on this pool's jobs", SUBJECT_OWN, COST_DIRECT},
+    [PROBLEM_DEVICE_LIMIT] = {"Jobs are too large for a miner", SUBJECT_OWN, COST_DIRECT},
+    [PROBLEM_UNTRUSTED_LENDER] = {"A stranger builds your blocks", SUBJECT_OWN, COST_NONE},
+    [PROBLEM_LENDER_LOST] = {"Your lender sends no work", SUBJECT_OWN, COST_NONE},
+    [PROBLEM_BORROWING] = {"Mining through peers", SUBJECT_SOURCE, COST_NONE},
+    [PROBLEM_LENDING_OFF] = {"A member needs your templates", SUBJECT_OWN, COST_NONE},
+    [PROBLEM_RECEIVER] = {"Notifications do not arrive", SUBJECT_OWN, COST_NONE},
+};
+
+const char *view_problem_title(enum problem_kind kind)
+{
+    return meanings[kind].title;
+}
+
+enum problem_subject view_problem_subject(enum problem_kind kind)
+{
+    return meanings[kind].subject;
+}
+
+enum problem_cost view_problem_cost(enum problem_kind kind)
+{
+    return meanings[kind].cost;
+}
 
 const char *view_problem_code(enum problem_kind kind, enum coin coin)
 {

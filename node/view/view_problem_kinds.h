@@ -47,10 +47,34 @@ enum problem_kind {
     PROBLEM_UNTRUSTED_LENDER,
     PROBLEM_LENDER_LOST, // the node mines empty blocks although it trusts a lender
     PROBLEM_BORROWING,
-    PROBLEM_RECEIVER, // a receiver of notifications fails; only node/notify finds this one
+    PROBLEM_LENDING_OFF, // a member asks for templates
+    PROBLEM_RECEIVER,    // a receiver of notifications fails; only node/notify finds this one
     PROBLEM_KINDS_COUNT,
 };
 
+// The part of the node that a problem is about. Problems of one part and coin have one cause.
+enum problem_subject {
+    SUBJECT_OWN, // it shares its cause with no other kind
+    SUBJECT_OPERATOR,
+    SUBJECT_DISK,
+    SUBJECT_CLOCK,
+    SUBJECT_SOURCE, // of templates
+    SUBJECT_PEERS,
+    SUBJECT_FALL_BACK,
+    SUBJECT_EFFECT, // where miners work because of another problem
+};
+
+// How a problem that is an error loses money.
+enum problem_cost {
+    COST_NONE,   // only through its effects
+    COST_WORK,   // if the node has miners, and no fall-back pool serves them
+    COST_DIRECT, // it is about a miner or a block
+};
+
+enum problem_subject view_problem_subject(enum problem_kind kind);
+enum problem_cost view_problem_cost(enum problem_kind kind);
+// One line on a phone, without a full stop.
+const char *view_problem_title(enum problem_kind kind);
 // The member `code` of the API and of notifications: "aux_daemon". It is stored, and never changes.
 const char *view_problem_code(enum problem_kind kind, enum coin coin);
 // The reverse, for a code that was stored. PROBLEM_KINDS_COUNT if this release does not know it.

@@ -346,7 +346,9 @@ static void find_refused_name(struct problem_search *search)
     write_text(&search->text, "A fall-back pool refuses the user name of a miner.");
     write_text(&search->advice, "That miner earns nothing there. The log has the pool's reason. If "
                                 "it lasts, check upstream-url and upstream-user.");
-    problem_add(search, (struct view_problem){.kind = PROBLEM_UPSTREAM_REJECTS});
+    problem_add(search, (struct view_problem){.kind = PROBLEM_UPSTREAM_REJECTS,
+                                              .idles_miner = search->mining->work.plan.jobs ==
+                                                             WORK_JOBS_NONE});
 }
 
 static void find_rejecting_upstream(struct problem_search *search)
@@ -428,6 +430,23 @@ struct view_readiness view_readiness(const struct view *view)
 {
     struct stratum_totals totals = view_stratum_totals(view);
     return (struct view_readiness){.is_ready = !totals.is_paused, .reason = totals.pause_reason};
+}
+
+bool view_has_miners(const struct view *view)
+{
+    struct stratum_totals totals = view_stratum_totals(view);
+    if (totals.sessions_authorized > 0)
+        return true;
+    if (!totals.is_paused && view->mining->work.plan.supply[STRATUM_BOTH_COINS] != SUPPLY_NONE)
+        return false;
+    struct worker_counts workers =
+        miner_book_count_workers(view->books->miner_book, NULL, view_now(view));
+    return totals.connections + totals.refused > 0 || workers.of[WORKER_AWAY] > 0;
+}
+
+bool view_leaves_miners_idle(const struct view *view)
+{
+    return view->mining->work.plan.supply[STRATUM_ONE_COIN] == SUPPLY_NONE && view_has_miners(view);
 }
 
 static void find_pause(struct problem_search *search)
@@ -656,9 +675,18 @@ static void run(struct problem_search search, void (*find)(struct problem_search
     buffer_clear(&search.advice);
 }
 
+void problem_find_all(const struct view *view, bool names_seeds, view_problem_visit *visit,
+                      void *context)
+{
+    run(
+        (struct problem_search){
+            .view = view, .names_seeds = names_seeds, .visit = visit, .context = context},
+        find_all);
+}
+
 void view_each_problem(const struct view *view, view_problem_visit *visit, void *context)
 {
-    run((struct problem_search){.view = view, .visit = visit, .context = context}, find_all);
+    problem_find_all(view, false, visit, context);
 }
 
 void view_each_verdict(const struct view *view, view_problem_visit *visit, void *context)
@@ -706,9 +734,6 @@ bool view_banner(const struct view *view, bool names_seeds, view_problem_visit *
                  void *context)
 {
     struct banner banner = {.view = view, .visit = visit, .context = context};
-    run(
-        (struct problem_search){
-            .view = view, .names_seeds = names_seeds, .visit = visit_first, .context = &banner},
-        find_all);
+    problem_find_all(view, names_seeds, visit_first, &banner);
     return banner.is_found;
 }

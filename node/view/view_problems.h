@@ -17,6 +17,8 @@ struct view_problem {
     bool names_upstream; // its text says that miners work for a fall-back pool
     bool is_pause_cause; // its text is the reason to give while miners are not served
     bool is_about_seeds;
+    bool idles_miner;   // a warning by which one miner earns nothing
+    bool is_step;       // of a new node, and no fault (view_checklist.h)
     const char *text;   // sentences; the first one names the problem
     const char *advice; // what to do
     // For a problem that is an incident and not a state: the time of the newest one. For one
@@ -47,6 +49,10 @@ struct view_readiness {
     const char *reason; // why they get no own work of the node; NULL while they do
 };
 struct view_readiness view_readiness(const struct view *view);
+// True if miners are connected, or probably would be if the node did not turn them away.
+bool view_has_miners(const struct view *view);
+// True if there are such miners, and neither the node nor a fall-back pool has work for them.
+bool view_leaves_miners_idle(const struct view *view);
 
 // The blocks of the pool's own coin, pool or solo, that were found here and rejected.
 uint64_t view_count_rejected_blocks(const struct view *view, bool is_solo);

@@ -1,6 +1,7 @@
 #include "node/view/view_problems_search.h"
 #include "node/coin/chain_names.h"
 #include "node/io/pool/pool_coins.h"
+#include "node/view/view_checklist.h"
 
 const char *problem_finish(struct buffer *text)
 {
@@ -24,6 +25,11 @@ void problem_begin_sentence(struct buffer *text, const char *words)
 
 void problem_add(struct problem_search *search, struct view_problem problem)
 {
+    enum problem_subject subject = view_problem_subject(problem.kind);
+    problem.is_step = !(subject == SUBJECT_EFFECT && search->has_fault) &&
+                      view_checklist_explains(search->view, &problem);
+    search->has_fault |= !problem.is_step && subject != SUBJECT_OWN &&
+                         (problem.coin == COIN_OWN || problem.is_error);
     problem_end_sentence(&search->text);
     problem.text = problem_finish(&search->text);
     problem.advice = problem_finish(&search->advice);

@@ -10,6 +10,7 @@ struct problem_search {
     const struct view *view;
     struct mining *mining;
     bool names_seeds;
+    bool has_fault; // one that can move miners has been found
     view_problem_visit *visit;
     void *context;
     struct buffer text, advice; // of the next problem
@@ -25,6 +26,9 @@ void problem_end_sentence(struct buffer *text);
 const char *problem_finish(struct buffer *text);
 const char *problem_coin_title(const struct problem_search *search, enum coin coin);
 
+// view_problems.c
+void problem_find_all(const struct view *view, bool names_seeds, view_problem_visit *visit,
+                      void *context);
 // view_problems_blocks.c
 void problem_find_failed_blocks(struct problem_search *search, enum coin coin);
 // view_problems_devices.c

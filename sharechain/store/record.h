@@ -47,6 +47,7 @@ enum record_kind {
     RECORD_LOSS,            // the same
     RECORD_HANDED,          // mining/daemons/blocks_handed.c
     RECORD_BARRED,          // mining/loans/borrower_bars.c
+    RECORD_FIRSTS,          // mining/firsts.c
     RECORD_RULES,           // io/pool/pool_kept.c
     RECORD_TAKEN,           // books/intake.c
     RECORD_MINED_HERE,      // books/miners/miners_merge.c

@@ -1,7 +1,10 @@
 // The problems of the node in documents: those of the view, and after them a failing receiver of
 // notifications, which the view cannot see.
 #include "node/api/documents/report_problems.h"
+#include <string.h>
 #include "node/notify/notify.h"
+#include "node/view/view_alerts.h"
+#include "node/view/view_checklist.h"
 
 struct banner_row {
     const char *code, *level, *text, *advice;
@@ -101,4 +104,80 @@ void report_put_device_problems(struct sink *sink, const void *parent)
     const struct report_sources *sources = sink->context;
     (void)parent;
     view_each_device_problem(sources->view, put_problem, sink);
+}
+
+static const struct column alert_columns[] = {
+    COLUMN("code", view_alert, code, TEXT,
+           "Kind of the problem, as in notifications, or \"starting\"."),
+    COLUMN("severity", view_alert, severity, TEXT,
+           "\"loss\" while the owner loses money; \"info\" needs no action.",
+           .words = VIEW_SEVERITIES),
+    COLUMN("title", view_alert, title, TEXT, "The cause, in one line."),
+    COLUMN("text", view_alert, text, TEXT, "The cause and its effects, in sentences."),
+    COLUMN("advice", view_alert, advice, TEXT, "What to do about it."),
+};
+const struct schema report_alert_schema =
+    SCHEMA(view_alert, alert_columns, .name = "Alert", .doc = "A cause of problems.");
+
+struct alerts_visit {
+    struct sink *sink;
+    enum api_role role;
+    bool has_seen_receivers;
+};
+
+static void put_receiver_alert(void *sink, const struct view_problem *problem)
+{
+    struct view_alert row = {.code = view_problem_code(problem->kind, problem->coin),
+                             .severity = "warning",
+                             .title = view_problem_title(problem->kind),
+                             .text = problem->text,
+                             .advice = problem->advice};
+    SINK_PUT(sink, &row);
+}
+
+// A failing receiver is the last of the warnings.
+static void end_warnings(struct alerts_visit *visit)
+{
+    if (!visit->has_seen_receivers)
+        visit_receivers(visit->sink->context, visit->role, put_receiver_alert, visit->sink);
+    visit->has_seen_receivers = true;
+}
+
+static void put_alert(void *context, const struct view_alert *alert)
+{
+    struct alerts_visit *visit = context;
+    if (strcmp(alert->severity, "info") == 0)
+        end_warnings(visit);
+    SINK_PUT(visit->sink, alert);
+}
+
+void report_put_alerts_for(struct sink *sink, enum api_role role)
+{
+    const struct report_sources *sources = sink->context;
+    struct alerts_visit visit = {.sink = sink, .role = role};
+    view_each_alert(sources->view, role >= API_VIEWER, put_alert, &visit);
+    end_warnings(&visit);
+}
+
+static const struct column step_columns[] = {
+    COLUMN("code", view_step, code, TEXT, "Which step it is.", .words = VIEW_STEP_CODES),
+    COLUMN("state", view_step, state, TEXT, "\"waiting\": it needs another step first.",
+           .words = VIEW_STEP_STATES),
+    COLUMN("title", view_step, title.text, TEXT, "The step, in one line."),
+    COLUMN("text", view_step, text.text, TEXT, "More about it; may be empty."),
+    COLUMN("percent", view_step, percent, COUNT, "Progress of a sync; null: none.",
+           .null = IF_NEGATIVE),
+};
+const struct schema report_step_schema =
+    SCHEMA(view_step, step_columns, .name = "ChecklistStep", .doc = "A step of a new node.");
+
+void report_put_checklist(struct sink *sink, const void *parent)
+{
+    const struct report_sources *sources = sink->context;
+    struct view_step steps[VIEW_STEPS_COUNT];
+    (void)parent;
+    if (!view_checklist(sources->view, steps))
+        return;
+    for (size_t i = 0; i < VIEW_STEPS_COUNT; i++)
+        SINK_PUT(sink, &steps[i]);
 }

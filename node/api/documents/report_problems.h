@@ -16,4 +16,8 @@ void report_put_banner_for(struct sink *sink, enum api_role role);
 // The same for visitors; the verdicts of daemons on this node's blocks; the problems of devices.
 column_source report_put_banner, report_put_block_problems, report_put_device_problems;
 
+extern const struct schema report_alert_schema, report_step_schema;
+void report_put_alerts_for(struct sink *sink, enum api_role role);
+column_source report_put_checklist;
+
 #endif

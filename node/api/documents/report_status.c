@@ -274,6 +274,11 @@ static void put_banner(struct sink *sink, const void *parent)
     report_put_banner_for(sink, ((const struct status_page *)parent)->role);
 }
 
+static void put_alerts(struct sink *sink, const void *parent)
+{
+    report_put_alerts_for(sink, ((const struct status_page *)parent)->role);
+}
+
 static void put_delivery(struct sink *sink, const void *parent)
 {
     report_put_delivery(sink, ((const struct status_page *)parent)->role);
@@ -290,6 +295,11 @@ static const struct column status_columns[] = {
     COLUMN("uptime_s", status_page, node.uptime_s, COUNT, NULL),
     NESTED_BY("banner", put_banner, report_banner_schema, "The most important problem; null: none.",
               .null = IF_UNSET),
+    LIST("alerts", put_alerts, report_alert_schema,
+         "One for each cause of problems, the most severe first. Open steps of `checklist` are "
+         "none."),
+    LIST("checklist", report_put_checklist, report_step_schema,
+         "The steps of a new node; empty once it has had a full node and has mined in its pool."),
     LIST("block_problems", report_put_block_problems, report_banner_schema,
          "Refusals of the self-check, and blocks rejected in the last day. The banner may be one "
          "of them."),

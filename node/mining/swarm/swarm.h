@@ -144,6 +144,8 @@ void swarm_withdraw_block(struct swarm *swarm, const struct hash256 *id);
 
 // True after NETWORK_ALONE_MS without a peer.
 bool swarm_is_alone(const struct swarm *swarm);
+// Since the start.
+bool swarm_has_had_peers(const struct swarm *swarm);
 
 struct swarm_view {
     struct network *network;         // NULL until it has started

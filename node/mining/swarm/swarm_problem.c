@@ -161,6 +161,11 @@ static struct swarm_problem find_alone(const struct swarm *swarm)
         " Check the internet connection of this machine, and that the seeds run."};
 }
 
+bool swarm_has_had_peers(const struct swarm *swarm)
+{
+    return swarm->has_had_peers;
+}
+
 bool swarm_is_first(const struct swarm *swarm)
 {
     struct network_stats stats = {.book = 0};

@@ -1,0 +1,22 @@
+// The problems as the owner reads them: one alert for each cause, with a title of one line. Steps
+// of the checklist are none, and the usual gaps of a start are a single calm one.
+#ifndef SHOAL_NODE_VIEW_VIEW_ALERTS_H
+#define SHOAL_NODE_VIEW_VIEW_ALERTS_H
+
+#include "node/view/view.h"
+
+#define VIEW_SEVERITIES "loss warning info"
+
+// The texts are valid during the visit.
+struct view_alert {
+    const char *code;     // that of its problem, or "starting"
+    const char *severity; // "loss" only while the owner loses money
+    const char *title, *text, *advice;
+};
+typedef void view_alert_visit(void *context, const struct view_alert *alert);
+
+// The most severe first. names_seeds: the reader may see the addresses of seeds that fail.
+void view_each_alert(const struct view *view, bool names_seeds, view_alert_visit *visit,
+                     void *context);
+
+#endif

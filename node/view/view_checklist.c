@@ -1,0 +1,181 @@
+#include "node/view/view_checklist.h"
+#include <inttypes.h>
+#include "node/view/view_borrowing.h"
+#include "node/view/view_network.h"
+#include "node/view/view_state.h"
+#include "node/view/view_stratum.h"
+#include "node/view/view_upstream.h"
+
+static bool has_reached(const struct view *view, enum first first)
+{
+    return firsts_has(&view->mining->firsts, first);
+}
+
+enum search { SEARCH_RUNS, SEARCH_POOL_IS_EMPTY, SEARCH_FOUND, SEARCH_FAILS };
+
+// Only a built-in pool can be empty: any other one has its founder.
+static enum search search_of(const struct view *view)
+{
+    struct view_network network;
+    struct view_discovery discovery;
+    view_network(view, &network);
+    view_discovery(view, false, &discovery);
+    if (network.peers > 0)
+        return SEARCH_FOUND;
+    if (has_reached(view, FIRST_PEER))
+        return SEARCH_FAILS;
+    if (!discovery.has_identity || discovery.rendezvous.state == RENDEZVOUS_LOOKING)
+        return SEARCH_RUNS;
+    return view->core->is_built_in && discovery.rendezvous.state == RENDEZVOUS_NONE_FOUND
+               ? SEARCH_POOL_IS_EMPTY
+               : SEARCH_FAILS;
+}
+
+static bool is_in_first_sync(const struct view *view)
+{
+    struct view_borrowing borrowing;
+    view_borrowing(view, COIN_OWN, &borrowing);
+    return borrowing.own == OWN_DAEMON_SYNCING && !has_reached(view, FIRST_DAEMON);
+}
+
+// A member of a club, and an owner who has named a lender, expect a loan once they are synced.
+static bool expects_loan(const struct view *view, enum coin coin)
+{
+    return (coin == COIN_AUX && has_reached(view, FIRST_AUX_TEMPLATE)) ||
+           has_reached(view, FIRST_TEMPLATE) ||
+           (view->mining->work.facts.not_synced == NULL && search_of(view) == SEARCH_FOUND &&
+            (!view->core->is_built_in || view->config->lender.count > 0));
+}
+
+bool view_checklist_explains(const struct view *view, const struct view_problem *problem)
+{
+    enum problem_kind kind = problem->kind;
+    if (kind == PROBLEM_NO_DAEMON)
+        return problem->coin == COIN_OWN && is_in_first_sync(view);
+    if (kind == PROBLEM_NO_LENDER)
+        return !expects_loan(view, problem->coin);
+    if (has_reached(view, FIRST_POOL))
+        return false;
+    if (kind == PROBLEM_NETWORK)
+        return !problem->is_about_seeds && search_of(view) != SEARCH_FAILS;
+    if (kind == PROBLEM_PAUSED)
+        return !view_leaves_miners_idle(view);
+    return kind == PROBLEM_HEADERS || kind == PROBLEM_UPSTREAM || kind == PROBLEM_SOLO;
+}
+
+static void set(struct view_step *step, const char *state, const char *title, const char *text)
+{
+    step->state = state;
+    error_set(&step->title, "%s", title);
+    error_set(&step->text, "%s", text);
+}
+
+static void describe_miner(const struct view *view, struct view_step *step)
+{
+    struct stratum_totals totals = view_stratum_totals(view);
+    const struct node_work *work = &view->mining->work;
+    const char *subject = totals.sessions_authorized > 1 ? "Your miners work" : "Your miner works";
+    char host[VIEW_HOST_SIZE];
+    step->state = "done";
+    if (work->plan.supply[STRATUM_ONE_COIN] == SUPPLY_NONE) {
+        set(step, "waiting", "No work for your miner yet",
+            "With a fall-back pool, it can mine there meanwhile.");
+    } else if (totals.sessions_authorized == 0) {
+        set(step, "active", "Connect your miner", "");
+    } else if (totals.is_paused) {
+        set(step, "active", "Connecting to your fall-back pool", "");
+    } else if (view_upstream_host(view, host)) {
+        error_set(&step->title, "%s at your old pool", subject);
+        error_set(&step->text, "%s pays for this work.", host);
+    } else if (work_is_alone(work)) {
+        error_set(&step->title, "%s solo", subject);
+        error_set(&step->text, "A block found here pays only its finder.");
+    } else {
+        error_set(&step->title, "%s", subject);
+    }
+}
+
+static void describe_install(const struct view *view, const struct view_borrowing *borrowing,
+                             struct view_step *step)
+{
+    const char *product = view->pool->chain->daemon_product;
+    if (borrowing->own >= OWN_DAEMON_SYNCING || has_reached(view, FIRST_DAEMON)) {
+        step->state = "done";
+        error_set(&step->title, "%s is installed", product);
+        return;
+    }
+    step->state = "active";
+    error_set(&step->title, "%s %s", borrowing->own == OWN_DAEMON_NONE ? "Install" : "Connect",
+              product);
+    error_set(&step->text, "This full node builds your blocks.");
+}
+
+static void describe_sync(const struct view_borrowing *borrowing, struct view_step *step)
+{
+    if (borrowing->own == OWN_DAEMON_READY) {
+        set(step, "done", "Your full node is synced", "");
+    } else if (borrowing->own != OWN_DAEMON_SYNCING) {
+        set(step, "waiting", "Let it sync", "");
+    } else if (borrowing->wanted_height <= 0) {
+        set(step, "active", "Your full node is syncing", "It waits for blocks from its network.");
+    } else {
+        set(step, "active", "Your full node is syncing", "");
+        step->percent = 100 * borrowing->daemon_height / borrowing->wanted_height;
+        error_set(&step->text, "Block %" PRId64 " of %" PRId64 ".", borrowing->daemon_height,
+                  borrowing->wanted_height);
+    }
+}
+
+static void describe_peers(const struct view *view, const struct view_network *network,
+                           struct view_step *step)
+{
+    enum search search = search_of(view);
+    if (search == SEARCH_FOUND)
+        set(step, "done", network->peers == 1 ? "Another node found" : "Other nodes found", "");
+    else if (network->is_first)
+        set(step, "done", "You have started this pool", "");
+    else if (search == SEARCH_POOL_IS_EMPTY)
+        set(step, "active", "You are first in this pool", "The next node will find yours.");
+    else
+        set(step, "active", "Searching for other nodes",
+            search == SEARCH_RUNS ? "This takes up to two minutes." : "");
+}
+
+static void describe_pool(const struct view *view, const struct view_network *network,
+                          const struct view_borrowing *borrowing, struct view_step *step)
+{
+    char host[VIEW_HOST_SIZE];
+    bool has_jobs = view->mining->work.plan.jobs == WORK_JOBS_POOL;
+    if (!has_jobs && network->progress.is_behind) {
+        set(step, "active", "Catching up with the pool", "");
+        step->percent = network->progress.done_percent;
+    } else if (!has_jobs) {
+        set(step, "waiting", "Mine in this pool", "");
+    } else if (view_upstream_host(view, host)) {
+        set(step, "active", "Moving to this pool", "Miners move by themselves within minutes.");
+    } else {
+        bool has_miner = view_stratum_totals(view).sessions_authorized > 0;
+        set(step, "done", has_miner ? "Mining in this pool" : "This pool has work for you",
+            borrowing->text.text);
+    }
+}
+
+bool view_checklist(const struct view *view, struct view_step steps[VIEW_STEPS_COUNT])
+{
+    static const char *const codes[VIEW_STEPS_COUNT] = {"miner", "install", "sync", "peers",
+                                                        "pool"};
+    struct view_borrowing borrowing;
+    struct view_network network;
+    if (has_reached(view, FIRST_DAEMON) && has_reached(view, FIRST_POOL))
+        return false;
+    view_borrowing(view, COIN_OWN, &borrowing);
+    view_network(view, &network);
+    for (size_t i = 0; i < VIEW_STEPS_COUNT; i++)
+        steps[i] = (struct view_step){.code = codes[i], .percent = -1};
+    describe_miner(view, &steps[0]);
+    describe_install(view, &borrowing, &steps[1]);
+    describe_sync(&borrowing, &steps[2]);
+    describe_peers(view, &network, &steps[3]);
+    describe_pool(view, &network, &borrowing, &steps[4]);
+    return true;
+}

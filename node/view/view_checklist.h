@@ -1,0 +1,24 @@
+// The way of a new node into its pool: a miner, a full node, its sync, other nodes. What is missing
+// there is a step and no fault, but only until it has worked once (node/mining/firsts.h).
+#ifndef SHOAL_NODE_VIEW_VIEW_CHECKLIST_H
+#define SHOAL_NODE_VIEW_VIEW_CHECKLIST_H
+
+#include "node/base/error.h"
+#include "node/view/view_problems.h"
+
+#define VIEW_STEPS_COUNT 5
+#define VIEW_STEP_CODES  "miner install sync peers pool"
+#define VIEW_STEP_STATES "done active waiting"
+
+struct view_step {
+    const char *code, *state;
+    struct error title; // one line
+    struct error text;  // sentences; may be empty
+    int64_t percent;    // -1: none
+};
+// False, for good, once the node has had a full node and has mined in its pool.
+bool view_checklist(const struct view *view, struct view_step steps[VIEW_STEPS_COUNT]);
+// True if the problem only says that a step is still open.
+bool view_checklist_explains(const struct view *view, const struct view_problem *problem);
+
+#endif
