@@ -5,6 +5,8 @@
 #include <string.h>
 #include <strings.h>
 #include "node/api/settings/settings_card.h"
+#include "node/base/text/currency.h"
+#include "node/base/text/typed_price.h"
 #include "node/config/config_check.h"
 #include "node/config/pool_url.h"
 #include "node/config/typed.h"
@@ -91,13 +93,34 @@ static bool test_fall_back(struct settings_change *change)
            settings_fail(change, "urls", problem.text);
 }
 
+// A price is stored as a number, so its currency goes to the key currency.
+static bool edit_price(struct settings_change *change, const char *member, const char *key)
+{
+    char text[SETTINGS_TEXT_SIZE], named[TYPED_CURRENCY_SIZE];
+    if (!settings_set_member(change, member, key))
+        return false;
+    if (!settings_member_plain(change, member, text) ||
+        !typed_price_currency(text_span_of(text), named))
+        return true;
+    bool is_fixed = settings_is_overridden(change, "currency");
+    const char *currency = is_fixed ? change->before.currency : change->setup.currency;
+    bool differs = currency_differs(currency, named);
+    if (differs && (is_fixed || json_is_present(settings_value(change, "currency"))))
+        return settings_refuse(
+            change, 400, member,
+            "This price is in %s, but the currency is %s. Use one currency for all prices.", named,
+            currency);
+    return is_fixed || (currency[0] != '\0' && !differs) ||
+           settings_set(change, member, "currency", named);
+}
+
 static bool edit_prices(struct settings_change *change)
 {
     snprintf(change->result, sizeof(change->result), "The values are valid.");
-    return settings_set_member(change, "power_price", "power-price") &&
-           settings_set_member(change, "coin_price", "coin-price") &&
-           settings_set_member(change, "aux_coin_price", "aux-coin-price") &&
-           settings_set_member(change, "currency", "currency") &&
+    return settings_set_member(change, "currency", "currency") &&
+           edit_price(change, "power_price", "power-price") &&
+           edit_price(change, "coin_price", "coin-price") &&
+           edit_price(change, "aux_coin_price", "aux-coin-price") &&
            settings_set_member(change, "devices", "devices");
 }
 

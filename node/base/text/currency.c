@@ -37,3 +37,23 @@ const char *currency_of_sign(const char *text)
     }
     return NULL;
 }
+
+const char *currency_code(const char *text)
+{
+    const char *code = currency_of_word(text_span_of(text));
+    return code != NULL ? code : currency_of_sign(text);
+}
+
+static bool is_wrong_dollar(const char *sign, const char *code)
+{
+    return strcmp(sign, "$") == 0 && code != NULL &&
+           strstr("ARS AUD BRL CAD CLP COP HKD MXN NZD SGD TWD USD", code) == NULL;
+}
+
+bool currency_differs(const char *a, const char *b)
+{
+    const char *code_a = currency_code(a), *code_b = currency_code(b);
+    if (code_a != NULL && code_b != NULL)
+        return strcmp(code_a, code_b) != 0;
+    return is_wrong_dollar(a, code_b) || is_wrong_dollar(b, code_a);
+}

@@ -1,5 +1,6 @@
 #include "node/base/text/typed_price.h"
 #include <ctype.h>
+#include <stdio.h>
 #include <string.h>
 #include <strings.h>
 #include "node/base/text/currency.h"
@@ -55,4 +56,22 @@ static struct text_span without_currency(struct text_span text)
 enum typed_number typed_price_read(struct text_span text, char out[TYPED_NUMBER_SIZE])
 {
     return typed_number_read(without_currency(plain_text_trim_item(text)), out);
+}
+
+bool typed_price_currency(struct text_span text, char out[TYPED_CURRENCY_SIZE])
+{
+    text = plain_text_trim_item(text);
+    struct text_span name = {text.at, typed_price_currency_size(text)};
+    if (name.size == 0) {
+        size_t end = without_currency(text).size;
+        name = plain_text_trim((struct text_span){text.at + end, text.size - end});
+    }
+    snprintf(out, TYPED_CURRENCY_SIZE, "%.*s", (int)name.size, name.at);
+    const char *code = currency_code(out);
+    if (code != NULL)
+        snprintf(out, TYPED_CURRENCY_SIZE, "%s", code);
+    // Other signs of Windows-1252 are left out, because the result is shown as UTF-8.
+    uint32_t sign;
+    const char *rest = out + strspn(out, "ABCDEFGHIJKLMNOPQRSTUVWXYZ");
+    return name.size > 0 && (*rest == '\0' || utf8_read(rest, strlen(rest), &sign) > 0);
 }
