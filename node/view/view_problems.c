@@ -662,6 +662,7 @@ static void find_all(struct problem_search *search)
     problem_find_limits(search);
     problem_find_lost_proxy(search);
     for_each_coin(search, problem_find_borrowing);
+    problem_find_lending_off(search);
     problem_find_devices(search); // last: they can last for months, and have their own list
 }
 

@@ -1,5 +1,6 @@
-// The problems of a node that borrows templates.
+// The problems of a node that borrows templates, or is asked for them.
 #include "node/view/view_problems_search.h"
+#include "node/mining/loans/lender.h"
 #include "node/view/view_borrowing.h"
 
 #define RESTART_MS 300000 // a lender and its daemon are back from a restart within this time
@@ -70,6 +71,29 @@ void problem_find_borrowing(struct problem_search *search, enum coin coin)
         add_stranger(search, coin);
     add_borrowing(search, (struct view_problem){.kind = PROBLEM_BORROWING, .coin = coin});
     find_lost_lender(search, coin);
+}
+
+static bool withholds_templates(const struct view *view, enum coin coin)
+{
+    if (view->mining->coins[coin].lender == NULL ||
+        view->mining->work.plan.coins[coin].source != WORK_SOURCE_DAEMON)
+        return false;
+    struct lender_view lender = lender_view(view->mining->coins[coin].lender);
+    return !lender.is_on && lender.has_refused;
+}
+
+// In a built-in pool, strangers ask all the time, and the owner has chosen to refuse them.
+void problem_find_lending_off(struct problem_search *search)
+{
+    const struct view *view = search->view;
+    if (view->core->is_built_in ||
+        !(withholds_templates(view, COIN_OWN) || withholds_templates(view, COIN_AUX)))
+        return;
+    write_text(&search->text, "A member without a working full node has asked this node for "
+                              "templates, but lending is off.");
+    write_text(&search->advice, "Unless another node lends, that member cannot mine in this pool. "
+                                "To lend, set lend-templates = 1.");
+    problem_add(search, (struct view_problem){.kind = PROBLEM_LENDING_OFF});
 }
 
 static bool lacks_templates(const struct view *view, enum coin coin)

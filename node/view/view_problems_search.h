@@ -38,6 +38,7 @@ bool problem_is_device_undecided(const struct view *view, enum problem_kind kind
 // view_problems_loans.c
 void problem_find_no_lender(struct problem_search *search, enum coin coin);
 void problem_find_borrowing(struct problem_search *search, enum coin coin);
+void problem_find_lending_off(struct problem_search *search);
 // True while the node has no work of the coin: the end of a loan is then no good news.
 bool problem_is_loan_undecided(const struct view *view, enum problem_kind kind, enum coin coin);
 // view_problems_miners.c

@@ -21,6 +21,7 @@ const REMEDIES = [
     ['set aux-daemon-cookie, or aux-daemon-user and aux-daemon-password',
      'enter its RPC user and password', '#/settings/aux-daemon'],
     ['set borrow-templates = 1', 'borrow templates', '#/settings/templates'],
+    ['set lend-templates = 1', 'turn on “Lend templates”', '#/settings/templates'],
     ['set lend-templates = 1 there', 'turn on “Lend templates” in Settings there'],
     ['set lender to a node that you trust', 'name a lender that you trust', '#/settings/lender'],
     ['the node id in lender', 'its node id', '#/settings/lender'],

@@ -101,6 +101,33 @@ static void assert_no_work(struct shoal *borrower)
     assert_true(truth_at(shoal_ask(borrower, "status"), "stratum.is_paused"));
 }
 
+static bool is_asked_to_lend(struct shoal *node)
+{
+    return json_text_equals(value_at(shoal_ask(node, "status"), "banner.code"), "lending_off");
+}
+
+WORLD_TEST(club_lends_by_default_and_both_sides_learn_of_the_switch)
+{
+    struct scene club = scene_begin(world);
+    struct shoal *friend = loans_add_newcomer(&club, "friend", club.node);
+    assert_true(loans_find_block(&club, loans_start(&club, friend, "ben")));
+    assert_false(is_asked_to_lend(club.node));
+
+    loans_set_lending(club.node, false);
+    world_advance(world, 3 * MINUTE);
+    assert_true(is_asked_to_lend(club.node));
+    assert_contains(text_at(shoal_ask(friend, "status"), "banner.advice"), "lend-templates = 1");
+    loans_set_lending(club.node, true);
+    assert_false(is_asked_to_lend(club.node));
+
+    shoal_stop(friend);
+    loans_set_lending(club.node, false);
+    world_advance(world, 5 * MINUTE);
+    assert_true(is_asked_to_lend(club.node));
+    world_advance(world, 56 * MINUTE);
+    assert_false(is_asked_to_lend(club.node));
+}
+
 WORLD_TEST(auto_lends_only_in_a_built_in_pool)
 {
     struct scene own = scene_prepare(world);
@@ -126,6 +153,7 @@ WORLD_TEST(auto_lends_only_in_a_built_in_pool)
     loans_set_lending(built_in.node, false);
     world_advance(world, 2 * MINUTE);
     assert_no_work(borrower);
+    assert_false(is_asked_to_lend(built_in.node));
 }
 
 WORLD_TEST(borrowed_template_is_not_lent_again)

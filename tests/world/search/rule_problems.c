@@ -26,6 +26,7 @@ enum cause {
     CAUSE_PEER,
     CAUSE_DISK,
     CAUSE_DRAIN,
+    CAUSE_NO_LENDING,
     CAUSES_COUNT
 };
 
@@ -44,6 +45,7 @@ static const struct {
     {"borrowing", CAUSE_DAEMON, true},
     {"untrusted_lender", CAUSE_DAEMON, true},
     {"lender_lost", CAUSE_DAEMON, true},
+    {"lending_off", CAUSE_NO_LENDING, true},
     {"no_lender", CAUSE_NO_LOAN, false},
     {"block_lost", CAUSE_BLOCK, true},
     {"block_rejected", CAUSE_BLOCK, true},
@@ -124,6 +126,7 @@ static void update_causes(const struct judge *judge, const struct site *site,
         [CAUSE_SILENCE] = own->coins[COIN_OWN].is_down.is_on || own->coins[COIN_AUX].is_down.is_on,
         [CAUSE_PEER] = !spell_has_lasted(&own->has_peer, DELAY_LOOK) || is_reconnecting,
         [CAUSE_DISK] = stage_find_event(stage, DISK_IS_FULL, site->number, 0) != NULL,
+        [CAUSE_NO_LENDING] = !site->settings.lends && stage->plan->pool != PLAN_PUBLIC,
         [CAUSE_DRAIN] = site->is_drained};
     for (size_t i = 0; i < stage->devices_count; i++) {
         if (stage->devices[i].site != site)
