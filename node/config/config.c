@@ -11,6 +11,7 @@
 #include "node/config/config_proxy.h"
 #include "node/config/config_reader.h"
 #include "node/config/config_setup.h"
+#include "node/config/config_topic.h"
 #include "node/config/daemon_setting.h"
 #include "node/config/invitation_text.h"
 #include "node/base/text/text.h"
@@ -122,10 +123,13 @@ static void describe_nearest(const char *name, char out[HINT_SIZE])
     plain_text_name(name, plain);
     const struct config_row *nearest = config_row_nearest(plain);
     const char *advice = daemon_setting_advice(name);
+    const struct config_topic *topic = config_topic_find(name);
     if (advice != NULL)
         snprintf(out, HINT_SIZE, "it is %s", advice);
+    else if (topic != NULL)
+        snprintf(out, HINT_SIZE, "%s", topic->hint);
     else if (nearest == NULL)
-        snprintf(out, HINT_SIZE, "\"shoal help config\" lists all keys");
+        snprintf(out, HINT_SIZE, "\"shoal help config\" lists all settings");
     else if (nearest->section[0] == '\0')
         snprintf(out, HINT_SIZE, "did you mean \"%s\"?", nearest->name);
     else
@@ -138,7 +142,8 @@ bool config_reader_unknown(struct config_reader *reader, const char *name, const
     char nearest[HINT_SIZE], note[PLAIN_TEXT_NOTE_SIZE];
     describe_nearest(name, nearest);
     plain_text_note(text_span_of(name), note);
-    return config_reader_fail(reader, "%.64s: unknown key (%s)%s; %s", name, where, note, nearest);
+    return config_reader_fail(reader, "%.64s: unknown setting (%s)%s; %s", name, where, note,
+                              nearest);
 }
 
 static bool set_defaults(struct config_reader *reader)
@@ -198,7 +203,7 @@ static bool read_environment(struct config_reader *reader)
         if (config_row_find(name) != NULL)
             continue;
         describe_nearest(name, nearest);
-        config_reader_warn(reader, "environment variable %.*s is ignored: unknown key; %s",
+        config_reader_warn(reader, "environment variable %.*s is ignored: unknown setting; %s",
                            (int)(equals - *entry < 64 ? equals - *entry : 64), *entry, nearest);
     }
     return true;
@@ -222,7 +227,7 @@ static bool next_flag(struct config_reader *reader, int argc, const char *const 
         if (advice != NULL)
             return config_reader_fail(reader, "%.*s is %s", (int)strcspn(text, "="), text, advice);
         plain_text_note(text_span_of(text), note);
-        return config_reader_fail(reader, "\"%.80s\" is not a flag%s; write --key value", text,
+        return config_reader_fail(reader, "\"%.80s\" is not a flag%s; write --setting value", text,
                                   note);
     }
     size_t size = strcspn(text + 2, "=");
@@ -479,38 +484,37 @@ bool config_read(int argc, const char *const *argv, struct config *config, struc
 }
 
 static const char help_begin[] =
-    "Every key can be set as a flag (--stratum-listen), as an environment variable "
+    "Every setting can be given as a flag (--stratum-listen), as an environment variable "
     "(SHOAL_STRATUM_LISTEN) or in the configuration file (\"listen = ...\" in section [stratum]; "
     "the whole name is valid in any section). Flags override the environment, which overrides the "
-    "file. "
-    "All override the answers of a first start in the browser (--setup), which are in the "
-    "file " CONFIG_SETUP_FILE " of the data directory. "
-    "Keys that can be repeated also accept several values, separated by commas. The flag "
-    "--no-upnp means --upnp 0; all keys with the values 0 and 1 have such a flag. A listen address "
-    "can be a port alone: 8080 and :8080 mean 0.0.0.0:8080.\n"
-    "\n"
-    "In the file, comments begin with # or ;. Quotes around a value are removed; a path or "
-    "password that contains \" #\" or \" ;\" needs them.\n"
-    "\n"
-    "\"shoal reload\" applies changes of keys marked as reloadable. Other changes need a restart.\n"
-    "\n";
+    "file. All three override what you enter in the browser, which is saved in the "
+    "file " CONFIG_SETUP_FILE
+    " of the data directory. Settings that can be repeated also accept several values, separated "
+    "by commas. The flag --no-upnp means --upnp 0; all settings with the values 0 and 1 have such "
+    "a flag. A listen address can be a port alone: 8080 and :8080 mean 0.0.0.0:8080.\n\nIn the "
+    "file, comments begin with # or ;. Quotes around a value are removed; a path or password that "
+    "contains \" #\" or \" ;\" needs them.\n\n\"shoal reload\" applies changes to settings marked "
+    "as reloadable. Other changes need a restart.\n\n";
+
+void config_row_write_flag(const struct config_row *row, struct buffer *out, size_t width)
+{
+    struct buffer text;
+    buffer_init(&text, HELP_SIZE_MAX);
+    config_row_write_help(row, &text);
+    write_u8(&text, '\0');
+    write_format(out, "  --%s %s\n", row->name, row->value_name);
+    if (!text.failed)
+        text_wrap(out, (const char *)text.data, 6, width);
+    out->failed = out->failed || text.failed;
+    buffer_clear(&text);
+}
 
 void config_write_help(struct buffer *out, size_t width)
 {
     text_wrap(out, help_begin, 0, width);
     const struct config_row *row;
-    struct buffer text;
-    buffer_init(&text, HELP_SIZE_MAX);
-    for (size_t i = 0; (row = config_row(i)) != NULL; i++) {
-        buffer_reset(&text);
-        config_row_write_help(row, &text);
-        write_u8(&text, '\0');
-        write_format(out, "  --%s %s\n", row->name, row->value_name);
-        if (!text.failed)
-            text_wrap(out, (const char *)text.data, 6, width);
-    }
-    out->failed = out->failed || text.failed;
-    buffer_clear(&text);
+    for (size_t i = 0; (row = config_row(i)) != NULL; i++)
+        config_row_write_flag(row, out, width);
 }
 
 typedef void write_row(const struct config_row *row, const struct config *config,

@@ -6,6 +6,7 @@
 #include "node/base/secret.h"
 #include "node/base/text/text.h"
 #include "node/config/config_reader.h"
+#include "node/config/config_topic.h"
 #include "node/config/daemon_setting.h"
 #include "node/config/data_path.h"
 #include "node/config/text_file.h"
@@ -90,24 +91,26 @@ static bool fail_key(struct ini_source *source, const char *key, const char *whe
     snprintf(name, sizeof(name), "%s%s%s", section, section[0] == '\0' ? "" : "-", key);
     if (config_row_find(key) != NULL)
         return config_reader_fail(source->reader,
-                                  "%s: unknown key (%s); [%s] is not a section: remove that line, "
-                                  "or move \"%s\" above it",
+                                  "%s: unknown setting (%s); [%s] is not a section: remove that "
+                                  "line, or move \"%s\" above it",
                                   name, where, section, key);
     if (daemon_setting_advice(key) != NULL)
         return config_reader_unknown(source->reader, key, where);
     if (daemon_setting_is_network(section))
         return config_reader_fail(source->reader,
-                                  "%s: unknown key (%s); [%s] is a section of the full node's "
+                                  "%s: unknown setting (%s); [%s] is a section of the full node's "
                                   "configuration, not of shoal's: remove it with its lines",
                                   key, where, section);
+    if (config_topic_find(name) != NULL)
+        return config_reader_unknown(source->reader, name, where);
     list_elsewhere(key, meant);
     for (size_t i = 0; section[0] != '\0' && (row = config_row(i)) != NULL; i++) {
         if (is_meant(source, key, row))
             snprintf(meant, sizeof(meant), "\"%s\"", row->name);
     }
     if (meant[0] != '\0')
-        return config_reader_fail(source->reader, "%s: unknown key (%s); did you mean %s?", name,
-                                  where, meant);
+        return config_reader_fail(source->reader, "%s: unknown setting (%s); did you mean %s?",
+                                  name, where, meant);
     // A misspelt whole name, such as "notfy" below [stratum].
     const struct config_row *to_name = config_row_nearest(name), *to_key = config_row_nearest(key);
     bool is_whole = to_key != NULL && (to_name == NULL || text_distance(key, to_key->name) <

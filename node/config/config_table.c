@@ -98,13 +98,12 @@ static const struct config_row rows[] = {
              "or discover members. \"shoal pool secret\" creates one"},
     {"setup", "", CONFIG_SWITCH, FIELD(setup), "0", NO_RANGE, .value_name = "0|1",
      .range = "0 or 1",
-     .help =
-         "First start in a browser: while pool file or full node are missing, serve a page that "
-         "asks for them, at http-listen or else at the first free port from 0.0.0.0:8080. "
-         "The log shows the code for this page"},
+     .help = "Set up the node in a browser. If no pool or full node is configured, the node serves "
+             "a setup page at http-listen, or else at the first free port from 0.0.0.0:8080. The "
+             "log shows the code for this page"},
     {"setup-code", "", CONFIG_SECRET, FIELD(setup_code), "", NO_RANGE, .value_name = "TEXT",
      .range = "8 to 64 characters",
-     .help = "Code for the page of setup, instead of a random one. For home servers that show each "
+     .help = "Code for the setup page, instead of a random one. For home servers that show each "
              "app's password to their owner"},
     {"proxy", "", CONFIG_PROXY, FIELD(proxy), "", NO_RANGE, .value_name = "URL",
      .range = PROXY_URL_RANGE,
@@ -117,20 +116,18 @@ static const struct config_row rows[] = {
      .help = "Forward the peer port on the home router by UPnP"},
     {"daemon", "", CONFIG_URLS, FIELD(daemon.urls), "", NO_RANGE, .value_name = "URL",
      .range = "a URL such as http://127.0.0.1:8332",
-     .help =
-         "RPC address of a full node: [http://][user:password@]host[:port]. Repeat for several, "
-         "in order of preference. Flags are visible to all users of the machine: set passwords "
-         "in the file. Without it, the node looks for a full node on this machine, at the usual "
-         "port "
-         "and with the usual cookie files",
+     .help = "RPC address of a full node: [http://][user:password@]host[:port]. Repeat for "
+             "several, in order of preference. Flags are visible to all users of the machine: set "
+             "passwords in the file. Without this setting, shoal looks for a full node on this "
+             "machine, at the usual port and with the usual cookie files",
      .reload = CONFIG_DAEMONS},
     DAEMON_ROWS("daemon", "daemon", daemon, CONFIG_DAEMONS),
     {"aux-daemon", "aux", CONFIG_URLS, FIELD(aux_daemon.urls), "", NO_RANGE, .value_name = "URL",
      .range = "a URL such as http://127.0.0.1:22555",
      .help = "RPC address of dogecoind, in a pool that also mines Dogecoin: "
-             "[http://][user:password@]host[:port]. Repeat for several, in order of preference. "
-             "Without this key and the key daemon, the node looks for one on this machine. "
-             "Without one, miners earn the pool's own coin only",
+             "[http://][user:password@]host[:port]. Repeat for several, in order of preference. If "
+             "neither this setting nor daemon is given, shoal looks for dogecoind on this machine. "
+             "Without dogecoind, miners earn the pool's own coin only",
      .reload = CONFIG_AUX_DAEMONS},
     DAEMON_ROWS("aux-daemon", "aux", aux_daemon, CONFIG_AUX_DAEMONS),
     {"aux-required", "aux", CONFIG_SWITCH, FIELD(aux_required), "1", NO_RANGE, .value_name = "0|1",
@@ -154,13 +151,13 @@ static const struct config_row rows[] = {
      .reload = CONFIG_AT_ONCE},
     {"lend-templates", "", CONFIG_CHOICE, FIELD(lend_templates), "1", NO_RANGE,
      .value_name = "0|1|auto", .range = "0, 1 or auto",
-     .help = "Send the block templates of this node's full nodes to peers that borrow them, and "
-             "submit the blocks that their miners find. auto: 1 in built-in pools, else 0",
+     .help = "Send the block templates of your full nodes to peers that borrow them, and submit "
+             "the blocks that their miners find. auto: 1 in built-in pools, else 0",
      .reload = CONFIG_AT_ONCE},
     {"peer-listen", "peer", CONFIG_SOCKETS, FIELD(peer_listen), "0.0.0.0:8400, [::]:8400", NO_RANGE,
      .value_name = "IP:PORT", .range = "an IP address and port such as 0.0.0.0:8400 or [::]:8400",
-     .help = "Address for connections from other nodes, TCP and UDP. Repeat for several, all with "
-             "the same port. Empty: outbound connections only"},
+     .help = "Address of the peer port, where other nodes connect by TCP and UDP. Repeat for "
+             "several, all with the same port. Empty: outbound connections only"},
     {"peer-public", "peer", CONFIG_PUBLICS, FIELD(peer_public), "", NO_RANGE,
      .value_name = "IP[:PORT]", .range = "an IP address, with a port if the public port differs",
      .help = "Public address of this node: one for IPv4, one for IPv6. Detected if not set"},
@@ -169,7 +166,7 @@ static const struct config_row rows[] = {
      .help = "Advertise this node as a bootstrap node. It needs a stable public address"},
     {"peer-proof", "peer", CONFIG_SWITCH, FIELD(peer_proof), "0", NO_RANGE, .value_name = "0|1",
      .range = "0 or 1",
-     .help = "Publish a credited share in the record of this node, so that full peers keep a slot "
+     .help = "Publish a credited share in the record of this node, so that busy peers keep a slot "
              "for it. Any node of the pool can then link this node's IP address to the payout "
              "addresses of its miners. 0: only direct peers can infer that"},
     {"peer-inbound", "peer", CONFIG_COUNT, FIELD(peer_inbound), "64", .min = 1, .max = 80,
@@ -188,8 +185,8 @@ static const struct config_row rows[] = {
      .value_name = "HOST[:PORT]",
      .range = "HOST, HOST:PORT or :PORT, such as pool.example.org:3333",
      .help = "Address that the dashboard and \"shoal status\" show for miners. Set it if miners "
-             "reach the node at another host or port than it listens on, as in a container. "
-             "Without a host: that of the dashboard, or the IP address of this machine",
+             "reach the node at a different host or port from the one it listens on, as in a "
+             "container. Without a host: that of the dashboard, or the IP address of this machine",
      .reload = CONFIG_AT_ONCE},
     {"stratum-connections", "stratum", CONFIG_COUNT, FIELD(stratum_connections), "4096", .min = 1,
      .max = 1000000, .value_name = "N", .range = "1 to 1000000",
@@ -224,13 +221,13 @@ static const struct config_row rows[] = {
      .reload = CONFIG_AT_ONCE},
     {"stratum-public", "stratum", CONFIG_SWITCH, FIELD(stratum_public), "0", NO_RANGE,
      .value_name = "0|1", .range = "0 or 1",
-     .help = "Serve the miners of others at the TCP peer port, also those of nodes without work "
-             "(upstream-url = pool). The pool's page at other nodes then lists this node's IP "
-             "address"},
+     .help =
+         "Serve other people's miners on the peer port, including those of nodes without work "
+         "(upstream-url = pool). The pool's page at other nodes then lists this node's IP address"},
     {"upstream-url", "upstream", CONFIG_POOLS, FIELD(upstream_url), "", NO_RANGE,
      .value_name = "URL", .range = POOL_URL_RANGE,
      .help = "Fall-back pool. While this node has no work of its own, for example during the first "
-             "sync, its miners stay connected and mine for this pool. stratum+ssl:// encrypts the "
+             "sync, its miners stay connected and mine for that pool. stratum+ssl:// encrypts the "
              "connection. The word \"pool\" stands for other nodes of the same pool that have set "
              "stratum-public: credits continue there. Repeat for several, in order of preference",
      .reload = CONFIG_AT_ONCE},
@@ -242,21 +239,22 @@ static const struct config_row rows[] = {
     {"upstream-password", "upstream", CONFIG_SECRET, FIELD(upstream_password), "", NO_RANGE,
      .value_name = "TEXT", .range = "at most 255 characters",
      .help = "Password at fall-back pools. {address}, {worker} and {doge} stand for those of the "
-             "miner, and {options} for its options doge=, solo and team. Empty: these options, or "
-             "x if it has none",
+             "miner, and {options} for its options doge=, solo and team. By default, the password "
+             "is these options, or x if the miner has none",
      .reload = CONFIG_AT_ONCE},
     {"upstream-share", "upstream", CONFIG_COUNT, FIELD(upstream_share), "0", .min = 0, .max = 100,
      .is_percent = true, .value_name = "PERCENT", .range = "a percentage from 0 to 100",
-     .help = "Part of each miner's time that goes to the first working fall-back pool, also while "
-             "this node has work. That pool pays for it. While one side fails, the other gets all",
+     .help = "Split: the percentage of each miner's time that goes to the first working fall-back "
+             "pool, even while this node has work. That pool pays for it. If either pool fails, "
+             "the other gets all the work",
      .reload = CONFIG_AT_ONCE},
     {"upstream-after", "upstream", CONFIG_COUNT, FIELD(upstream_after_s), "20", .min = 1,
      .max = 3600, .value_name = "SECONDS", .range = "1 to 3600",
-     .help = "Time without own work after which miners get work of a fall-back pool",
+     .help = "How long this node must be without work before miners switch to a fall-back pool",
      .reload = CONFIG_AT_ONCE},
     {"upstream-back", "upstream", CONFIG_COUNT, FIELD(upstream_back_s), "300", .min = 1,
      .max = 86400, .value_name = "SECONDS", .range = "1 to 86400",
-     .help = "Time with own work after which miners return from a fall-back pool",
+     .help = "How long this node must have work again before miners return from a fall-back pool",
      .reload = CONFIG_AT_ONCE},
     {"http-listen", "http", CONFIG_ADDRESS, FIELD(http_listen), "127.0.0.1:8080", NO_RANGE,
      .value_name = "IP:PORT", .range = "an IP address and port such as 127.0.0.1:8080, or empty",
@@ -301,7 +299,8 @@ static const struct config_row rows[] = {
     {"power-price", "", CONFIG_NUMBER, FIELD(power_price), "0", .min = 1e-6, .max = 1e9,
      .zero_means = "unknown", .is_price = true, .value_name = "PRICE",
      .range = "a price such as 0.32, from 0.000001 to 1e9, or 0",
-     .help = "Price of a kilowatt-hour, for the margin of miners. Needs coin-price and devices",
+     .help =
+         "Price of a kilowatt-hour, to calculate each miner's profit. Needs coin-price and devices",
      .reload = CONFIG_AT_ONCE},
     {"coin-price", "", CONFIG_NUMBER, FIELD(coin_price), "0", .min = 1e-6, .max = 1e12,
      .zero_means = "unknown", .is_price = true, .value_name = "PRICE",
@@ -312,8 +311,8 @@ static const struct config_row rows[] = {
     {"aux-coin-price", "", CONFIG_NUMBER, FIELD(aux_coin_price), "0", .min = 1e-6, .max = 1e12,
      .zero_means = "unknown", .is_price = true, .value_name = "PRICE",
      .range = "a price such as 85.50, from 0.000001 to 1e12, or 0",
-     .help = "The same for Dogecoin. The margin in a pool "
-             "with two coins needs both prices",
+     .help = "Price of Dogecoin. In a pool with two coins, both prices are needed to calculate the "
+             "profit",
      .reload = CONFIG_AT_ONCE},
     {"currency", "", CONFIG_TEXT, FIELD(currency), "", NO_RANGE, .value_name = "NAME",
      .range = "a short name such as EUR, of at most 15 characters",
@@ -331,9 +330,8 @@ static const struct config_row rows[] = {
      .reload = CONFIG_AT_ONCE},
     {"notify-away", "notify", CONFIG_NUMBER, FIELD(notify_away_minutes), "10", .min = 0.01,
      .max = 1440, .value_name = "MINUTES", .range = "0.01 to 1440",
-     .help =
-         "Time without work after which a worker is reported. Problems of the node are reported "
-         "after a tenth of it",
+     .help = "How long a worker may be idle before you are notified. Problems of the node are "
+             "reported after a tenth of this time",
      .reload = CONFIG_AT_ONCE},
     {"notify-secret", "notify", CONFIG_KEY, FIELD(notify_secret), "", NO_RANGE, .value_name = "HEX",
      .range = "64 hex digits, as \"shoal notify-secret\" prints them",

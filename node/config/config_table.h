@@ -100,6 +100,8 @@ void config_row_write_whole(const struct config_row *row, const struct config *c
                             struct buffer *out);
 // Appends help, valid values and default as sentences.
 void config_row_write_help(const struct config_row *row, struct buffer *out);
+// The same below the name of its flag, wrapped to `width` columns.
+void config_row_write_flag(const struct config_row *row, struct buffer *out, size_t width);
 bool config_row_is_empty(const struct config_row *row, const struct config *config);
 // The environment variable of a key: SHOAL_STRATUM_LISTEN for "stratum-listen".
 void config_variable(const char *name, char out[64]);

@@ -214,6 +214,7 @@ static bool is_chosen(const struct picking *picking, const struct worker_line *l
     const struct worker_choice *choice = picking->choice;
     struct device_figures figures;
     return choice->states[line->state] &&
+           (choice->name == NULL || strcasecmp(line->name, choice->name) == 0) &&
            (choice->text[0] == '\0' || strcasestr(line->name, choice->text) != NULL ||
             strcasestr(line->device, choice->text) != NULL) &&
            (!choice->needs_device ||
@@ -229,7 +230,7 @@ static void prefetch_line(const struct picking *picking, const struct worker_lin
         memory_prefetch(line->share_at, 1);
     if (is_search)
         memory_prefetch(line->device, 1);
-    if (is_search || picking->prefix_size > 0 ||
+    if (is_search || picking->choice->name != NULL || picking->prefix_size > 0 ||
         (picking->choice->wants_groups && line->has_separator))
         memory_prefetch(line->name, 1);
 }

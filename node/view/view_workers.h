@@ -59,6 +59,7 @@ size_t view_next_workers(const struct view *view, const struct view_step *step,
 #define VIEW_GROUPS_MAX      100
 
 struct worker_choice {
+    const char *name;   // the whole name, in any letter case; NULL: any
     const char *prefix; // of the names
     bool states[WORKER_STATES_COUNT];
     const char *text;  // in the name or device

@@ -225,7 +225,7 @@ async function judgeOfflineMistakes({ node }, server) {
         [['sign', join(node.data, 'miners-v2.key'), server], 'is the node\'s server key'],
         [['sign', 'authority.key', key], 'another kind of key'],
         [['sign', 'authority.key', server, '--for', '90'], 'such as 90d'],
-        [['sign', 'node.cert', server], 'is no authority key'],
+        [['sign', 'node.cert', server], 'is not an authority key'],
         [['sign', 'missing.key', server], 'No such file'],
     ];
     for (const [args, words] of mistakes) {

@@ -1,6 +1,7 @@
 // The commands in a pseudo-terminal. `shoal top` draws its views at several sizes, follows the
 // node, reconnects after a loss and always restores the terminal. Tables fit the terminal, and
-// foreign names cannot inject control sequences.
+// foreign names cannot inject control sequences. The examples of the help work.
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { WAIT_S, check, checkEqual, checkReached, part, script, waitFor } from './lib/checks.mjs';
 import { Scene } from './lib/devchain_scene.mjs';
@@ -46,7 +47,7 @@ async function judgeViews(top, user) {
         sees(look, new RegExp(user.slice(0, 6))) && sees(look, /q quit/));
     check('the overview has pool, share-chain, miners and daemons',
           [/^pool +terminal-pool on devchain/, /^share-chain +link \d+/, /^miners +\d+ connected/,
-           /^daemons +1 of 1 ready/].every((pattern) => sees(overview, pattern)),
+           /^full nodes +1 of 1 ready/].every((pattern) => sees(overview, pattern)),
           overview.lines.join('\n'));
     check('it fills 24 lines of 80 columns', overview.lines.length === 24 &&
           overview.lines[0] !== '' && /q quit/.test(overview.lines[23]), overview.lines.join('\n'));
@@ -210,6 +211,67 @@ async function judgeTables(node) {
           piped.code === 0 && !piped.out.includes('\x1b') && !piped.out.includes('…'));
 }
 
+async function judgeProxy(scene) {
+    const proxy = new StratumConnection(scene.node.port);
+    await proxy.open();
+    await proxy.ask('mining.subscribe', ['proxy']);
+    for (const name of ['first', 'second'])
+        await proxy.ask('mining.authorize', [`${scene.address('p2wpkh')}.${name}`, 'x']);
+    const { code, error } = await shoal('disconnect', 'first', '--data', scene.node.data);
+    check('the name of one worker does not disconnect a whole proxy',
+          code === 1 && /shares a proxy's connection/.test(error), error);
+    proxy.close();
+}
+
+const examplesIn = (text) =>
+    [...text.replace(/ \\\n */g, ' ').matchAll(/^ *shoal (.*)$/gm)].map(([, words]) => words);
+
+async function readExamples() {
+    const examples = [];
+    for (const [, name] of (await shoal('help', '--all')).out.matchAll(/^ {2}(\S+)/gm)) {
+        const { out } = await shoal('help', name);
+        examples.push(...examplesIn(/^Examples:\n(( .*)?\n)*/m.exec(out)?.[0] ?? ''));
+    }
+    const page = (await shoal('man')).out.split('.SH EXAMPLES')[1]
+        .replaceAll('\\-', '-').replaceAll('\\&', '').replaceAll('\\e', '\\');
+    check('the help has examples', examples.length > 30);
+    checkEqual('the manual page has the same', examplesIn(page).join('\n'), examples.join('\n'));
+    return examples;
+}
+
+async function judgeExamples() {
+    const scene = await Scene.begin('examples');
+    const { node } = scene;
+    await scene.mine([await scene.connect('rig1', 'p2wpkh')], 1);
+    const cwd = folder('examples');
+    writeFileSync(join(cwd, 'shoal.conf'), 'pool = bitcoincash\n');
+    const own = (...words) => shoal(...words, '--data', node.data);
+    const values = {
+        ADDRESS: scene.address('p2wpkh'),
+        912345: String((await node.ask('blocks')).blocks[0].height),
+        'SERVER-KEY': (await own('certificate', 'request')).out.trim(),
+        node: 'config', // reads the same flags, and does not join the public pool
+    };
+    const preparations = {
+        async disconnect() {
+            await own('unban', '127.0.0.1', '--miners');
+            await scene.connect('rig1', 'p2wpkh');
+        },
+        async forget() {
+            await (await scene.connect('old-rig', 'p2wpkh')).grain();
+            await own('disconnect', 'old-rig');
+        },
+    };
+    for (const example of await readExamples()) {
+        const words = example.replace(/ > \S+$/, '').split(' ').map((word) => values[word] ?? word);
+        await preparations[words[0]]?.();
+        const { code, error } = await runCommand(SHOAL, words, {
+            cwd, env: { HOME: cwd, SHOAL_DATA: node.data },
+            input: words[0] === 'account' ? 'correct horse battery\n' : undefined });
+        check(`shoal ${example}`, code === 0, error);
+    }
+}
+
 await script('terminal', async () => {
     const scene = await Scene.begin('terminal');
     const rig = await scene.connect('rig1', 'p2wpkh');
@@ -217,4 +279,6 @@ await script('terminal', async () => {
     await part('tables', () => judgeTables(scene.node));
     await part('hostile names', () => judgeHostile(scene));
     await part('top', () => judgeTop(scene));
+    await part('a proxy', () => judgeProxy(scene));
+    await part('examples', judgeExamples);
 });

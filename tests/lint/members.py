@@ -27,10 +27,11 @@ ANSWERS = {
     "command_operate.c": "config_reload drain miners_ban peers_ban workers_remove",
     "command_payouts.c": "payment_rows",
     "command_prices.c": "status",
-    "command_query.c": "status block workers",
+    "command_query.c": "status addresses block workers",
     "command_statement.c": "statement",
     "command_upgrade.c": "status",
     "command_work.c": "work",
+    "command_worker.c": "miners workers",
     "show.c": "status",
     "show_access.c": "accounts tokens audit",
     "show_address.c": "address payments statement",
@@ -41,6 +42,7 @@ ANSWERS = {
     "show_parts.c": "*",
     "show_pool.c": "daemons template luck standings",
     "show_status.c": "status",
+    "show_verdict.c": "status",
     "top.c": "status payouts",
 }
 # They read the format of backups, and fail if a member is missing.

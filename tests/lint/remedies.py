@@ -22,6 +22,7 @@ OTHER_READERS = (
     "node/packaging/",
     "node/config/config_file.c",
     "node/config/config_table.c",
+    "node/config/config_topic.c",
     "node/config/daemon_setting.c",
 )
 # Texts in the arguments of these go to the log, or describe the API.
@@ -34,7 +35,7 @@ EXEMPT = {
     "node/config/config.c": [
         '"%.80s" is not a flag',
         "data: missing",
-        "Every key can",
+        "Every setting can",
         " of the data directory",
         "; set %s in",
         "%s: missing; TLS needs",

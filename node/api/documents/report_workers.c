@@ -138,7 +138,9 @@ static void put_workers(const struct report_sources *sources, struct report_call
                         struct sink *sink)
 {
     struct view_workers *list = report_workers_state(call);
-    struct worker_choice choice = {.prefix = report_value(call, "prefix")->text,
+    const struct api_value *name = report_value(call, "name");
+    struct worker_choice choice = {.name = name->is_given ? name->text : NULL,
+                                   .prefix = report_value(call, "prefix")->text,
                                    .text = report_value(call, "search")->text,
                                    .order = report_value(call, "sort")->text,
                                    .page = report_range(call),
@@ -163,6 +165,8 @@ static const struct api_parameter workers_parameters[] = {
      .meaning = "Only workers whose name or device contains this text."},
     {"prefix", API_NAME, .min = 1, .max = 64,
      .meaning = "Only workers whose name begins with this text."},
+    {"name", API_NAME, .min = 1, .max = 63,
+     .meaning = "Only workers with this name; the case of the letters A to Z does not matter."},
     {"sort", API_WORD, .words = "state name hashrate share",
      .meaning = "Order: problems first, by name, highest hashrate first, or longest without a "
                 "share first."},

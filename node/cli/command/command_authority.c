@@ -58,7 +58,7 @@ static bool read_key(const char *path, uint8_t secret[CURVE_SECRET_SIZE], struct
         return error_prefix(error, "cannot read the authority key \"%.300s\": ", path);
     if (!is_key)
         return error_set(error,
-                         "\"%.300s\" is damaged, or is no authority key; use a copy of the "
+                         "\"%.300s\" is damaged, or is not an authority key; use a copy of the "
                          "node's " AUTHORITY_FILE_NAME ", or the file of \"shoal authority new\"",
                          path);
     if (stat(path, &status) == 0 && S_ISREG(status.st_mode) && (status.st_mode & 077) != 0)

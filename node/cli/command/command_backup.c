@@ -133,9 +133,8 @@ static bool read_node(struct backup_source *source, const char *command, struct 
         fprintf(stderr, "shoal: warning: the running version saves the history of workers only "
                         "once an hour; for a current one, stop the node first\n");
     if (!is_good || schema > STORE_SCHEMA) // parts have the same form in all schemas so far
-        return error_set(
-            error, "the running node has another version than this command: run \"shoal upgrade\" "
-                   "first, or restart the node");
+        return error_set(error, "the running node has a different version from this command: run "
+                                "\"shoal upgrade\" first, or restart the node");
     if (source->is_last)
         warn_of_damage(damaged);
     bool needs_check = omits_unsaved && (is_first || source->is_last);

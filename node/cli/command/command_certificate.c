@@ -28,8 +28,8 @@ static int request(const struct command_line *line)
     v2_server_key_write(&server, text);
     printf("%s\n", text);
     fflush(stdout);
-    fprintf(stderr, "This server key is no secret. At the machine with the authority key, run:\n"
-                    "shoal authority sign KEY-FILE SERVER-KEY > FILE\n");
+    fprintf(stderr, "This server key is not secret. On the machine with the authority key, "
+                    "run:\nshoal authority sign KEY-FILE SERVER-KEY > FILE\n");
     if (!can_start)
         fprintf(stderr, "shoal: warning: the node cannot start until you install a certificate for "
                         "this key\n");

@@ -6,6 +6,7 @@
 #include "node/cli/command/command_line.h"
 #include "node/cli/command/command_text.h"
 #include "node/config/config_table.h"
+#include "node/config/config_topic.h"
 #include "sharechain/pool/pool_built_in.h"
 
 struct completion_flag {
@@ -88,6 +89,14 @@ static void write_pools(struct buffer *out, const char *before, const char *afte
     write_text(out, after);
 }
 
+static void write_topics(struct buffer *out, const char *before, const char *after)
+{
+    write_text(out, before);
+    for (const struct config_topic *topic = config_topics; topic->name != NULL; topic++)
+        write_format(out, " %s", topic->name);
+    write_text(out, after);
+}
+
 static void bash_flag(struct buffer *out, const struct completion_flag *flag)
 {
     write_format(out, " --%s", flag->name);
@@ -120,7 +129,7 @@ static void bash_words(struct buffer *out, const char *arguments)
     if (kind == VALUE_POOL)
         write_pools(out, "        files=-f words='", "'\n");
     if (kind == VALUE_COMMAND)
-        write_text(out, "        words=$commands\n");
+        write_topics(out, "        words=\"$commands", "\"\n");
     if (kind == VALUE_CHOICES) {
         write_text(out, "        words='");
         write_choices(out, arguments);
@@ -276,7 +285,7 @@ static void zsh_branch(struct buffer *out, const struct command *command,
                  verb == NULL ? "" : verb->name);
     visit_flags(command, verb, zsh_flag, out);
     if (value_kind(arguments) == VALUE_COMMAND) {
-        write_text(out, " \\\n            \"1:command:(${(j: :)commands%%:*})\"");
+        write_topics(out, " \\\n            \"1:command:(${(j: :)commands%%:*}", ")\"");
     } else if (arguments[0] != '\0') {
         write_text(out, " \\\n            '1");
         zsh_action(out, arguments);
@@ -393,7 +402,7 @@ static void fish_words(struct buffer *out, const char *name, const char *argumen
     else
         write_text(out, " -a '");
     if (kind == VALUE_COMMAND)
-        write_text(out, "$shoal_commands");
+        write_topics(out, "$shoal_commands", "");
     else if (kind == VALUE_CHOICES)
         write_choices(out, arguments);
     write_text(out, kind == VALUE_FILE ? "\n" : "'\n");

@@ -6,6 +6,7 @@
 #include "node/cli/command/command_line.h"
 #include "node/cli/command/command_text.h"
 #include "node/config/config_table.h"
+#include "node/config/config_topic.h"
 #include "node/base/text/text.h"
 #include "sharechain/pool/pool.h"
 
@@ -23,14 +24,14 @@ static const char *const common_names[] = {"node",    "status", "top",    "worke
                                            "config",  "backup", "upgrade"};
 
 // "  name        meaning": the meaning is wrapped within its column.
-static void write_row(const struct command *command, struct buffer *out, size_t width)
+static void write_row(const char *name, const char *meaning, struct buffer *out, size_t width)
 {
     struct buffer text;
     buffer_init(&text, COMMAND_TEXT_MAX);
-    text_wrap(&text, command->meaning, NAME_COLUMN + 2, width);
+    text_wrap(&text, meaning, NAME_COLUMN + 2, width);
     write_u8(&text, '\0');
     write_text(out, "  ");
-    text_write_column(out, command->name, NAME_COLUMN);
+    text_write_column(out, name, NAME_COLUMN);
     if (!text.failed)
         write_text(out, (const char *)text.data + NAME_COLUMN + 2);
     buffer_clear(&text);
@@ -49,13 +50,13 @@ static void write_common_commands(const struct command *commands, struct buffer 
     write_usage_of_program(out);
     write_text(out, "\n");
     for (size_t i = 0; i < sizeof(common_names) / sizeof(common_names[0]); i++)
-        write_row(command_find(commands, common_names[i]), out, width);
+        write_row(common_names[i], command_find(commands, common_names[i])->meaning, out, width);
     write_text(out, "\n");
-    text_wrap(
-        out,
-        "\"shoal help --all\" lists all commands, \"shoal COMMAND --help\" describes one, and "
-        "\"shoal help config\" describes all settings.",
-        0, width);
+    text_wrap(out,
+              "\"shoal help COMMAND\" explains a command, with examples.\n\"shoal help --all\" "
+              "lists all commands, and \"shoal help config\" all settings.\nSee also \"shoal help "
+              "split\", \"shoal help fallback\" and \"shoal help tor\".",
+              0, width);
 }
 
 static void write_all_commands(const struct command *commands, struct buffer *out, size_t width)
@@ -64,8 +65,11 @@ static void write_all_commands(const struct command *commands, struct buffer *ou
     for (const struct command *command = commands; command->name != NULL; command++) {
         if (command_group_begins(commands, command) != NULL)
             write_format(out, "\n%s:\n", command_group_begins(commands, command));
-        write_row(command, out, width);
+        write_row(command->name, command->meaning, out, width);
     }
+    write_text(out, "\nTopics, for \"shoal help TOPIC\":\n");
+    for (const struct config_topic *topic = config_topics; topic->name != NULL; topic++)
+        write_row(topic->name, topic->meaning, out, width);
     write_text(out, "\n");
     text_wrap(out, exit_text, 0, width);
 }
@@ -109,7 +113,7 @@ void command_write_usage(const struct command *command, const struct command_ver
         write_text(out, " [--data DIR] [--config FILE]");
         return;
     case COMMAND_KEYS_ALL:
-        write_text(out, " [--key value ...]");
+        write_text(out, " [--setting value ...]");
         return;
     }
 }
@@ -130,7 +134,7 @@ static void write_flags(const struct command_option *options, struct buffer *out
 static void write_pool_keys(struct buffer *out, size_t width)
 {
     struct command_pool_key key;
-    write_text(out, "\nKeys of pool files, set by flags of \"shoal pool new\":\n");
+    write_text(out, "\nRules in a pool file, set by flags of \"shoal pool new\":\n");
     for (size_t i = 0; command_pool_key(i, &key); i++) {
         char meaning[512];
         bool has_default = key.default_text[0] != '\0';
@@ -147,10 +151,9 @@ static void write_all_flags(const struct command *command, struct buffer *out, s
         write_text(out, "\nFlags:\n");
     write_flags(command->options, out, width);
     if (has_data) {
-        write_flag(
-            out, "data", "DIR",
-            "data directory of the node. Default: ~/.shoal, or else that of the system service",
-            width);
+        write_flag(out, "data", "DIR",
+                   "data directory of the node. Default: ~/.shoal, or else the system service's",
+                   width);
         write_flag(out, "config", "FILE", "configuration file that sets the data directory", width);
     }
     if (strcmp(command->name, "pool") == 0)
@@ -159,6 +162,25 @@ static void write_all_flags(const struct command *command, struct buffer *out, s
         write_text(out, "\n");
         config_write_help(out, width);
     }
+}
+
+static void write_examples(const char *examples, struct buffer *out)
+{
+    if (examples == NULL)
+        return;
+    write_text(out, "\nExamples:");
+    for (const char *line = examples; *line != '\0'; line = strchr(line, '\n') + 1)
+        write_format(out, "%s  %.*s\n", line[0] == '#' ? "\n" : "", (int)strcspn(line, "\n"), line);
+}
+
+static void write_topic_help(const struct config_topic *topic, struct buffer *out, size_t width)
+{
+    write_format(out, "%s: %s\n\n", topic->name, topic->meaning);
+    text_wrap(out, topic->description, 0, width);
+    write_examples(topic->examples, out);
+    write_text(out, "\nSettings (in the configuration file, write NAME = VALUE without the --):\n");
+    for (const char *const *name = topic->settings; *name != NULL; name++)
+        config_row_write_flag(config_row_find(*name), out, width);
 }
 
 static void write_command_help(const struct command *command, struct buffer *out, size_t width)
@@ -186,6 +208,7 @@ static void write_command_help(const struct command *command, struct buffer *out
     buffer_clear(&usage);
     write_text(out, "\n");
     text_wrap(out, command->description, 0, width);
+    write_examples(command->examples, out);
     for (const struct command_verb *verb = command->verbs; verb != NULL && verb->name != NULL;
          verb++) {
         if (verb->options != NULL)
@@ -222,7 +245,8 @@ static const char *advice_for(const char *name)
         if (strcmp(name, advice[i][0]) == 0)
             return advice[i][1];
     }
-    return NULL;
+    const struct config_topic *topic = config_topic_find(name);
+    return topic == NULL ? NULL : topic->hint;
 }
 
 int command_unknown(const struct command *commands, const char *name)
@@ -246,10 +270,13 @@ int command_help(struct command_line *line)
     buffer_init(&text, COMMAND_TEXT_MAX);
     const char *name = line->arguments[0];
     const struct command *command = name == NULL ? NULL : command_find(line->commands, name);
-    if (name != NULL && command == NULL)
+    const struct config_topic *topic = name == NULL ? NULL : config_topic_find(name);
+    if (name != NULL && command == NULL && topic == NULL)
         return command_unknown(line->commands, name);
     if (command != NULL)
         write_command_help(command, &text, help_width());
+    else if (topic != NULL)
+        write_topic_help(topic, &text, help_width());
     else if (command_line_has(line, "all"))
         write_all_commands(line->commands, &text, help_width());
     else

@@ -16,15 +16,16 @@ static void explain(struct json_value document)
 {
     char seed[INVITATION_SEED_SIZE];
     fflush(stdout);
-    fprintf(stderr, "\nThe other node joins with this value as \"pool\", or on its first-start "
-                    "page.\n");
+    fprintf(stderr,
+            "\nPaste this invitation into the other node's setup page, or pass it to --pool.\nWith "
+            "--pool, a node that has no full node also needs --borrow-templates 1.\n");
     if (json_to_text(json_get(document, "seed"), seed, sizeof(seed)))
-        fprintf(stderr, "It connects to this node at %s.%s\n", seed,
+        fprintf(stderr, "That node connects to this node at %s.%s\n", seed,
                 is_true(document, "is_seed_local")
                     ? " That address is local; --address HOST names another one."
                     : "");
     if (is_true(document, "has_rendezvous"))
-        fprintf(stderr, "It searches for the nodes of the pool in the mainline DHT.\n");
+        fprintf(stderr, "It searches for the pool's nodes in BitTorrent's DHT.\n");
     if (is_true(document, "has_secret"))
         fprintf(stderr, "The invitation contains the secret of the pool: send it like a "
                         "password.\n");

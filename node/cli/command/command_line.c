@@ -9,6 +9,7 @@
 #include "node/base/memory.h"
 #include "node/base/plain_text.h"
 #include "node/config/config_table.h"
+#include "node/config/config_topic.h"
 #include "node/config/daemon_setting.h"
 #include "node/config/invitation_text.h"
 #include "node/io/start_failure.h"
@@ -195,6 +196,11 @@ static bool refuse_flag(const struct command_line *line, const char *name)
     struct command_pool_key pool_key;
     const char *best = NULL;
     size_t least = SIZE_MAX;
+    const struct config_topic *topic = config_topic_find(name);
+    if (topic != NULL) {
+        command_fail(EXIT_MISUSED, "unknown flag --%s; %s", name, topic->hint);
+        return false;
+    }
     nearest_option(line->command->options, name, &least, &best);
     if (line->verb != NULL)
         nearest_option(line->verb->options, name, &least, &best);

@@ -6,6 +6,7 @@
 #include "node/cli/command/command_line.h"
 #include "node/cli/command/command_text.h"
 #include "node/config/config_table.h"
+#include "node/config/config_topic.h"
 #include "node/base/text/text.h"
 #include "sharechain/pool/pool.h"
 
@@ -143,6 +144,45 @@ static void write_command(struct buffer *out, const struct command *command)
     write_text(out, command->options != NULL ? ".RE\n" : "");
 }
 
+static void write_topics(struct buffer *out)
+{
+    write_text(out, ".SH TOPICS\n");
+    for (const struct config_topic *topic = config_topics; topic->name != NULL; topic++) {
+        write_format(out, ".TP 8\n.B %s\n", topic->name);
+        write_sentence(out, topic->meaning);
+        write_paragraphs(out, topic->description);
+    }
+}
+
+// The purpose of each example is the tag of a paragraph, whose lines are not filled.
+static void write_examples(struct buffer *out, const char *examples)
+{
+    for (const char *at = examples; at != NULL && *at != '\0';) {
+        const char *lines = strchr(at, '\n') + 1, *next = strstr(lines, "\n#");
+        const char *purpose = at + strlen("# ");
+        at = next == NULL ? lines + strlen(lines) : next + 1;
+        write_text(out, ".TP 2\n");
+        write_roff_size(out, purpose, (size_t)(lines - 1 - purpose));
+        write_text(out, ":\n.nf\n");
+        write_roff_size(out, lines, (size_t)(at - lines));
+        write_text(out, ".fi\n");
+    }
+}
+
+static void write_all_examples(const struct command *commands, struct buffer *out)
+{
+    write_text(out, ".SH EXAMPLES\nIf the node runs as the system service, put\n.B sudo\n"
+                    "before the commands that query or control it.\n");
+    for (const struct command *command = commands; command->name != NULL; command++) {
+        if (command_group_begins(commands, command) != NULL)
+            write_format(out, ".SS %s\n", command_group_begins(commands, command));
+        write_examples(out, command->examples);
+    }
+    write_text(out, ".SS Topics\n");
+    for (const struct config_topic *topic = config_topics; topic->name != NULL; topic++)
+        write_examples(out, topic->examples);
+}
+
 static const char shoal_end[] =
     ".SH EXIT STATUS\n"
     ".TP 8\n.B 0\nSuccess. For a node stopped by a signal: all data is on disk.\n"
@@ -150,7 +190,7 @@ static const char shoal_end[] =
     ".TP 8\n.B 2\nWrong arguments or configuration.\n"
     ".TP 8\n.B 3\nNo node runs on this data directory.\n"
     ".SH ENVIRONMENT\n"
-    ".TP 8\n.B SHOAL_*\nConfiguration keys, see\n.BR shoal.conf (5).\n"
+    ".TP 8\n.B SHOAL_*\nSettings, see\n.BR shoal.conf (5).\n"
     ".TP 8\n.B NO_COLOR\nIf set and not empty, output has no colours.\n"
     ".TP 8\n.BR NOTIFY_SOCKET \", \" WATCHDOG_USEC\n"
     "Set by\n.BR systemd (1):\nthe node reports when miners can connect, and that it is alive.\n"
@@ -159,8 +199,7 @@ static const char shoal_end[] =
     ".TP 8\n.I /etc/shoal/shoal.conf\nThe configuration of the system service.\n"
     "Commands use that service if ~/.shoal does not exist:\n.B sudo shoal status\n"
     ".TP 8\n.I control.sock\nThe control socket, in the data directory. Commands connect to it.\n"
-    "Accessible only to its owner.\n"
-    ".SH SEE ALSO\n.BR shoal.conf (5)\n";
+    "Accessible only to its owner.\n";
 
 static void write_shoal_page(const struct command *commands, struct buffer *out)
 {
@@ -180,10 +219,11 @@ static void write_shoal_page(const struct command *commands, struct buffer *out)
             write_format(out, ".SS %s\n", command_group_begins(commands, command));
         write_command(out, command);
     }
+    write_topics(out);
     struct command_pool_key key;
     char text[512];
     write_text(out, ".SH POOL FILES\n"
-                    "Lines \\(lqkey = value\\(rq; the same keys, with hyphens, are flags of\n"
+                    "Lines \\(lqname = value\\(rq; the same names, with hyphens, are flags of\n"
                     ".BR \"shoal pool new\" ,\nwhich has these defaults.\n");
     for (size_t i = 0; command_pool_key(i, &key); i++) {
         write_text(out, ".TP 8\n\\fB");
@@ -194,6 +234,8 @@ static void write_shoal_page(const struct command *commands, struct buffer *out)
         write_default(out, key.default_text);
     }
     write_text(out, shoal_end);
+    write_all_examples(commands, out);
+    write_text(out, ".SH SEE ALSO\n.BR shoal.conf (5)\n");
 }
 
 static void write_key(struct buffer *out, const struct config_row *row)
@@ -219,19 +261,20 @@ static void write_conf_page(struct buffer *out)
     const struct config_row *row;
     const char *section = "";
     write_head(out, "SHOAL.CONF", "5", "shoal.conf", "configuration of a shoal node");
-    write_text(out, ".SH DESCRIPTION\n"
-                    "The file consists of lines \\(lqkey = value\\(rq.\n"
-                    "Keys without a section come first; a line \\(lq[section]\\(rq begins a "
-                    "section.\n"
-                    "Comments begin with # or ;. Quotes around a value are removed.\n"
-                    "Keys that can be repeated also accept several values, separated by commas.\n"
-                    ".PP\nEvery key is also a flag\n.RB ( \\-\\-stratum\\-listen )\n"
-                    "and an environment variable\n.RB ( SHOAL_STRATUM_LISTEN ).\n"
-                    "Flags override the environment, which overrides the file.\n"
-                    ".PP\n.B shoal config\nchecks a configuration and prints all values.\n"
-                    ".B shoal reload\napplies changes of keys marked as reloadable; other changes "
-                    "need a restart.\n"
-                    ".SH KEYS WITHOUT A SECTION\n");
+    write_text(out,
+               ".SH DESCRIPTION\n"
+               "The file consists of lines \\(lqname = value\\(rq.\n"
+               "Settings without a section come first; a line \\(lq[section]\\(rq begins a "
+               "section.\n"
+               "Comments begin with # or ;. Quotes around a value are removed.\n"
+               "Settings that can be repeated also accept several values, separated by commas.\n"
+               ".PP\nEvery setting is also a flag\n.RB ( \\-\\-stratum\\-listen )\n"
+               "and an environment variable\n.RB ( SHOAL_STRATUM_LISTEN ).\n"
+               "Flags override the environment, which overrides the file.\n"
+               ".PP\n.B shoal config\nchecks a configuration and prints all values.\n"
+               ".B shoal reload\napplies changes to settings marked as reloadable; other changes "
+               "need a restart.\n"
+               ".SH SETTINGS WITHOUT A SECTION\n");
     for (size_t i = 0; (row = config_row(i)) != NULL; i++) {
         if (strcmp(row->name, "config") == 0)
             continue; // cannot be set in the file itself

@@ -38,7 +38,7 @@ static const struct command_option pool_upgrade_options[] = {
 
 const struct command_verb command_pool_verbs[] = {
     {"new", "FILE",
-     "create a pool file. Its keys are set by flags. FILE - writes to standard output. "
+     "create a pool file. Flags set its rules. With - as FILE, it is written to standard output. "
      "--genesis-time defaults to the current time",
      pool_new_options, true},
     {"upgrade", "FILE NEW-FILE",
@@ -46,8 +46,8 @@ const struct command_verb command_pool_verbs[] = {
      "grains and otherwise the same settings, and "
      "print how to move to it",
      pool_upgrade_options, false},
-    {"show", "POOL",
-     "print all keys of a pool file, built-in pool or invitation with their meaning", NULL, false},
+    {"show", "POOL", "print and explain the rules of a pool file, built-in pool or invitation",
+     NULL, false},
     {"check", "POOL", "check a pool file, built-in pool or invitation, and print its pool id", NULL,
      false},
     {"secret", "", "create a secret for a private pool; all its nodes need the same one", NULL,
@@ -61,7 +61,7 @@ static const struct command_option account_add_options[] = {
 };
 
 static const struct command_option account_totp_options[] = {
-    {"remove", NULL, "turn two-factor sign-in off", false},
+    {"remove", NULL, "turn off two-factor sign-in", false},
     {0},
 };
 
@@ -70,7 +70,7 @@ const struct command_verb command_account_verbs[] = {
     {"list", "", "list all accounts and their roles", NULL, false},
     {"remove", "NAME", "remove an account with its sessions and tokens", NULL, false},
     {"password", "NAME", "change the password of an account and end its sessions", NULL, false},
-    {"totp", "NAME", "turn two-factor sign-in with time-based codes (TOTP) on",
+    {"totp", "NAME", "turn on two-factor sign-in with time-based codes (TOTP)",
      account_totp_options, false},
     {0},
 };
@@ -103,15 +103,16 @@ const struct command_verb command_authority_verbs[] = {
 };
 
 static const struct command_option certificate_install_options[] = {
-    {"new-authority", NULL,
-     "accept another authority key than the present one; miners then need its public key", false},
+    {"new-authority", NULL, "accept a different authority key; miners then need its public key",
+     false},
     {0},
 };
 
 const struct command_verb command_certificate_verbs[] = {
     {"request", "", "print the server key of this node; the first call creates it", NULL, false},
     {"install", "FILE",
-     "check and save a certificate, and reload a running node. FILE - is standard input",
+     "check and save a certificate, and reload a running node. With - as FILE, it is read from "
+     "standard input",
      certificate_install_options, false},
     {0},
 };
@@ -131,7 +132,7 @@ const struct command_verb command_certificate_verbs[] = {
 const struct command_option command_payouts_options[] = {
     {"csv", NULL, "print all payments as a CSV file, for tax records", false},
     DATE_OPTIONS,
-    {"all", NULL, "with --csv and no ADDRESS: also other nodes' miners, and all solo blocks",
+    {"all", NULL, "with --csv and no ADDRESS: include other nodes' miners and all solo blocks",
      false},
     {"zone", "ZONE", "time zone of all dates, such as Europe/London or +01:00. Default: UTC",
      false},
@@ -145,7 +146,7 @@ const struct command_option command_payouts_options[] = {
      FORMATS_HELP "The last two are imported by the tax programs Koinly, always in UTC, and "
                   "CoinTracking. Default: comma",
      false},
-    {"json", NULL, "print the whole document as JSON", false},
+    {"json", NULL, "print all fields as JSON", false},
     {0},
 };
 
@@ -153,14 +154,14 @@ const struct command_option command_statement_options[] = {
     DATE_OPTIONS,
     {"sum", "SUM", "sum to divide, such as 1234.50, in any currency", false},
     {"method", "proportional|pplns|fixed",
-     "division of the sum. Default: proportional, by all work of the period", false},
+     "how to divide the sum. Default: proportional, by all work of the period", false},
     {"last", "N", "number of difficulty-1 shares that pplns counts", false},
     {"price", "PRICE", "price of a million difficulty-1 shares, for fixed", false},
     {"decimals", "N", "decimals of the amounts. Default: 8; 2 for most currencies", false},
     {"groups", NULL, "group workers by name prefix: ana-1 and ana-2 are the group ana", false},
     {"csv", NULL, "print a CSV file", false},
     FORMAT_OPTION,
-    {"json", NULL, "print the whole document as JSON", false},
+    {"json", NULL, "print all fields as JSON", false},
     {0},
 };
 

@@ -4,6 +4,7 @@
 #include "node/cli/command/command_period.h"
 #include "node/cli/command/command_prices.h"
 #include "node/cli/command/command_text.h"
+#include "node/cli/command/command_worker.h"
 #include "node/client/node_client.h"
 #include "node/base/text/payment_csv.h"
 #include "node/coin/chain_names.h"
@@ -17,6 +18,7 @@ struct payouts {
     const struct command_line *line;
     struct node_client *client;
     struct command_chains chains;
+    struct command_worker payee; // of the argument, if there is one
     struct command_period period;
     struct zone zone;
     struct payment_csv file;
@@ -31,7 +33,7 @@ static struct json_writer *begin_request(struct payouts *payouts, const char *na
     const char *zone = command_line_value(payouts->line, "zone");
     struct json_writer *request = node_client_request(payouts->client, name);
     if (payouts->line->arguments[0] != NULL)
-        json_write_text(request, "address", payouts->line->arguments[0]);
+        json_write_text(request, "address", payouts->payee.address);
     command_period_write(&payouts->period, request);
     if (zone != NULL)
         json_write_text(request, "zone", zone);
@@ -159,6 +161,10 @@ static int run_table(struct payouts *payouts, const struct show_coins *coins)
 
 static int run(struct payouts *payouts)
 {
+    const char *typed = payouts->line->arguments[0];
+    if (typed != NULL &&
+        !command_worker_read_address(payouts->client, typed, &payouts->payee, &payouts->error))
+        return command_fail(EXIT_FAILED, "%s", payouts->error.text);
     struct json *status = node_client_get(payouts->client, "status", &payouts->error);
     if (status == NULL)
         return command_fail(EXIT_FAILED, "%s", payouts->error.text);

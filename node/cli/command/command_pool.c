@@ -262,7 +262,7 @@ static void advise_on_aux_chain(const struct pool *pool)
     if (pool->aux_chain != NULL)
         advise("Merged mining: %s. Run %s beside each node (--aux-daemon). Each miner adds "
                "%s=ADDRESS to its password. For a pool without it, use --aux-chain none.",
-               pool->aux_chain->params.name, pool->aux_chain->params.daemon_name,
+               pool->aux_chain->params.name, pool->aux_chain->params.daemon_product,
                pool->aux_chain->password_key);
     else if (aux_chain_possible(pool->chain) != NULL && pool->version >= 2)
         advise("Merged mining: none. Miners earn the coin of %s only; --aux-chain adds another.",
@@ -294,9 +294,11 @@ static int new_command(const struct command_line *line)
     status = write_pool(line->arguments[0], &pool);
     if (status != EXIT_OK)
         return status;
-    advise("Copy this file to all other nodes. Creating another file with the same options "
-           "creates a different pool.");
+    advise("All nodes need this file or an invitation. Running this command again, even with the "
+           "same flags, creates a different pool.");
     advise_on_aux_chain(&pool);
+    advise("Start the first node with \"shoal node --pool FILE --first-node --rendezvous 1\". Then "
+           "\"shoal invite\" prints the invitation for your friends.");
     return EXIT_OK;
 }
 

@@ -5,6 +5,7 @@
 #include "node/cli/command/command_block.h"
 #include "node/cli/command/command_line.h"
 #include "node/cli/command/command_text.h"
+#include "node/cli/command/command_worker.h"
 #include "node/client/node_client.h"
 
 // Attempts at a long answer, which starts again if the share-chain changes meanwhile.
@@ -16,14 +17,32 @@ static int fail(const char *error)
     return command_fail(EXIT_FAILED, "%s", error);
 }
 
+// What the argument selects. Its texts are empty if the command has none.
+struct subject {
+    struct command_block block;
+    struct command_worker worker;
+};
+
+static void write_subject(const struct subject *subject, const char *document,
+                          struct json_writer *request)
+{
+    if (subject->block.hash[0] != '\0')
+        json_write_text(request, "id", subject->block.hash);
+    if (subject->worker.address[0] != '\0')
+        json_write_text(request, "address", subject->worker.address);
+    if (subject->worker.name[0] != '\0' && strcmp(document, "address") != 0)
+        json_write_text(request, strcmp(document, "miners") == 0 ? "worker" : "name",
+                        subject->worker.name);
+}
+
 struct pages {
     struct node_client *client;
     const char *command;
-    const char *array;   // the paged member
-    const char *address; // payout address, or NULL
-    const char *states;  // of workers, or NULL
-    uint64_t from;       // first element of the next page
-    char tip[65];        // the chain tip of all pages; "" if the document has none
+    const char *array; // the paged member
+    const struct subject *subject;
+    const char *states; // of workers, or NULL
+    uint64_t from;      // first element of the next page
+    char tip[65];       // the chain tip of all pages; "" if the document has none
     struct buffer whole;
 };
 
@@ -65,8 +84,7 @@ static bool add_page(struct pages *pages, bool *is_last, struct error *error)
         json_write_u64(request, "from", pages->from);
     if (pages->tip[0] != '\0')
         json_write_text(request, "tip", pages->tip);
-    if (pages->address != NULL)
-        json_write_text(request, "address", pages->address);
+    write_subject(pages->subject, pages->command, request);
     if (pages->states != NULL)
         json_write_text(request, "state", pages->states);
     struct json *json = node_client_answer(pages->client, error);
@@ -97,9 +115,10 @@ static bool gather_pages(struct pages *pages, struct error *error)
     return true;
 }
 
-static int print_pages(const char *name, struct node_client *client, const char *array)
+static int print_pages(const char *name, struct node_client *client, const char *array,
+                       const struct subject *subject)
 {
-    struct pages pages = {.client = client, .command = name, .array = array};
+    struct pages pages = {.client = client, .command = name, .array = array, .subject = subject};
     struct error error;
     bool is_whole = false;
     buffer_init(&pages.whole, SHOWN_MAX);
@@ -126,7 +145,8 @@ static void write_states(const struct command_line *line, char out[32])
     }
 }
 
-static int print_workers(const struct command_line *line, struct node_client *client)
+static int print_workers(const struct command_line *line, struct node_client *client,
+                         const struct subject *subject)
 {
     char states[32];
     struct error error;
@@ -134,7 +154,7 @@ static int print_workers(const struct command_line *line, struct node_client *cl
     struct pages pages = {.client = client,
                           .command = "workers",
                           .array = "workers",
-                          .address = line->arguments[0],
+                          .subject = subject,
                           .states = states[0] == '\0' ? NULL : states};
     buffer_init(&pages.whole, SHOWN_MAX);
     bool is_whole = gather_pages(&pages, &error);
@@ -222,15 +242,12 @@ static void print_related(const struct command_line *line, struct node_client *c
     }
 }
 
-// subject: the hash of a block, a payout address, or NULL.
 static int print_document(const struct command_line *line, struct node_client *client,
-                          const char *name, const char *subject)
+                          const char *name, const struct subject *subject)
 {
     struct error error;
     struct show_coins coins = read_coins(client);
-    struct json_writer *request = node_client_request(client, name);
-    if (subject != NULL)
-        json_write_text(request, strcmp(name, "block") == 0 ? "id" : "address", subject);
+    write_subject(subject, name, node_client_request(client, name));
     struct json *json = node_client_answer(client, &error);
     if (json == NULL)
         return fail(error.text);
@@ -242,15 +259,70 @@ static int print_document(const struct command_line *line, struct node_client *c
     return status;
 }
 
-int command_query(struct command_line *line)
+// `shoal address` without an argument. Most nodes have one address, which then needs no typing.
+static int print_own_address(const struct command_line *line, struct node_client *client)
+{
+    struct error error;
+    struct subject subject = {0};
+    // Scripts rely on one form of the document, however many addresses there are.
+    if (command_line_has(line, "json"))
+        return print_pages("addresses", client, "addresses", &subject);
+    struct json *json = node_client_get(client, "addresses", &error);
+    if (json == NULL)
+        return fail(error.text);
+    struct json_value list = json_get(json_root(json), "addresses");
+    size_t count = json_size(list);
+    bool is_single =
+        count == 1 && json_to_text(json_get(json_first(list), "address"), subject.worker.address,
+                                   sizeof(subject.worker.address));
+    json_free(json);
+    int status = print_document(line, client, is_single ? "address" : "addresses", &subject);
+    if (status == EXIT_OK && count > 1)
+        printf("\nFor odds and payments, add an address or a worker's name: shoal address NAME\n");
+    return status;
+}
+
+static bool find_subject(const struct command_line *line, struct node_client *client,
+                         struct subject *subject, struct error *error)
+{
+    const char *name = line->command->name, *typed = line->arguments[0];
+    struct command_worker *worker = &subject->worker;
+    if (typed == NULL)
+        return true;
+    if (strcmp(name, "block") == 0)
+        return command_block_resolve(&subject->block, client, error);
+    if (strcmp(name, "address") == 0)
+        return command_worker_read_address(client, typed, worker, error);
+    if (!command_worker_read(client, typed, worker, error))
+        return false;
+    // This list shows all workers of a name, so that the operator can choose among them.
+    return (strcmp(name, "workers") == 0 && worker->address[0] == '\0') ||
+           command_worker_choose(client, COMMAND_WORKER_CONNECTED, worker, error);
+}
+
+static int print_subject(const struct command_line *line, struct node_client *client,
+                         const struct subject *subject)
 {
     const char *name = line->command->name;
-    struct error error;
+    bool is_list = strcmp(name, "blocks") == 0 || strcmp(name, "miners") == 0 ||
+                   strcmp(name, "addresses") == 0 || strcmp(name, "standings") == 0;
     if (strcmp(name, "address") == 0 && line->arguments[0] == NULL)
-        name = "addresses";
-    struct command_block block;
-    bool is_block = strcmp(name, "block") == 0;
-    if (is_block && !command_block_read(line->arguments[0], &block))
+        return print_own_address(line, client);
+    if (strcmp(name, "credits") == 0)
+        return print_pages(name, client, "links", subject);
+    if (strcmp(name, "workers") == 0)
+        return print_workers(line, client, subject);
+    if (is_list && command_line_has(line, "json"))
+        return print_pages(name, client, name, subject);
+    return print_document(line, client, name, subject);
+}
+
+int command_query(struct command_line *line)
+{
+    struct error error;
+    struct subject subject = {0};
+    if (strcmp(line->command->name, "block") == 0 &&
+        !command_block_read(line->arguments[0], &subject.block))
         return command_fail(EXIT_MISUSED,
                             "\"%.80s\" is neither a height nor a block hash of 64 hex digits, as "
                             "\"shoal blocks\" shows them",
@@ -258,19 +330,9 @@ int command_query(struct command_line *line)
     struct node_client *client = node_client_open(line->config.data, &error);
     if (client == NULL)
         return command_fail_unreached(line, error.text);
-    bool is_list = strcmp(name, "blocks") == 0 || strcmp(name, "miners") == 0 ||
-                   strcmp(name, "addresses") == 0 || strcmp(name, "standings") == 0;
-    int status;
-    if (strcmp(name, "credits") == 0)
-        status = print_pages(name, client, "links");
-    else if (strcmp(name, "workers") == 0)
-        status = print_workers(line, client);
-    else if (is_list && command_line_has(line, "json"))
-        status = print_pages(name, client, name);
-    else if (is_block && !command_block_resolve(&block, client, &error))
-        status = fail(error.text);
-    else
-        status = print_document(line, client, name, is_block ? block.hash : line->arguments[0]);
+    int status = find_subject(line, client, &subject, &error)
+                     ? print_subject(line, client, &subject)
+                     : fail(error.text);
     if (status == EXIT_OK)
         print_related(line, client);
     node_client_close(client);

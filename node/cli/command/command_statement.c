@@ -3,6 +3,7 @@
 #include "node/cli/command/command_line.h"
 #include "node/cli/command/command_period.h"
 #include "node/cli/command/command_text.h"
+#include "node/cli/command/command_worker.h"
 #include "node/client/node_client.h"
 #include "node/base/text/csv.h"
 
@@ -13,9 +14,12 @@ static struct json *get_statement(const struct command_line *line, struct node_c
                                   const struct command_period *period, struct error *error)
 {
     static const char *const options[] = {"sum", "method", "last", "price", "decimals"};
+    struct command_worker worker;
+    if (!command_worker_read_address(client, line->arguments[0], &worker, error))
+        return NULL;
     struct json_writer *request = node_client_request(client, "statement");
     command_period_write(period, request);
-    json_write_text(request, "address", line->arguments[0]);
+    json_write_text(request, "address", worker.address);
     json_write_text(request, "by", command_line_has(line, "groups") ? "group" : "worker");
     for (size_t i = 0; i < sizeof(options) / sizeof(options[0]); i++) {
         const char *value = command_line_value(line, options[i]);

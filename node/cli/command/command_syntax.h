@@ -50,6 +50,9 @@ struct command {
     // Paragraphs separated by empty lines, wrapped when shown. A line that begins with a space is
     // not wrapped.
     const char *description;
+    // Lines for a shell, each command after a line "# its purpose"; NULL: none. They are not
+    // wrapped. tests/e2e/terminal.mjs runs them.
+    const char *examples;
     enum command_keys keys;
     const struct command_option *options; // ends with a row without a name; NULL: none
     const struct command_verb *verbs;     // the same

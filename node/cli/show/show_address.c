@@ -87,7 +87,8 @@ static void show_earnings(struct json_value document, struct show_out *out)
     bool has_fall_back = show_get_double(earnings, "split_hashrate") > 0;
     bool is_divided = has_fall_back || json_is_object(solo);
     if (has_fall_back)
-        show_line(out, "fall-back", "another pool gets %s, which odds and income leave out",
+        show_line(out, "fall-back",
+                  "another pool gets %s, which is not counted in these odds and earnings",
                   show_get_hashrate(earnings, "split_hashrate").value);
     if (show_get_double(earnings, "hashrate") > 0 && is_paid_often(earnings))
         show_line(out, "per day", "%s on average at %s", show_daily_income(earnings, 1, out).value,
@@ -208,7 +209,7 @@ static void show_sums(struct json_value payee, struct show_out *out)
         show_line(out, "", "its payments: shoal payouts %s", show_get_payee(payee).value);
     else
         show_table(out, show_list_table(show_schema("payments", "sums"), sums_layout, &rows),
-                   "No block has paid this address in this time.\n");
+                   "No block has paid this address in this period.\n");
 }
 
 static void show_notes(struct json_value list, struct show_out *out)
@@ -271,5 +272,5 @@ void show_statement(struct json_value document, struct show_out *out)
                   show_get_text(document, "scope").value);
     write_text(out->text, "\n");
     show_table(out, show_list_table(show_schema("statement", "workers"), statement_layout, &rows),
-               "No worker of this address has mined here in this time.\n");
+               "No worker of this address has mined here in this period.\n");
 }

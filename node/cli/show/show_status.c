@@ -298,7 +298,7 @@ static void show_daemons_summary(struct json_value document, struct show_out *ou
     snprintf(before, sizeof(before), "%" PRId64 " of %" PRId64 " ready; ",
              show_get_number(own, "ready") + show_get_number(aux, "ready"),
              show_get_number(own, "configured") + show_get_number(aux, "configured"));
-    show_daemon_in_use(own, "daemons", before, out);
+    show_daemon_in_use(own, "full nodes", before, out);
     snprintf(before, sizeof(before), "%s: ", out->aux_name);
     if (json_is_object(aux))
         show_daemon_in_use(aux, "", before, out);

@@ -96,6 +96,111 @@ WORLD_TEST(common_commands_cover_the_subjects_of_the_rarer_ones)
     assert_contains(shoal_run(scene.node, "peers"), "\nsync ");
 }
 
+static struct rig *start_worker(struct shoal *node, const char *name, const char *host)
+{
+    struct rig *rig = rig_new(node, &(struct rig_options){.name = name, .host = host});
+    assert_true(rig_connect(rig));
+    world_until(shoal_world(node), rig_has_job(rig), MINUTE);
+    rig_submit(rig, SHARE_PLAIN);
+    return rig;
+}
+
+static void assert_refused(struct command_output output, const char *reason)
+{
+    assert_contains(output.error, reason);
+    assert_int_equal(output.status, 1);
+}
+
+static void assert_disconnects(struct shoal *node, const char *typed, struct rig *rig)
+{
+    assert_true(rig_is_connected(rig));
+    shoal_run(node, "disconnect %s", typed);
+    world_advance(shoal_world(node), SECOND);
+    assert_false(rig_is_connected(rig));
+}
+
+WORLD_TEST(address_shows_the_only_address_and_keeps_its_json)
+{
+    struct scene scene = scene_begin(world);
+    rig_submit(scene.rig, SHARE_PLAIN);
+    assert_contains(shoal_run(scene.node, "address"), "\npool's block ");
+    assert_null(strstr(shoal_run(scene.node, "addresses"), "pool's block"));
+    assert_document(world, shoal_run(scene.node, "address --json"), "addresses");
+    start_worker(scene.node, "ben.axe", NULL);
+    assert_contains(shoal_run(scene.node, "address"), "shoal address NAME");
+}
+
+WORLD_TEST(queries_take_the_name_of_a_worker)
+{
+    static const char *const commands[] = {"address", "payouts", "statement", "workers", "miners"};
+    struct scene scene = scene_begin(world);
+    const char *ben = rig_address(start_worker(scene.node, "ben.Axe.1", NULL));
+    const char *eve = rig_address(start_worker(scene.node, "eve.axe.10", NULL));
+    const char *forms[] = {"Axe.1", "AXE.1", "“axe.1”", world_text(world, "%s.axe.1", ben), ben};
+    for (size_t i = 0; i < sizeof(commands) / sizeof(commands[0]); i++) {
+        for (size_t k = 0; k < sizeof(forms) / sizeof(forms[0]); k++) {
+            const char *text = shoal_run(scene.node, "%s %s", commands[i], forms[k]);
+            assert_contains(text, ben);
+            assert_null(strstr(text, eve));
+        }
+        assert_refused(shoal_try(scene.node, "%s axe", commands[i]), "no worker is named \"axe\"");
+        assert_refused(shoal_try(scene.node, "%s %sq", commands[i], ben), "\"address\" is");
+    }
+}
+
+WORLD_TEST(ambiguous_name_is_refused_with_the_choices)
+{
+    struct scene scene = scene_begin(world);
+    struct rig *ben = start_worker(scene.node, "ben.axe", NULL);
+    struct rig *eve = start_worker(scene.node, "eve.axe", NULL);
+    struct rig *capital = start_worker(scene.node, "eve.Axe", NULL);
+    assert_refused(shoal_try(scene.node, "disconnect axe"), rig_user(ben));
+    assert_refused(shoal_try(scene.node, "payouts axe --csv"), rig_user(eve));
+    assert_contains(shoal_run(scene.node, "workers axe"), "\nAxe ");
+    assert_disconnects(scene.node, "Axe", capital);
+    assert_refused(shoal_try(scene.node, "disconnect Axe"), "is not connected");
+    assert_disconnects(scene.node, rig_user(ben), ben);
+    assert_disconnects(scene.node, "axe", eve); // the only one that is left
+    assert_refused(shoal_try(scene.node, "forget axe"), "several workers");
+    assert_string_equal(shoal_run(scene.node, "forget %s", rig_user(eve)), "removed workers: 1\n");
+    shoal_run(scene.node, "forget %s AXE", rig_address(eve));
+    shoal_run(scene.node, "forget axe");
+    assert_refused(shoal_try(scene.node, "workers axe"), "no worker is named");
+}
+
+WORLD_TEST(number_is_a_session_before_it_is_a_name)
+{
+    struct scene scene = scene_begin(world);
+    long long session = integer_at(shoal_ask(scene.node, "miners"), "miners.0.session");
+    const char *number = world_text(world, "%lld", session);
+    struct rig *named = start_worker(scene.node, world_text(world, "ben.%s", number), NULL);
+    struct rig *padded = start_worker(scene.node, world_text(world, "ben.0%s", number), NULL);
+    assert_disconnects(scene.node, world_text(world, "0%s", number), padded);
+    assert_contains(shoal_try(scene.node, "disconnect %s", number).error, "as a session number");
+    world_until(world, !rig_is_connected(scene.rig), SECOND);
+    assert_disconnects(scene.node, number, named);
+    assert_refused(shoal_try(scene.node, "disconnect 999"), "no connected miner has this number");
+}
+
+WORLD_TEST(name_disconnects_all_its_devices_but_bans_only_a_single_host)
+{
+    struct scene scene = scene_begin(world);
+    struct rig *attic = start_worker(scene.node, "ben.axe", "attic");
+    start_worker(scene.node, "ben.axe", "shed");
+    assert_refused(shoal_try(scene.node, "ban axe"), "no single IP address");
+    assert_contains(shoal_run(scene.node, "disconnect axe"), "closed: 2");
+    world_advance(world, SECOND);
+    assert_true(rig_connect(attic));
+    const char *undo = world_text(world, "unban %s --miners", host_ip(world_host(world, "attic")));
+    assert_contains(shoal_run(scene.node, "ban AXE"), undo);
+    world_advance(world, SECOND);
+    assert_false(rig_is_connected(attic));
+    assert_true(rig_is_connected(scene.rig));
+    assert_refused(shoal_try(scene.node, "unban axe"), "applies to an IP address");
+    shoal_run(scene.node, "%s", undo);
+    assert_true(rig_connect(attic));
+}
+
 // Two of them differ only in characters outside ASCII.
 static const struct {
     const char *name;

@@ -283,7 +283,7 @@ static void no_in_front_of_a_switch_turns_it_off(void **state)
     assert_false(READ(fixture, REQUIRED, "--upnp", "--no-upnp"));
     assert_says(fixture, "upnp: set twice");
     assert_false(READ(fixture, REQUIRED, "--no-log-level"));
-    assert_says(fixture, "no-log-level: unknown key (flag)");
+    assert_says(fixture, "no-log-level: unknown setting (flag)");
 }
 
 static void port_alone_listens_on_all_addresses(void **state)

@@ -248,15 +248,33 @@ static void unknown_key_is_refused_with_the_nearest_known_one(void **state)
 {
     struct fixture *fixture = *state;
     assert_false(READ(fixture, REQUIRED, "--stratum-listn", "x"));
-    assert_says(fixture, "stratum-listn: unknown key (flag)");
+    assert_says(fixture, "stratum-listn: unknown setting (flag)");
     assert_says(fixture, "did you mean \"stratum-listen\" (in a file: \"listen\" in [stratum])?");
     assert_false(READ(fixture, REQUIRED, "--xyzzyplugh-something", "x"));
-    assert_says(fixture, "\"shoal help config\" lists all keys");
+    assert_says(fixture, "\"shoal help config\" lists all settings");
     write_file(fixture, "pool = p\n\n[log]\nlevl = info\n");
     assert_false(READ(fixture, "--config", fixture->path));
-    assert_says(fixture, "log-levl: unknown key");
+    assert_says(fixture, "log-levl: unknown setting");
     assert_says(fixture, ":4)");
     assert_says(fixture, "\"level\" in [log]");
+}
+
+static void words_of_miners_lead_to_their_settings(void **state)
+{
+    static const char *const files[][2] = {
+        {"split = 90\n", "upstream-share"},
+        {"[upstream]\nsplit = 90\n", "upstream-share"},
+        {"[Fallback]\nurl = a:1\n", "shoal help fallback"},
+        {"fall_back_pool = a:1\n", "shoal help fallback"},
+        {"[log]\nuse_Tor = 1\n", "shoal help tor"},
+        {"monitor = 1\n", "lists all settings"},
+    };
+    struct fixture *fixture = *state;
+    for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++) {
+        write_file(fixture, files[i][0]);
+        assert_false(READ(fixture, "--config", fixture->path));
+        assert_says(fixture, files[i][1]);
+    }
 }
 
 static void unknown_variable_is_a_warning(void **state)
@@ -618,6 +636,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(required_keys_are_asked_for, set_up, tear_down),
         cmocka_unit_test_setup_teardown(unknown_key_is_refused_with_the_nearest_known_one, set_up,
                                         tear_down),
+        cmocka_unit_test_setup_teardown(words_of_miners_lead_to_their_settings, set_up, tear_down),
         cmocka_unit_test_setup_teardown(unknown_variable_is_a_warning, set_up, tear_down),
         cmocka_unit_test_setup_teardown(wrong_value_is_refused_with_key_source_value_and_range,
                                         set_up, tear_down),

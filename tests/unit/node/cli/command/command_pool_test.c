@@ -34,7 +34,7 @@ static void pool_new_writes_a_file_that_check_takes(void **state)
     assert_int_equal(run(&check, &checked), EXIT_OK);
     snprintf(again, sizeof(again), "pool_id %.70s", checked.out);
     assert_string_equal(made.out, again);
-    assert_non_null(strstr(made.error, "Copy this file to all other nodes"));
+    assert_non_null(strstr(made.error, "All nodes need this file"));
     assert_non_null(strstr(checked.error, "pool \"reef\" on regtest"));
     assert_null(strstr(made.error, "Merged mining"));
     struct run show = {"pool", ARGV("show", path)};

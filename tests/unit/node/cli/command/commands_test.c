@@ -237,6 +237,31 @@ static void command_that_is_none_is_told_from_one_that_may_be_meant(void **state
     assert_fails(&what, EXIT_MISUSED, "unexpected argument \"--json\"");
 }
 
+static void split_fallback_and_tor_are_topics_and_hints(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *word, *flag, *setting;
+    } topics[] = {{"split", "--split=90", "upstream-share"},
+                  {"fallback", "--fallback", "upstream-url"},
+                  {"Fall-Back", "--failover-url", "upstream-url"},
+                  {"Tor", "--tor", "proxy"}};
+    static const char *const shells[] = {"bash", "zsh", "fish"};
+    struct said said;
+    for (size_t i = 0; i < sizeof(topics) / sizeof(topics[0]); i++) {
+        assert_int_equal(run(&(struct run){"help", ARGV(topics[i].word)}, &said), EXIT_OK);
+        assert_non_null(strstr(said.out, topics[i].setting));
+        assert_fails(&(struct run){"config", ARGV(topics[i].flag)}, EXIT_MISUSED,
+                     topics[i].setting);
+        assert_fails(&(struct run){"status", ARGV(topics[i].flag)}, EXIT_MISUSED,
+                     topics[i].setting);
+    }
+    for (size_t i = 0; i < sizeof(shells) / sizeof(shells[0]); i++) {
+        assert_int_equal(run(&(struct run){"completion", ARGV(shells[i])}, &said), EXIT_OK);
+        assert_non_null(strstr(said.out, " split fallback tor"));
+    }
+}
+
 static void version_names_copyright_and_licence(void **state)
 {
     (void)state;
@@ -365,6 +390,7 @@ int main(void)
         cmocka_unit_test(first_help_fits_a_terminal_and_leads_to_the_rest),
         cmocka_unit_test(flags_that_may_be_left_out_stand_in_brackets),
         cmocka_unit_test(every_flag_is_shown_with_hyphens),
+        cmocka_unit_test(split_fallback_and_tor_are_topics_and_hints),
         cmocka_unit_test(version_names_copyright_and_licence),
         cmocka_unit_test(shells_complete_the_names_of_built_in_pools),
         cmocka_unit_test(command_that_is_none_is_told_from_one_that_may_be_meant),
