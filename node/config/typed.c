@@ -1,6 +1,7 @@
 #include "node/config/typed.h"
 #include <stdio.h>
 #include <string.h>
+#include <strings.h>
 #include "node/base/hex.h"
 #include "node/base/plain_text.h"
 #include "node/base/url.h"
@@ -87,4 +88,71 @@ bool typed_seeds(const char *text, struct config_list *seeds, struct error *prob
                      "The seed %s. Enter HOST or HOST:PORT of a running node of the pool, or the "
                      "line that it shows on the Peers page and by \"shoal dht\".",
                      wrong.text);
+}
+
+// The digits of "3333" or ":3333"; NULL for any other word.
+static const char *port_digits(const char *word)
+{
+    word += word[0] == ':' ? 1 : 0;
+    return word[0] != '\0' && word[strspn(word, "0123456789")] == '\0' ? word : NULL;
+}
+
+// Puts the port behind the host, where a slash or an #option may follow.
+static bool add_port(char pool[CONFIG_TEXT_SIZE], const char *digits, struct error *problem)
+{
+    char whole[CONFIG_TEXT_SIZE];
+    const struct text_span address = url_split(pool).address;
+    const char *end = address.at + address.size, *colon = memrchr(address.at, ':', address.size);
+    if (colon == NULL || end[-1] == ']')
+        colon = end;
+    if (end - colon > 1)
+        return url_part_is((struct text_span){colon + 1, (size_t)(end - colon - 1)}, digits) ||
+               error_set(problem, "The address %.200s has another port than %.10s. Remove one.",
+                         pool, digits);
+    if (snprintf(whole, sizeof(whole), "%.*s:%s%s", (int)(colon - pool), pool, digits, end) >=
+        (int)sizeof(whole))
+        return fail(problem, "The address is too long.");
+    memcpy(pool, whole, strlen(whole) + 1);
+    return true;
+}
+
+static bool continues_address(const char *pool, const char *word)
+{
+    const char *slashes = strstr(pool, "//");
+    return word[0] == ':' || word[0] == '/' || (slashes != NULL && slashes[2] == '\0');
+}
+
+static bool add_pool_word(struct config_list *pools, const char *word, struct error *problem)
+{
+    if (pools->count > 0) {
+        char *last = pools->items[pools->count - 1];
+        const char *digits = port_digits(word);
+        size_t size = strlen(last);
+        if (strcasecmp(word, "port") == 0 || strcasecmp(word, "port:") == 0)
+            return true;
+        if (digits != NULL)
+            return add_port(last, digits, problem);
+        if (continues_address(last, word) && size + strlen(word) < CONFIG_TEXT_SIZE) {
+            memcpy(last + size, word, strlen(word) + 1);
+            return true;
+        }
+    }
+    if (pools->count == CONFIG_LIST_MAX)
+        return fail(problem, "Enter eight at most.");
+    memcpy(pools->items[pools->count++], word, strlen(word) + 1);
+    return true;
+}
+
+bool typed_pools(const char *text, const char *port, struct config_list *pools,
+                 struct error *problem)
+{
+    char word[CONFIG_TEXT_SIZE];
+    memset(pools, 0, sizeof(*pools));
+    if (port[0] != '\0' && port_digits(port) == NULL)
+        return fail(problem, "The port must be a number, such as 3333.");
+    while (typed_next_word(&text, word)) {
+        if (!add_pool_word(pools, word, problem))
+            return false;
+    }
+    return port[0] == '\0' || pools->count == 0 || add_pool_word(pools, port, problem);
 }

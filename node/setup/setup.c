@@ -166,7 +166,8 @@ static void answer_post(struct setup *setup, const struct http_request *request,
         enum setup_task_kind task;
     } tasks[] = {{"/setup/find", SETUP_FIND},         {"/setup/test", SETUP_TEST},
                  {"/setup/proxy", SETUP_PROXY},       {"/setup/invitation", SETUP_INVITATION},
-                 {"/setup/hashrate", SETUP_HASHRATE}, {"/setup/finish", SETUP_FINISH}};
+                 {"/setup/hashrate", SETUP_HASHRATE}, {"/setup/finish", SETUP_FINISH},
+                 {"/setup/account", SETUP_ACCOUNT}};
     if (!has_code(setup, request)) {
         http_reply_fail(reply, 401, "code", "The code is wrong.");
         return;

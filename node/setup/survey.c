@@ -12,20 +12,25 @@
 
 #define HASHES_PER_DIFFICULTY 4294967296.0 // of the daemons' unit, for all algorithms
 
+static double anchor_difficulty(const struct pool *pool)
+{
+    struct header header;
+    struct u256 target;
+    header_decode(pool->anchor_header, &header);
+    (void)target_expand(header.bits, &target);
+    return target_to_difficulty(&target, pow_algorithm(POW_SHA256D));
+}
+
 // The hashes for an average block. The blocks of a daemon that still downloads its chain may be
 // millions of times easier than new ones; the anchor of the built-in pool is then more recent.
 static void write_block_work(struct json_writer *writer, const struct trial_daemon *found)
 {
     struct pool pool;
-    struct header header;
-    struct u256 target;
     double difficulty = found->state.difficulty;
     int64_t height = found->state.height;
     if (found->state.is_syncing && found->chain != NULL &&
         pool_built_in_find(found->chain->name, &pool) && pool.anchor_height > height) {
-        header_decode(pool.anchor_header, &header);
-        (void)target_expand(header.bits, &target);
-        difficulty = target_to_difficulty(&target, pow_algorithm(POW_SHA256D));
+        difficulty = anchor_difficulty(&pool);
         height = pool.anchor_height;
     }
     if (found->state.lacks_fast_blocks)
@@ -124,6 +129,18 @@ void setup_survey_write_pool(struct json_writer *writer, const struct pool *pool
     json_end_object(writer);
 }
 
+// The facts by which the page recommends a coin. A test chain has no title.
+static void write_public_coin(struct json_writer *writer, const struct pool *pool)
+{
+    json_begin_object(writer, pool->name);
+    json_write_text(writer, "title", pool->chain->title);
+    json_write_text(writer, "algorithm", pow_algorithm(pool->chain->pow)->name);
+    json_write_double(writer, "block_work", anchor_difficulty(pool) * HASHES_PER_DIFFICULTY);
+    json_write_u64(writer, "port", pool->chain->rpc_port);
+    write_product(writer, pool->chain);
+    json_end_object(writer);
+}
+
 static void write_public(struct json_writer *writer)
 {
     struct pool pool;
@@ -139,11 +156,10 @@ static void write_public(struct json_writer *writer)
             write_aux(writer, pool_built_in_name(i), pool.aux_chain);
     }
     json_end_object(writer);
-    json_begin_object(writer, "products");
+    json_begin_object(writer, "coins");
     for (size_t i = 0; pool_built_in_name(i) != NULL; i++) {
-        json_begin_object(writer, pool_built_in_name(i));
-        write_product(writer, pool_built_in_find(pool_built_in_name(i), &pool) ? pool.chain : NULL);
-        json_end_object(writer);
+        if (pool_built_in_find(pool_built_in_name(i), &pool))
+            write_public_coin(writer, &pool);
     }
     json_end_object(writer);
     json_begin_array(writer, "needs_lender");

@@ -24,6 +24,7 @@ static const struct settings_card *const daemon_cards[] = {&settings_proxy, &set
 // Without a first daemon, a test of the second one needs the pool.
 static const struct settings_card *const borrower_cards[] = {&settings_proxy, &settings_daemon,
                                                              &settings_pool, &settings_aux_daemon};
+static const struct settings_card *const account_cards[] = {&setup_account_card};
 static const struct settings_card *const proxy_cards[] = {&settings_proxy};
 static const struct settings_card *const pool_cards[] = {&settings_pool};
 
@@ -44,6 +45,8 @@ static struct settings_change *make_change(const struct setup_task *task, struct
         return settings_change_new(borrower_cards, 4, cards);
     if (task->kind == SETUP_TEST)
         return settings_change_new(daemon_cards, has_cards ? 3 : 2, cards);
+    if (task->kind == SETUP_ACCOUNT)
+        return settings_change_new(account_cards, 1, cards);
     if (task->kind == SETUP_PROXY)
         return settings_change_new(proxy_cards, 1, cards);
     if (task->kind == SETUP_INVITATION)
@@ -186,6 +189,9 @@ void setup_task_run(struct setup_task *task)
     switch (task->kind) {
     case SETUP_FIND:
         find(task->change, &writer);
+        break;
+    case SETUP_ACCOUNT:
+        (void)settings_change_edit(task->change);
         break;
     case SETUP_TEST:
         test(task->change, &writer);

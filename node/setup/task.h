@@ -8,6 +8,7 @@
 
 enum setup_task_kind {
     SETUP_FIND,       // the configuration so far, and daemons and ports of this machine
+    SETUP_ACCOUNT,    // checks name and password of the account
     SETUP_TEST,       // asks the daemons
     SETUP_PROXY,      // greets the proxy
     SETUP_INVITATION, // describes an invitation; takes no time

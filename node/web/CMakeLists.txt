@@ -12,7 +12,7 @@ set(files index.html markdown.js page_manual.js remedies.js
   workers.js zone.js icon.svg icon.png manifest.webmanifest
   address_choice.js next_payout.js activity.js good_news.js pool_life.js smoothing.js
   connect_devices.js connect_form.js copy.js field_notes.js setup_odds.js setup_running.js
-  setup_public_pools.js public_nodes.js settings_kinds_public.js settings_kinds_proxy.js
+  setup_screens.js setup_public_pools.js public_nodes.js settings_kinds_public.js settings_kinds_proxy.js
   settings_kinds_loans.js)
 list(TRANSFORM files PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/)
 
@@ -33,17 +33,6 @@ add_custom_command(
   COMMENT "Joining the manual"
   VERBATIM)
 list(APPEND files ${manual})
-
-# The first start shows the README's table of the public pools.
-set(public_pools ${CMAKE_CURRENT_BINARY_DIR}/public_pools.md)
-add_custom_command(
-  OUTPUT ${public_pools}
-  COMMAND ${CMAKE_COMMAND} -DOUT=${public_pools} -DPAGE=${CMAKE_SOURCE_DIR}/README.md
-    "-DHEAD=public pool" -P ${CMAKE_CURRENT_SOURCE_DIR}/copy_table.cmake
-  DEPENDS ${CMAKE_SOURCE_DIR}/README.md copy_table.cmake
-  COMMENT "Copying the table of public pools"
-  VERBATIM)
-list(APPEND files ${public_pools})
 
 set(embedded ${CMAKE_CURRENT_BINARY_DIR}/web_files.c)
 add_custom_command(

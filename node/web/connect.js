@@ -11,13 +11,13 @@ export function isReadable() {
     return location.protocol === 'http:' && !isOnThisMachine();
 }
 
-/** @typedef {Card & { form: import('./connect_form.js').ConnectForm | null }} Connect */
+/** @typedef {Card & { form: import('./connect_form.js').ConnectForm | null, device: string }} Connect */
 
-/** @returns {Connect} */
-export function makeConnect() {
+/** @param {string} [device] - Its id, if the owner has chosen one. @returns {Connect} */
+export function makeConnect(device = '') {
     const parts = makeCard('connect', 'Connect your miner');
     parts.card.hidden = true;
-    return { ...parts, form: null };
+    return { ...parts, form: null, device };
 }
 
 /**
@@ -31,6 +31,6 @@ export async function fillConnect(parts, stratum, isWanted = !stratum.is_paused)
     if (parts.card.hidden)
         return;
     const module = await import('./connect_form.js').catch(() => null); // null: no connection
-    parts.form ??= module && new module.ConnectForm(parts.body);
+    parts.form ??= module && new module.ConnectForm(parts.body, parts.device);
     parts.form?.update(stratum);
 }

@@ -179,9 +179,15 @@ const DEVICES = [
     { id: 'other', name: 'Another device', protocols: ['v1', 'tls', 'v2'], settings: otherSettings },
 ];
 
-/** @param {string} algorithm */
+/** @param {string} [algorithm] - Undefined: any. */
 export function devicesFor(algorithm) {
-    return DEVICES.filter((device) => (device.algorithm ?? algorithm) === algorithm);
+    return DEVICES.filter((device) =>
+        algorithm === undefined || (device.algorithm ?? algorithm) === algorithm);
+}
+
+/** @param {string} id - Of a device. @returns {string | undefined} Undefined: any. */
+export function algorithmOf(id) {
+    return DEVICES.find((device) => device.id === id)?.algorithm;
 }
 
 /**

@@ -66,12 +66,13 @@ function* stepsOf(answer, stratum, hasValues) {
     if (!hasValues)
         return;
     if (stratum.is_paused) {
-        yield { tone: 'bad', text: `Miners get no work now: ${stratum.pause_reason}.` };
+        yield { tone: 'idle', text: 'Miners get no work now',
+                note: 'If your miner has a pool, leave it there until this node has work.' };
         return;
     }
     if (answer.is_aux_refused && answer.aux_address !== null) {
         yield { tone: 'bad', text: `Miners with a ${aux} address get no work now.`,
-                note: `The ${aux} full node of this node still downloads its chain, or has failed. ` +
+                note: `Your ${aux} full node still downloads its chain, or has failed. ` +
                     'Wait for it, or give up these coins above until it works.' };
         return;
     }
@@ -118,30 +119,37 @@ function* auxFields({ aux_name: name, aux_beginnings: beginnings }) {
                `Mine without a ${name} address, and give up these coins`);
 }
 
-/** @param {Api['Connect']} pool */
-function makeFields(pool) {
+/** @param {Api['Connect']} pool @param {string} chosen - Id of a device, which is not asked again. */
+function makeFields(pool, chosen) {
+    const devices = devicesFor(pool.algorithm);
+    const isChosen = devices.some(({ id }) => id === chosen);
+    const device = makeField({ name: 'device', label: 'Device', value: isChosen ? chosen : undefined,
+                               options: devices.map(({ id, name }) => [id, name]) });
+    const options = make('div', { class: 'form' }, ...(isChosen ? [device] : []),
+        makeField({ name: 'worker', label: 'Name of the device (optional)', optional: true }),
+        makeField({ name: 'protocol', label: 'Protocol', options: [] }),
+        makeField({ name: 'mode', label: 'Pool or solo', options: [
+            ['pool', 'Pool: share all blocks'], ['solo', 'Solo: own blocks only']] }));
     const form = make('form', { class: 'form', autocomplete: 'off', novalidate: '' },
         makeWideField({ name: 'address', label: `Your ${pool.coin_name} address`, value: keptAddress() },
                       `It begins with ${pool.address_beginnings}. Blocks pay it directly.`),
-        ...auxFields(pool),
-        makeField({ name: 'device', label: 'Device',
-                    options: devicesFor(pool.algorithm).map(({ id, name }) => [id, name]) }),
-        makeField({ name: 'protocol', label: 'Protocol', options: [] }),
-        makeField({ name: 'mode', label: 'Pool or solo', options: [
-            ['pool', 'Pool: share all blocks'], ['solo', 'Solo: own blocks only']] }),
-        makeField({ name: 'worker', label: 'Name of the device (optional)', optional: true }),
+        ...auxFields(pool), ...(isChosen ? [] : [device]),
         makeWideField({ name: 'host', label: 'Address of this node in your network',
                         value: pool.own_ip ?? '' },
-                      'If the node runs in a container, enter the IP address of its host.'));
+                      'If the node runs in a container, enter the IP address of its host.'),
+        make('details', { class: 'field is-wide' },
+             make('summary', {}, isChosen ? 'Device, name, protocol, solo' : 'Name, protocol, solo'),
+             options));
     for (const input of form.querySelectorAll('input'))
         input.autocapitalize = 'none';
     return form;
 }
 
 export class ConnectForm {
-    /** @param {HTMLElement} root */
-    constructor(root) {
+    /** @param {HTMLElement} root @param {string} device - Its id, or ''. */
+    constructor(root, device) {
         this.root = root;
+        this.device = device;
         this.isInUse = false; // the visitor has changed a field
         /** @type {HTMLFormElement | null} Null before the first answer. */
         this.form = null;
@@ -212,7 +220,7 @@ export class ConnectForm {
 
     /** @param {Api['Connect']} answer */
     begin(answer) {
-        this.form = makeFields(answer);
+        this.form = makeFields(answer, this.device);
         this.form.addEventListener('submit', (event) => event.preventDefault());
         this.form.addEventListener('input', () => {
             this.isInUse = true;

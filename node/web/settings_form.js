@@ -7,15 +7,16 @@ import { makeField } from './forms.js';
 /**
  * @typedef {Field & { key?: string, id?: string }} CardField - key: of the configuration; its lock
  *     disables the field. id: on the page of the first start, if not the name. Besides the types of
- *     an input, there are "switch" and "choice".
+ *     an input, there are "switch", "choice", and "list" for a choice among many.
  */
-/** @typedef {{ value: string, words: string, note?: string, isOff?: boolean }} Option */
+/** @typedef {{ value: string, words: string, note?: string, badge?: string, isOff?: boolean }} Option */
 /**
  * The content of a card. A field is hidden unless `values` has it.
  * @typedef {object} CardState
  * @property {string} title
  * @property {string} lead
  * @property {string} [note] - The state in a few words, beside the title of a folded card.
+ * @property {boolean} [isOpen] - A folded card of the first start needs an answer.
  * @property {Record<string, string>} values - By the names of the fields; "0" or "1" for a switch.
  * @property {Record<string, string>} [labels] - That depend on the node.
  * @property {Record<string, string>} [hints]
@@ -51,7 +52,7 @@ function makeEntry(field, id, hasRadios) {
     if (field.type === 'choice' && hasRadios)
         return makeRadios(field, id);
     const place = makeField({ ...field, optional: true,
-                              ...(field.type === 'choice' ? { options: [] } : {}) });
+                              ...(field.type === 'choice' || field.type === 'list' ? { options: [] } : {}) });
     const [label, input] = /** @type {HTMLInputElement[]} */ ([...place.children]);
     input.id = id;
     label.setAttribute('for', id);
@@ -59,13 +60,14 @@ function makeEntry(field, id, hasRadios) {
 }
 
 /** @param {Entry} entry @param {Option} option */
-function makeOption({ input }, { value, words, note = '', isOff = false }) {
+function makeOption({ input }, { value, words, note = '', badge, isOff = false }) {
     /** @type {Record<string, string>} */
     const own = { value, ...(isOff ? { disabled: '' } : {}) };
     if (input.tagName === 'SELECT')
         return make('option', own, words);
     return make('label', { class: 'option' }, make('input', { type: 'radio', name: input.id, ...own }),
-                make('span', {}, words, make('span', { class: 'note' }, note)));
+                make('span', {}, words, ...(badge ? [' ', make('span', { class: 'tag' }, badge)] : []),
+                     make('span', { class: 'note' }, note)));
 }
 
 /** @param {Entry} entry @returns {any} Text, a file, or undefined. */

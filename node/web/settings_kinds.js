@@ -1,9 +1,11 @@
 // The list of the cards that change the configuration, with their fields, words and requests. The
 // page Settings shows those with `state` (settings_card.js), and the first start those with `first`
 // (setup.js). The cards of daemons, loans, proxy, pool and public node have files of their own.
+import { isReadable } from './connect.js';
+import { devicesFor } from './connect_devices.js';
 import { auxDaemon, daemon } from './settings_kinds_daemon.js';
 import { needsLender, templates } from './settings_kinds_loans.js';
-import { pool, seeds } from './settings_kinds_pool.js';
+import { odds, pool, seeds } from './settings_kinds_pool.js';
 import { proxy } from './settings_kinds_proxy.js';
 import { publicNode } from './settings_kinds_public.js';
 import { PASSWORD, hasProxy, lines, valueOf } from './settings_values.js';
@@ -18,6 +20,8 @@ import { PASSWORD, hasProxy, lines, valueOf } from './settings_values.js';
  * In `state` and `first`, `wrong` is the field that the last problem named, and null hides the card.
  * @typedef {object} CardKind
  * @property {string} name - In the page address and in the request.
+ * @property {import('./setup_screens.js').Screen[]} [screens] - That show it at the first start.
+ * @property {string | null} [sentAs] - The card whose request has its fields; null: none.
  * @property {boolean} [isFolded] - At the first start: most owners leave it as it is.
  * @property {import('./settings_form.js').CardField[]} fields
  * @property {(sources: Sources, typed: Values, wrong: string) => CardState | null} [state]
@@ -48,6 +52,7 @@ export function movedPage({ http_port: typed }, { http_port: stored }) {
 /** @type {CardKind} */
 const ports = {
     name: 'ports',
+    screens: ['work'],
     isFolded: true,
     fields: [...PORTS,
              { key: 'peer-public', name: 'peer_public', label: 'Public IP address, if it is fixed' },
@@ -78,7 +83,7 @@ const ports = {
             [name, String(isLocked(name) ? port : free || port)]);
         const taken = known.filter(([, { port, free }]) => free !== port);
         return {
-            title: 'Ports',
+            title: 'Ports', isOpen: taken.some(([name, { free }]) => free === 0 || isLocked(name)),
             lead: taken.length === 0 ? '' : 'Another program uses a port that the node usually takes.',
             values: Object.fromEntries(offered),
             hints: { http_port: 'Keep it if the node runs in a container, or behind a proxy.',
@@ -88,29 +93,65 @@ const ports = {
 };
 
 /** @type {CardKind} */
+const device = {
+    name: 'miner',
+    screens: ['pool'],
+    sentAs: null,
+    fields: [{ name: 'device', label: 'Device', type: 'list' }],
+    first(start) {
+        const chain = (start.pool ?? start.daemon)?.chain ?? '';
+        return { title: 'What do you mine with?', lead: '',
+                 values: { device: devicesFor(start.public.coins[chain]?.algorithm)[0].id },
+                 options: { device: devicesFor().map(({ id, name }) => ({ value: id, words: name })) } };
+    },
+};
+
+// It stands beside the code, before the node has told anything about itself.
+/** @type {CardKind} */
 const account = {
     name: 'account',
+    screens: ['code'],
     fields: [{ name: 'account', id: 'name', label: 'Name', autocomplete: 'username' },
              { name: 'account_password', id: 'new-password', ...PASSWORD,
                label: 'Password, at least 10 characters' }],
-    first: ({ has_account: hasAccount, isReadable }) => (hasAccount ? null : {
-        title: 'Your account',
-        lead: 'For changes in the dashboard. All devices in your network can read the statistics ' +
-            'without it.',
+    first: () => ({
+        title: 'Choose a password',
+        lead: 'It protects the settings; anyone in your network can read the statistics. If the ' +
+            'node has an account already, leave it empty.',
         values: { account: 'admin', account_password: '' },
-        hints: { account_password: !isReadable ? '' : 'This connection is not encrypted: other ' +
-            'devices in your network could read the password. Use one that you use nowhere else.' } }),
+        hints: { account_password: !isReadable() ? '' :
+            'This connection is not encrypted, so use a password that you use nowhere else.' } }),
 };
 
-const FALL_BACK_HINTS = {
-    urls: 'For example stratum+tcp://solo.example.org:3333. The first is preferred.',
-    user: '{address} and {worker} stand for those of each miner.',
-};
+/** @param {Start} start @param {Values} typed @returns {CardState | null} */
+function oldPoolState(start, { has_pool: hasPool }) {
+    const isInvited = !start.isFounder && start.publicName === null &&
+        (start.isPrivate || start.trustsMaker);
+    if (!(start.hasNoDaemon || start.known?.is_syncing) || (isInvited && start.wouldBorrow) ||
+        start.locked.some(({ key }) => key === 'upstream-url'))
+        return null;
+    const without = needsLender(start) && start.hasNoDaemon ?
+        'On this coin, you then need a full node, or a lender that you trust.' :
+        'Your miner may have no work until your full node has synced, which takes hours or days.';
+    return {
+        title: 'Where do you mine today?',
+        lead: 'That pool becomes your fall-back pool: your miner earns there while this node has no work.',
+        options: { has_pool: [{ value: '1', words: 'At a pool' },
+                              { value: '0', words: 'Nowhere yet', note: hasPool === '0' ? without : '' }] },
+        values: { has_pool: start.invited === null ? '1' : '0',
+                  ...(hasPool === '0' ? {} : { urls: '', port: '', user: '', password: '' }) },
+        labels: { urls: 'Pool host or URL', user: 'User', password: 'Password (optional)' },
+        hints: { user: 'Copy all from your miner’s settings, even if they are for another coin. ' +
+            'That pool pays this user for all miners of the node.' } };
+}
 
 /** @type {CardKind} */
 const fallBack = {
     name: 'fall-back',
-    fields: [{ key: 'upstream-url', name: 'urls', label: 'Pools, one in each line', type: 'lines' },
+    screens: ['work'],
+    fields: [{ name: 'has_pool', label: 'Where you mine today', type: 'choice' },
+             { key: 'upstream-url', name: 'urls', label: 'Pools, one in each line', type: 'lines' },
+             { name: 'port', id: 'upstream-port', label: 'Port' },
              { key: 'upstream-user', name: 'user', id: 'upstream-user',
                label: 'User name at these pools' },
              { key: 'upstream-password', name: 'password', id: 'upstream-password', label: 'Password',
@@ -127,21 +168,15 @@ const fallBack = {
             values: { urls: lines(urls), user: valueOf(config, 'upstream-user'), password: '',
                       share },
             hints: {
-                ...FALL_BACK_HINTS,
+                urls: 'For example stratum+tcp://solo.example.org:3333. The first is preferred.',
+                user: '{address} and {worker} stand for those of each miner.',
                 share: 'With 90, the first working pool pays for 90 % of the work, and this pool ' +
                     'gets the rest. 0: no split.',
                 password: valueOf(config, 'upstream-password') === '' ? 'Most pools need none.' :
                     'Empty keeps the stored password, unless you add a pool.' } };
     },
-    first: (start) => (!start.wouldBorrow || start.isPrivate || start.trustsMaker ||
-                       needsLender(start) === false ? null : {
-        title: 'Fall-back pools',
-        lead: 'If you have no lender: your miners work for another pool until your full node has synced.',
-        values: { urls: '', user: '{address}.{worker}', password: '' },
-        hints: { ...FALL_BACK_HINTS, password: 'Most pools need none.' } }),
-    body({ password, ...others }, start) {
-        if (start !== undefined && !others.urls) // the step was skipped, so stored values stay
-            return {};
+    first: oldPoolState,
+    body({ password, ...others }) {
         return password ? { ...others, password } : others;
     },
 };
@@ -200,5 +235,5 @@ const triedDevices = {
 };
 
 // In the order of the first start.
-export const KINDS = [daemon, auxDaemon, proxy, pool, seeds, templates, fallBack, account, ports,
-                      prices, hosts, publicNode, triedDevices];
+export const KINDS = [account, device, pool, proxy, seeds, daemon, fallBack, auxDaemon, templates, odds,
+                      ports, prices, hosts, publicNode, triedDevices];

@@ -9,7 +9,7 @@ import { count } from './units.js';
 /** @typedef {import('./setup.js').Start} Start */
 
 const NONE = { value: 'none', words: 'No full node yet' };
-const BORROWING = 'Miners can work at once: see the step “Work without a full node”.';
+const BORROWING = 'This works only while another node of the pool lends.';
 const MEANWHILE = { key: 'borrow-templates', name: 'borrow', type: 'switch',
                     label: 'Borrow templates until it has synced' };
 
@@ -31,8 +31,8 @@ function loginHint(program) {
 
 /** @param {Daemon} daemon */
 export function describeDaemon(
-    { program, chain, height, is_syncing: isSyncing, size_option: option, problem }) {
-    return problem ?? `Your ${program} answers: ${chain}, block ${count(height)}` +
+    { product, chain, height, is_syncing: isSyncing, size_option: option, problem }) {
+    return problem ?? `Your ${product ?? 'full node'} answers: ${chain}, block ${count(height)}` +
         (isSyncing ? '; it still downloads the chain' : '') +
         (option === null ? '' : `. Its configuration needs ${option}, so that all its blocks fit`);
 }
@@ -78,32 +78,52 @@ function stateOf(index) {
 /**
  * The fields of the first start: a choice among the daemons that the node knows, and a login
  * unless the node can take the chosen one as it is. Borrowing is proposed while that daemon syncs.
- * @param {{ daemons: Daemon[], canTake: (daemon: Daemon) => boolean, other: string, url: string,
- *     tested: Daemon | null, canPropose: boolean, isNoneOff?: boolean, usual?: string }} offer
- *     - tested: the daemon of the answers, if it is known. usual: the choice if none was found.
+ * @param {{ daemons: Daemon[], canTake: (daemon: Daemon) => boolean, url: string, usual: string,
+ *     tested: Daemon | null, canPropose: boolean, isNoneOff: boolean, product?: string | null,
+ *     isOptional?: boolean }} offer - tested: the daemon of the answers, if it is known.
  * @param {Values} typed
  * @param {string} [program]
  */
-function firstFields(offer, { place }, program) {
-    const { daemons, canTake, other, url, tested, isNoneOff = false, usual = '' } = offer;
+function firstFields(offer, { place, url: typedUrl }, program) {
+    const { daemons, canTake, url, tested, isNoneOff, usual, product, isOptional } = offer;
     const chosen = daemons[Number(place || -1)];
     const options = daemons.map((daemon, i) => ({
         value: String(i), words: placeWords(daemon),
-        note: daemon.is_accepted || daemon.isConfigured ? describeDaemon(daemon) :
-            'needs its user and password' }));
+        note: daemon.is_accepted || daemon.isConfigured ? describeDaemon(daemon) : '' }));
     const hasNone = place === NONE.value;
-    const needsLogin = !hasNone && (chosen === undefined || !(canTake(chosen) || chosen.isConfigured));
+    const needsLogin = chosen === undefined ? !hasNone && !(isOptional && !typedUrl) :
+        !(canTake(chosen) || chosen.isConfigured);
     const isSyncing = !hasNone && (tested ?? chosen)?.is_syncing === true;
     return {
         options: { place: [
             ...options,
-            { value: '', words: daemons.length === 0 ? 'At a URL' : 'Another one', note: other },
-            { ...NONE, isOff: isNoneOff, note: isNoneOff ? 'a new pool has no node to borrow from' :
-                `${BORROWING} Add the full node later, in Settings.` }] },
-        values: { place: daemons.length === 0 ? usual : '0',
+            { value: '', words: daemons.length === 0 ? 'Yes, at a URL' : 'Another one, at a URL' },
+            ...(isNoneOff ? [] : [{ ...NONE, note: !hasNone ? '' :
+                `The dashboard helps you install ${product ?? 'one'} later.` }])] },
+        values: { place: usual,
                   ...(isSyncing && offer.canPropose ? { borrow: '1' } : {}),
-                  ...(needsLogin ? { url: chosen?.url ?? '', user: '', password: '' } : {}) },
+                  ...(!hasNone && chosen === undefined ? { url: '' } : {}),
+                  ...(needsLogin ? { user: '', password: '' } : {}) },
         hints: { url, borrow: BORROWING, password: loginHint(chosen?.program ?? program) } };
+}
+
+/** @param {Start} start @returns {string | undefined} The chain of the chosen pool. */
+function chainOf({ publicName, pool, invited }) {
+    return publicName ?? (pool ?? invited)?.chain;
+}
+
+/**
+ * A daemon that has not answered may be the right one if it has the coin's port.
+ * @param {Start} start
+ * @returns {string} The choice that suits the chosen pool.
+ */
+function usualPlace(start) {
+    const wanted = chainOf(start);
+    const port = String(start.public.coins[wanted ?? '']?.port);
+    const index = offeredDaemons(start).findIndex(({ chain, url, isConfigured }) =>
+        wanted === undefined || chain === wanted ||
+        (chain === null && (isConfigured || new URL(url).port === port)));
+    return index >= 0 ? String(index) : start.isFounder ? '' : NONE.value;
 }
 
 /** @param {Start} start */
@@ -118,8 +138,9 @@ function lockedFields(start) {
 }
 
 /** @param {Daemon} daemon */
-function placeWords({ program, url, isConfigured }) {
-    return isConfigured ? `The full node at ${url}` : `${program} on this machine`;
+function placeWords({ product, url, isConfigured }) {
+    return isConfigured ? `The full node at ${url}` :
+        `${product ?? `The one at port ${new URL(url).port}`} on this machine`;
 }
 
 /** @param {Start} start @returns {Daemon[]} Those that the card of the first daemon offers. */
@@ -151,21 +172,24 @@ export function offeredAuxDaemons(start) {
 /** @type {CardKind} */
 export const daemon = {
     name: 'daemon',
+    screens: ['work'],
     fields: [{ key: 'daemon', name: 'place', id: 'found', label: 'Full node', type: 'choice' },
              ...loginFields('daemon'), MEANWHILE],
     state: stateOf(0),
     makeGuide: () => makeDaemonSteps('daemon', 0),
     first(start, typed) {
         const isLocked = start.locked.some(({ key }) => key === 'daemon');
+        const coin = start.public.coins[chainOf(start) ?? ''];
+        const product = (start.pool ?? start.invited ?? coin)?.product;
         return {
-            title: 'Full node',
-            lead: 'The program that connects the node to its coin, such as bitcoind. It decides ' +
-                'which coin you mine, and so the public pool. You can begin without one.',
+            title: isLocked ? 'Your full node' : 'Do you have a full node?',
+            lead: start.isFounder ? 'A new pool needs one, and mines its coin.' :
+                `That is the coin’s own program${product ? `, ${product}` : ''}. It proposes your blocks.`,
             ...(isLocked ? lockedFields(start) : firstFields({
                 tested: start.known, canPropose: canPropose(start),
                 daemons: offeredDaemons(start), canTake: (found) => found.is_accepted,
-                other: 'on this or another machine',
-                url: 'For example 192.168.1.20:8332' }, typed)) };
+                usual: usualPlace(start), isNoneOff: start.isFounder, product,
+                url: `For example 192.168.1.20:${coin?.port ?? 8332}` }, typed)) };
     },
     body(typed, start) {
         if (start === undefined)
@@ -174,14 +198,17 @@ export const daemon = {
         if (place === NONE.value)
             return { place };
         const chosen = offeredDaemons(start)[Number(place || -1)];
-        return chosen?.is_accepted && !chosen.isConfigured ?
-            { ...login, url: chosen.url, cookie: chosen.cookie } : login;
+        if (chosen === undefined || chosen.isConfigured)
+            return login;
+        return { ...login, url: chosen.url, ...(chosen.is_accepted ? { cookie: chosen.cookie } : {}) };
     },
 };
 
 /** @type {CardKind} */
 export const auxDaemon = {
     name: 'aux-daemon',
+    screens: ['work'],
+    isFolded: true,
     fields: [{ key: 'aux-daemon', name: 'place', id: 'found-aux', label: 'Full node of the second coin',
                type: 'choice' }, ...loginFields('aux-daemon', 'aux_'),
              { ...MEANWHILE, id: 'aux_borrow' }],
@@ -193,19 +220,25 @@ export const auxDaemon = {
             return null;
         const title = `${aux.aux_coin} full node`;
         if (start.aux_url !== '')
-            return { title, lead: `The node uses ${aux.program} at ${start.aux_url}.`, values: {} };
+            return { title, note: 'set', lead: `The node uses ${aux.product} at ${start.aux_url}.`, values: {} };
+        const daemons = offeredAuxDaemons(start);
+        const isSet = Boolean(typed.url) || Number(typed.place || -1) >= 0;
         return {
-            title,
+            title, note: isSet ? '' : 'later',
+            isOpen: daemons.length > 0 || (!start.hasNoDaemon && aux.coin === undefined),
             lead: `${aux.coin === undefined ? 'The' : `Only for ${aux.coin}: the`} same work earns ` +
-                `${aux.aux_coin} as well, often most of the income. The node needs ${aux.program} ` +
-                'for that, or a lender that you trust.',
+                `${aux.aux_coin} as well, often most of the income. That needs ${aux.product}, ` +
+                'or a lender that you trust.',
             ...firstFields({
                 // Without a URL, the node would leave out a daemon that has a problem.
-                daemons: offeredAuxDaemons(start), canTake: (found) => found.problem === null,
-                other: 'on another machine, or later', tested: start.knownAux,
+                daemons, canTake: (found) => found.problem === null,
+                product: aux.product, isOptional: true, tested: start.knownAux,
                 canPropose: canPropose(start), isNoneOff: start.isFounder,
-                usual: start.hasNoDaemon ? NONE.value : '',
-                url: `For example 192.168.1.20:${aux.port}. Leave it empty to add the full node ` +
-                    'later, in Settings.' }, typed, aux.program) };
+                usual: daemons.length > 0 ? '0' : start.hasNoDaemon ? NONE.value : '',
+                url: `For example 192.168.1.20:${aux.port}. Empty: add it later.` }, typed, aux.program) };
+    },
+    body(typed, start) {
+        const chosen = start && offeredAuxDaemons(start)[Number(typed.place || -1)];
+        return chosen && 'password' in typed ? { ...typed, url: chosen.url } : typed;
     },
 };

@@ -54,6 +54,8 @@ function firstLead(start) {
 /** @type {import('./settings_kinds.js').CardKind} */
 export const templates = {
     name: 'templates',
+    screens: ['work'],
+    isFolded: true,
     fields: [{ key: 'borrow-templates', name: 'borrow', id: 'borrow-templates', type: 'switch',
                label: 'Borrow while no full node works' },
              { key: 'lender', name: 'lenders', type: 'lines',
@@ -79,8 +81,9 @@ export const templates = {
                          ` To trust this node, their owners enter its node id: ${dht.own.node_id}` : '') } };
     },
     first: (start) => (!start.wouldBorrow && !start.wouldBorrowAux ? null : {
-        title: 'Work without a full node',
-        lead: `${firstLead(start)} Payments stay unconfirmed until your own full node works.`,
+        title: 'Borrow work', note: start.isPrivate ? 'from members' : start.trustsMaker ? 'from the inviter' : '',
+        lead: 'This needs another node of the pool that has a full node. ' +
+            `${firstLead(start)} Payments stay unconfirmed until your own full node works.`,
         values: { ...(start.isPrivate ? {} : { lenders: '' }) },
         hints: { lenders: start.trustsMaker ? 'Optional: you trust the maker of the invitation already.' :
             `${LENDERS}${needsLender(start) ? ' Without one, the node does not borrow.' : ''}` } }),

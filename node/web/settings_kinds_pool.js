@@ -2,6 +2,7 @@
 import { loginFields } from './settings_kinds_daemon.js';
 import { TRUST, TRUST_HINT, trustValue } from './settings_kinds_loans.js';
 import { PASSWORD, hasProxy, lines, valueOf } from './settings_values.js';
+import { publicOptions } from './setup_public_pools.js';
 import { counted } from './units.js';
 
 /** @typedef {import('./settings_kinds.js').CardKind} CardKind */
@@ -12,9 +13,9 @@ const SWITCHES = [{ key: 'secret', name: 'private', type: 'switch', label: 'Priv
                   { key: 'rendezvous', name: 'rendezvous', type: 'switch',
                     label: 'Findable without an open port' }];
 const HINTS = {
-    private: 'Only nodes with an invitation can connect.',
-    rendezvous: 'Choose this behind a home router. The nodes then find each other in BitTorrent’s ' +
-        'public DHT, which sees their IP addresses, but not the name of the pool.',
+    private: 'Only nodes with an invitation can connect. They trust each other as lenders.',
+    rendezvous: 'Nodes behind home routers find each other in BitTorrent’s public DHT. It sees ' +
+        'their IP addresses, but not the name of the pool.',
     seeds: 'HOST:PORT of a running node, or the line that its Peers page shows',
     hashrate: 'For example 1.2 TH/s or 9 GH/s',
     trust: TRUST_HINT,
@@ -24,16 +25,14 @@ const SEED_OF_PUBLIC = 'Behind a proxy, the node cannot search for the pool. Ent
 const NEW_HASHRATE = 'Hashrate of all miners of the pool, roughly';
 /** @type {Option[]} */
 const WAYS = [
-    { value: 'invitation', words: 'Join with an invitation',
-      note: 'from a member of the pool: one long word that begins with shoal1' },
-    { value: 'new', words: 'Create a new pool', note: 'for your own miners, or for a club' },
-    { value: 'file', words: 'Use a pool file',
-      note: 'if you have no invitation; with the address of a running node' }];
+    { value: 'invitation', words: 'Join with an invitation' },
+    { value: 'new', words: 'Create a new pool', note: 'For a club. It needs a full node.' },
+    { value: 'file', words: 'Use a pool file' }];
 
 /** @param {boolean} isHidden - The node is behind a proxy. @returns {Option[]} */
 function waysOf(isHidden) {
     return WAYS.map((way) => (isHidden && way.value === 'new' ?
-        { ...way, note: 'for your own miners: behind a proxy, no other node can join' } : way));
+        { ...way, note: 'Behind a proxy, no other node can join.' } : way));
 }
 
 /** @param {string | undefined} choice */
@@ -65,48 +64,70 @@ async function textOf(file) {
  */
 function valuesOf(choice, typed, wrong, isHidden) {
     if (choice === 'new')
-        return { pool_name: 'home', private: '0', ...(isHidden ? {} : { rendezvous: '0' }), hashrate: '' };
+        return { pool_name: 'home', private: '1', ...(isHidden ? {} : { rendezvous: '1' }) };
     const needsSeed = choice === 'file' || (isHidden && isByName(choice));
     return { ...(choice === 'invitation' ? { invitation: '' } : {}),
              ...(choice === 'file' ? { file: '', pool: '', secret: '' } : {}),
              ...(needsSeed || wrong === 'seeds' || typed.seeds ? { seeds: '' } : {}) };
 }
 
-/** @param {import('./setup.js').Start} start @returns {Option} */
-function publicOption({ known, public: pools, hasProxy: isHidden }) {
-    const chain = known?.chain ?? null;
-    return chain !== null && !pools.chains.includes(chain) ?
-        { value: 'public', words: 'Join the public pool', note: `${chain} has none`, isOff: true } :
-        { value: 'public', words: `Join the public pool of ${chain ?? 'your coin'}`,
-          note: `Open to all miners, without an operator. ${isHidden ?
-              'Behind a proxy, it needs a seed.' : pools.becomes_public}` };
+/**
+ * Turns off the check boxes of a new pool whose settings are off and locked.
+ * @param {Record<string, string>} values
+ * @param {{ key: string }[]} locked
+ * @param {Record<string, boolean>} isOn - By the keys.
+ */
+function withLocks(values, locked, isOn) {
+    const off = SWITCHES.filter(({ key, name }) =>
+        name in values && !isOn[key] && locked.some((lock) => lock.key === key));
+    return { ...values, ...Object.fromEntries(off.map(({ name }) => [name, '0'])) };
 }
 
-/**
- * Without a daemon, the choice of the pool decides the coin, and a new pool has no first block.
- * @param {import('./setup.js').Start} start
- * @returns {Option[]}
- */
-function firstOptions(start) {
-    if (!start.hasNoDaemon)
-        return [publicOption(start), ...waysOf(start.hasProxy)];
-    return [...start.public.chains.map((name) => ({ value: `pool ${name}`,
-                                                    words: `Join the public pool of ${name}` })),
-            ...WAYS.map((way) => (way.value === 'new' ?
-                { ...way, note: 'needs a full node', isOff: true } : way))];
+/** @param {import('./setup.js').Start} start @returns {Option[]} That of a configured daemon. */
+function configuredOptions({ daemon, public: { coins } }) {
+    if (daemon === undefined)
+        return [];
+    const { chain } = daemon;
+    if (chain === null)
+        return [{ value: 'public', words: 'The coin of your full node' }];
+    return [chain in coins ?
+        { value: `pool ${chain}`, words: coins[chain].title ?? chain, note: 'You have its full node.' } :
+        { value: 'public', words: chain, note: 'It has no public pool.', isOff: true }];
 }
+
+/** @param {import('./setup.js').Start} start @param {Values} typed @returns {Option[]} */
+function firstOptions(start, { more }) {
+    const isFixed = start.daemon !== undefined && start.locked.some(({ key }) => key === 'daemon');
+    return [...configuredOptions(start), ...(isFixed ? [] : publicOptions(start, more === '1')),
+            ...waysOf(start.hasProxy).filter(({ value }) => more === '1' || value !== 'file')];
+}
+
+// At the first start, the hashrate follows the full node, which reports the difficulty.
+/** @type {CardKind} */
+export const odds = {
+    name: 'chances',
+    screens: ['work'],
+    isFolded: true,
+    sentAs: 'pool',
+    fields: [{ name: 'hashrate', label: 'Hashrate of your miners (optional)' }],
+    first: ({ hasNoDaemon, isFounder }) => (hasNoDaemon ? null : {
+        title: 'How often do blocks come?', lead: '', note: '', isOpen: isFounder, values: { hashrate: '' },
+        labels: { ...(isFounder ? { hashrate: NEW_HASHRATE } : {}) }, hints: HINTS }),
+};
 
 /** @type {CardKind} */
 export const pool = {
     name: 'pool',
+    screens: ['pool'],
     fields: [{ key: 'pool', name: 'choice', id: 'kind', label: 'Pool', type: 'choice' },
              { key: 'pool', name: 'invitation', label: 'Invitation', type: 'lines' }, TRUST,
              { key: 'pool', name: 'pool_name', label: 'Name' },
              { key: 'pool', name: 'file', label: 'Pool file', type: 'file' },
              { key: 'pool', name: 'pool', id: 'text', label: '… or its text', type: 'lines' },
              { key: 'seed', name: 'seeds', id: 'seed', label: 'Seeds, one in each line', type: 'lines' },
-             SECRET, ...SWITCHES, { name: 'hashrate', label: NEW_HASHRATE },
-             ...loginFields('daemon', 'pool_')],
+             SECRET, ...SWITCHES, { name: 'hashrate', id: 'pool_hashrate', label: NEW_HASHRATE },
+             ...loginFields('daemon', 'pool_'),
+             { name: 'more', type: 'switch', label: 'Show test chains and pool files' }],
     question: () => 'Save this pool? If it is another one, the node restarts, and miners reconnect. ' +
         'Recorded payments stay listed, and you can return to the current pool here. New work in ' +
         'the other pool is paid after a delay of up to about an hour.',
@@ -124,7 +145,11 @@ export const pool = {
             options: { choice: [...waysOf(isHidden), ...others.map(({ value, name, kind }) => ({
                 value: `pool ${value}`, words: kind === 'earlier' ?
                     `Return to ${name} (${value.slice(0, 6)})` : `Join the public pool ${name}` }))] },
-            values: { choice: 'invitation', ...valuesOf(choice, typed, wrong, isHidden),
+            values: { choice: 'invitation',
+                      ...withLocks(valuesOf(choice, typed, wrong, isHidden), settings.locked,
+                                   { secret: valueOf(config, 'secret') !== '',
+                                     rendezvous: valueOf(config, 'rendezvous') === '1' }),
+                      ...(choice === 'new' ? { hashrate: '' } : {}),
                       ...trustValue(typed.invitation),
                       ...(needsDaemon || choice === 'new' ? { url: '' } : {}),
                       ...(needsDaemon ? { user: '', password: '' } : {}) },
@@ -135,34 +160,27 @@ export const pool = {
                          'Empty: an earlier one, or that on the node’s machine.' } };
     },
     first(start, typed, wrong) {
-        const own = 'Hashrate of your miners, to see how often blocks come (optional)';
         // Without a proxy, the node would search for this pool.
         const needsSeed = start.hasProxy && !start.has_seeds && Boolean(start.pool?.becomes_public);
         /** @type {Record<string, string>} */
         const trust = (start.invited ?? start).has_maker && !start.isPrivate ? { trust: '0' } : {};
         if (start.pool !== undefined)
             return { title: 'Pool', lead: `The node joins ${start.pool.name}, on ${start.pool.chain}.`,
-                     values: { ...(start.has_peers && !needsSeed ? {} : { seeds: '' }), ...trust,
-                               ...(start.hasNoDaemon ? {} : { hashrate: '' }) },
-                     labels: { hashrate: own },
+                     values: { ...(start.has_peers && !needsSeed ? {} : { seeds: '' }), ...trust },
                      hints: { ...HINTS, seeds: needsSeed ? SEED_OF_PUBLIC :
                          `${HINTS.seeds}. Leave it empty for the first node of a new pool.` } };
-        const options = firstOptions(start);
-        // A locked check box shows the configured value.
-        const fixed = (/** @type {string} */ name, /** @type {boolean} */ isOn) =>
-            (isOn && start.locked.some(({ key }) => key === name) ? '1' : '0');
+        const options = firstOptions(start, typed);
         return {
-            title: 'Pool', lead: '', options: { choice: options },
-            values: { choice: options[0].isOff ? 'new' : options[0].value,
-                      ...(start.hasNoDaemon ? {} : { hashrate: '' }), // the odds need a daemon
-                      ...valuesOf(typed.choice, typed, wrong, start.hasProxy), ...trust,
-                      ...(typed.choice === 'new' ? { private: fixed('secret', start.has_secret) } : {}),
-                      ...(typed.choice === 'new' && !start.hasProxy ?
-                          { rendezvous: fixed('rendezvous', start.has_rendezvous) } : {}) },
-            labels: { hashrate: typed.choice === 'new' ? NEW_HASHRATE : own },
+            title: 'Which pool?', options: { choice: options },
+            lead: 'Each coin has a public pool, which pays only when it finds a block. These pools ' +
+                'are new: you may be the first miner.',
+            values: { choice: options[0].isOff ? 'new' : options[0].value, more: '0', ...trust,
+                      ...withLocks(valuesOf(typed.choice, typed, wrong, start.hasProxy), start.locked,
+                                   { secret: start.has_secret, rendezvous: start.has_rendezvous }) },
             hints: hintsOf(typed.choice, start.hasProxy) };
     },
     async body({ choice, file, ...others }) {
+        delete others.more;
         if (choice === 'file')
             return { ...others, pool: file === undefined ? others.pool : await textOf(file) };
         return choice === undefined || choice === 'invitation' ? others :

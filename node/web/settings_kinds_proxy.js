@@ -24,6 +24,7 @@ function stateOf(stored, typed) {
 /** @type {import('./settings_kinds.js').CardKind} */
 export const proxy = {
     name: 'proxy',
+    screens: ['pool', 'restore'],
     isFolded: true,
     fields: [{ key: 'proxy', name: 'use', id: 'use-proxy', type: 'switch',
                label: 'Connect only through a proxy' },

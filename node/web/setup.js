@@ -1,7 +1,5 @@
-// The page of the first start (node/setup): asks for the code, then shows cards of Settings
-// (settings_kinds.js) as steps, and starts the node with all of them. setup_running.js continues
-// from there.
-import { isReadable } from './connect.js';
+// The page of the first start (node/setup): shows cards of Settings (settings_kinds.js) on a few
+// screens, and starts the node with all of them. setup_running.js continues from there.
 import { BASE_HEADER, byId, make, partOf, setText } from './dom.js';
 import { makeRestore } from './restore.js';
 import { KINDS, movedPage } from './settings_kinds.js';
@@ -9,14 +7,19 @@ import { auxCoinOf, describeDaemon, offeredAuxDaemons, offeredDaemons }
     from './settings_kinds_daemon.js';
 import { followLinks } from './setup_links.js';
 import { showOdds } from './setup_odds.js';
-import { makePublicPools } from './setup_public_pools.js';
 import { showRunning } from './setup_running.js';
+import { beginScreens, currentScreen, showScreen } from './setup_screens.js';
 import { Step, showOutcome } from './setup_step.js';
 
 const TYPING_MS = 200; // without input before the node checks a field
 
 /** @typedef {{ detail: string, card?: string, field?: string | null }} Fault */
-/** @typedef {{ chain: string, aux_coin: string, program: string, port: number }} AuxCoin */
+/** @typedef {{ chain: string, aux_coin: string, program: string, product: string, port: number }} AuxCoin */
+/**
+ * The coin of a public pool. title: null on a test chain. block_work: hashes for an average block.
+ * @typedef {{ title: string | null, algorithm: string, block_work: number, port: number,
+ *     product: string }} Coin
+ */
 
 /**
  * @typedef {object} Daemon
@@ -24,6 +27,7 @@ const TYPING_MS = 200; // without input before the node checks a field
  * @property {string} cookie - Path of its cookie file; '' for none.
  * @property {string | null} chain - Null if it is unknown.
  * @property {string | null} program
+ * @property {string | null} product - The name under which it is published.
  * @property {string | null} size_option - A line that its configuration file needs.
  * @property {boolean} is_accepted - It needs no other user and password.
  * @property {number} height
@@ -41,18 +45,18 @@ const TYPING_MS = 200; // without input before the node checks a field
  * @typedef {object} Pool
  * @property {string} name
  * @property {string} chain
+ * @property {string} product - Of its daemon.
  * @property {AuxCoin | null} aux
  * @property {boolean} needs_lender - One of its coins allows no empty blocks.
  * @property {string | null} becomes_public - What others see of a node that joins; null: nothing.
  */
 
 /**
- * The answer of setup/find, and from `isReadable` on what the page has learned since.
+ * The answer of setup/find, and from `device` on what the page has learned since.
  * @typedef {object} Start
- * @property {boolean} has_account
  * @property {Pool} [pool] - The configured one.
  * @property {{ chains: string[], aux: Record<string, AuxCoin | null>, needs_lender: string[],
- *     becomes_public: string }} public - The built-in pools.
+ *     coins: Record<string, Coin>, becomes_public: string }} public - The built-in pools.
  * @property {boolean} has_peers - The node has seeds or rendezvous, or is the first of its pool.
  * @property {boolean} has_seeds - It needs no rendezvous for that.
  * @property {string} proxy - The configured one; '' for none.
@@ -60,14 +64,14 @@ const TYPING_MS = 200; // without input before the node checks a field
  * @property {boolean} has_secret
  * @property {boolean} has_rendezvous
  * @property {boolean} has_maker - The configured pool is an invitation that names its maker.
- * @property {{ coin: string, aux_coin: string, program: string, port: number }[]} merged
+ * @property {(Omit<AuxCoin, 'chain'> & { coin: string })[]} merged
  * @property {Daemon} [daemon] - The configured one.
  * @property {Daemon[]} [found] - Those on the node's machine.
  * @property {string} aux_url - Of the configured daemon of the second coin; '' for none.
  * @property {Daemon[]} found_aux
  * @property {{ key: string, reason: string }[]} locked
  * @property {Record<string, { port: number, free: number }>} ports - By the names of the fields.
- * @property {boolean} isReadable
+ * @property {string} device - Its id in connect_devices.js.
  * @property {Daemon | null} known - The daemon of the answers, once its program is known.
  * @property {Daemon | null} knownAux - The same of the second coin, once it has answered a test.
  * @property {boolean} hasProxy - A proxy is chosen or configured.
@@ -88,16 +92,18 @@ const answers = byId('answers');
 const finishButton = byId('finish');
 const steps = KINDS.filter(({ first }) => first !== undefined).map((kind) => new Step(kind));
 const stepOf = (/** @type {string | undefined} */ name) => steps.find(({ kind }) => kind.name === name);
-const [daemonStep, auxStep, proxyStep, poolStep, accountStep, portsStep] = /** @type {Step[]} */ (
-    ['daemon', 'aux-daemon', 'proxy', 'pool', 'account', 'ports'].map(stepOf));
-const becomesPublic = make('p', { class: 'banner', id: 'becomes-public', 'data-tone': 'info',
-                                  role: 'status', hidden: '' });
+const [accountStep, minerStep, poolStep, proxyStep, daemonStep, auxStep, oddsStep, portsStep] =
+    /** @type {Step[]} */ (
+        ['account', 'miner', 'pool', 'proxy', 'daemon', 'aux-daemon', 'chances', 'ports'].map(stepOf));
+const becomesPublic = make('p', { class: 'field-hint', id: 'becomes-public', role: 'status', hidden: '' });
 const odds = make('div', { id: 'odds', role: 'status' });
 const links = followLinks(steps);
 let code = '';
 /** @type {Start} */
 let start;
 let describedInvitation = ''; // the text whose pool the page shows
+/** @type {string | undefined} The choice of the daemon that start.known is about. */
+let knownPlace;
 let typingTimer = 0;
 let hashrateTimer = 0;
 /** @type {number | null} */
@@ -111,7 +117,7 @@ function headers() {
 }
 
 /**
- * @param {string} task - find, test, proxy, invitation, hashrate or finish.
+ * @param {string} task - find, account, test, proxy, invitation, hashrate or finish.
  * @param {object} body
  * @returns {Promise<{ document?: any, problems: Fault[] }>}
  */
@@ -129,9 +135,14 @@ async function request(task, body) {
 
 /** @param {Step[]} some @returns {Promise<{ cards: Record<string, Values> }>} */
 async function requestOf(some) {
-    return { cards: Object.fromEntries(await Promise.all(some.map(async ({ kind, form }) =>
-        [kind.name,
-         { strangers: '0', ...await (kind.body?.(form.typed(), start) ?? form.typed()) }]))) };
+    /** @type {Record<string, Values>} */
+    const cards = {};
+    for (const { kind: { name, sentAs = name, body }, form } of some) {
+        if (sentAs !== null)
+            cards[sentAs] = { strangers: '0', ...cards[sentAs],
+                              ...await (body?.(form.typed(), start) ?? form.typed()) };
+    }
+    return { cards };
 }
 
 /** @param {Step} step @param {Daemon[]} offered @returns {Daemon | null} */
@@ -145,7 +156,8 @@ function ifUsable(daemon) {
 }
 
 function showPublic() {
-    const text = start.publicName !== null ? start.public.becomes_public :
+    const isPublic = start.publicName !== null || poolStep.form.typed().choice === 'public';
+    const text = isPublic ? start.public.becomes_public :
         (start.pool ?? start.invited)?.becomes_public ?? '';
     becomesPublic.hidden = text === '' && !start.hasProxy;
     setText(becomesPublic, becomesPublic.hidden ? '' :
@@ -154,26 +166,29 @@ function showPublic() {
 
 /** @param {Step} step - Of a daemon. */
 function asksToBorrow(step) {
-    step.show(start, 0);
+    step.show(start);
     const { place, borrow } = step.form.typed();
     return place === 'none' || borrow === '1';
 }
 
 function show() {
-    let number = 0;
-    proxyStep.show(start, 0);
+    minerStep.show(start);
+    start.device = minerStep.form.typed().device;
+    proxyStep.show(start);
     const { use = start.proxy === '' ? '0' : '1' } = proxyStep.form.typed(); // unless it is locked
     start.hasProxy = use === '1';
-    start.hasNoDaemon = daemonStep.form.typed().place === 'none';
-    poolStep.show(start, 0); // the second coin depends on its choice
+    poolStep.show(start); // the daemons depend on its choice
     const { choice = '', secret, trust } = poolStep.form.typed();
     start.isFounder = choice === 'new';
     start.publicName = /^pool (.*)/.exec(choice)?.[1] ?? null;
     start.isPrivate = start.has_secret || Boolean(start.invited?.is_private || secret);
     start.trustsMaker = trust === '1';
+    daemonStep.show(start);
+    if (daemonStep.form.typed().place !== knownPlace)
+        forgetDaemon();
+    start.hasNoDaemon = knownPlace === 'none';
     [start.wouldBorrow, start.wouldBorrowAux] = [daemonStep, auxStep].map(asksToBorrow);
-    for (const step of steps)
-        number += step.show(start, number + 1) ? 1 : 0;
+    steps.forEach((step) => step.show(start));
     showPublic();
     showOdds(odds, {
         isNew: start.isFounder, hashrate: typedHashrate,
@@ -181,10 +196,18 @@ function show() {
         auxDaemon: start.knownAux ?? ifUsable(chosenDaemon(auxStep, offeredAuxDaemons(start))) });
 }
 
+/** @param {Fault} fault @returns {Step | undefined} The card that can show it. */
+function stepAtFault({ card, field }) {
+    const step = steps.find(({ kind, form }) => card !== undefined && kind.sentAs === card &&
+                                                form.entries.has(field ?? '')) ?? stepOf(card);
+    return step?.card.hidden ? undefined : step;
+}
+
 /** @param {Fault} fault - Shown at its field, else in its card, else beside the last button. */
-function showFault({ detail, card, field }) {
-    const step = stepOf(card);
-    if (step === undefined || step.card.hidden) {
+function showFault(fault) {
+    const { detail, field } = fault;
+    const step = stepAtFault(fault);
+    if (step === undefined) {
         showOutcome(byId('outcome'), detail);
         return;
     }
@@ -196,6 +219,8 @@ function showFault({ detail, card, field }) {
 // A daemon that the node has found tells its program, and so the second coin, even before it has
 // a password.
 function forgetDaemon() {
+    knownPlace = daemonStep.form.typed().place;
+    showOutcome(daemonStep.outcome, '');
     start.known = chosenDaemon(daemonStep, offeredDaemons(start));
     if (start.known?.program === null)
         start.known = null;
@@ -213,6 +238,7 @@ async function runTest() {
     start.knownAux = document?.aux_daemon ?? null;
     show();
     problems.forEach(showFault);
+    revealFirst(problems);
     testing = null;
 }
 
@@ -259,50 +285,73 @@ function forgetInvitation() {
 
 /** @param {boolean} isFinal - The field was left, so a text that is not a hashrate is an error. */
 async function readHashrate(isFinal) {
-    const { hashrate } = poolStep.form.typed();
+    const { hashrate = '' } = oddsStep.form.typed();
     const { document, problems } = hashrate.trim() === '' ? { document: undefined, problems: [] } :
         await request('hashrate', { hashrate });
-    if (hashrate !== poolStep.form.typed().hashrate)
+    if (hashrate !== oddsStep.form.typed().hashrate)
         return;
     typedHashrate = document?.hashrate ?? null;
     show();
     if (isFinal)
         problems.forEach(showFault);
     // The odds need the difficulties, which the daemons report.
-    if (typedHashrate !== null && ((ifUsable(start.known) === null && daemonStep.form.typed().url) ||
+    const { url, password } = daemonStep.form.typed();
+    if (typedHashrate !== null && ((ifUsable(start.known) === null && (url || password)) ||
                                    (start.knownAux === null && auxStep.form.typed().password)))
         test();
 }
 
+/** @param {Fault[]} faults @returns {Step | undefined} The first card that has one. */
+function revealFirst(faults) {
+    const first = steps.find((step) => faults.some((fault) => stepAtFault(fault) === step));
+    first?.reveal();
+    return first;
+}
+
 /** @param {Fault[]} faults */
 function showFaults(faults) {
-    const above = faults.filter(({ card }) => stepOf(card)?.card.hidden === false).length;
-    showOutcome(byId('outcome'), above === 1 ? 'One answer above needs a correction' :
-        `${above} answers above need a correction`);
+    const count = faults.filter(stepAtFault).length;
+    showOutcome(byId('outcome'), count === 1 ? 'One answer needs a correction' :
+        `${count} answers need a correction`);
     faults.forEach(showFault);
-    const first = partOf(answers, '[aria-invalid], .outcome[data-tone="bad"]:not(:empty)');
+    const first = partOf(revealFirst(faults)?.card ?? answers,
+                         '[aria-invalid], .outcome[data-tone="bad"]:not(:empty)');
     first.scrollIntoView({ block: 'center' });
     first.focus({ preventScroll: true });
 }
 
-/** @returns {Promise<boolean>} False if the page has only now said what becomes public. */
-async function isPublicKnown() {
-    const { invitation = describedInvitation } = poolStep.form.typed();
-    if (invitation === describedInvitation)
+/**
+ * @returns {Promise<boolean>} False if the invitation is wrong, or if the page has only now said
+ *     what becomes public.
+ */
+async function isPoolKnown() {
+    const { invitation } = poolStep.form.typed();
+    if (invitation === undefined || (invitation !== '' && invitation === describedInvitation))
         return true;
     const pool = await describeInvitation();
-    if (pool === undefined || pool.becomes_public === null || start.hasProxy)
+    if (pool !== undefined && (pool.becomes_public === null || start.hasProxy))
         return true;
-    showOutcome(byId('outcome'), 'Read above what becomes public, then start the node', 'idle');
-    poolStep.card.scrollIntoView({ block: 'center' });
+    poolStep.reveal();
+    if (pool !== undefined)
+        showOutcome(byId('outcome'), 'Read above what becomes public, then continue', 'idle');
+    byId('invitation').scrollIntoView({ block: 'center' });
     return false;
 }
 
 /** @param {SubmitEvent} event */
-async function finish(event) {
+async function goOn(event) {
+    const screen = currentScreen();
     event.preventDefault();
-    if (!await isPublicKnown())
+    if (finishButton.disabled || screen === 'restore' || !await isPoolKnown())
         return;
+    showOutcome(byId('outcome'), '');
+    if (screen === 'pool')
+        showScreen('work');
+    else
+        await finish();
+}
+
+async function finish() {
     finishButton.disabled = true;
     showOutcome(byId('outcome'), 'Checking your answers …', 'idle');
     clearTimeout(hashrateTimer);
@@ -318,6 +367,7 @@ async function finish(event) {
     const { account: name = '', account_password: password = '' } = accountStep.form.typed();
     links.end();
     showRunning({ account: { name, password }, isFounder: start.isFounder && !start.hasProxy,
+                  device: start.device,
                   moved: movedPage(portsStep.form.typed(),
                                    { http_port: String(start.ports.http_port.port) }) });
 }
@@ -334,6 +384,8 @@ function followInput({ target }) {
         step?.clearProblems();
     if (input.type === 'radio' || ['trust', 'urls'].includes(input.name)) // other ways to work
         stepOf('templates')?.clearProblems();
+    if (step === daemonStep) // the pool may have had another coin
+        poolStep.clearProblems();
     if (step === proxyStep)
         showOutcome(proxyStep.outcome, '');
     if (step === daemonStep)
@@ -351,36 +403,43 @@ function followInput({ target }) {
 
 /** @param {Start} found */
 function showSteps(found) {
-    start = { ...found, isReadable: isReadable(), known: null, knownAux: null, invited: null,
+    start = { ...found, device: '', known: null, knownAux: null, invited: null,
               hasProxy: false, isFounder: false, hasNoDaemon: false, publicName: null,
               isPrivate: false, trustsMaker: false, wouldBorrow: false, wouldBorrowAux: false };
-    byId('code-form').hidden = true;
-    answers.hidden = byId('restore').hidden = false;
-    if (start.pool === undefined)
-        answers.prepend(makePublicPools());
     show();
-    forgetDaemon();
     if (start.daemon !== undefined && daemonStep.form.typed().place === undefined) {
         start.known = ifUsable(start.daemon);
         showOutcome(daemonStep.outcome, describeDaemon(start.daemon), start.known ? 'ok' : 'bad');
     }
     show();
-    if (Object.values(start.ports).some(({ port, free }) => port !== free))
-        portsStep.unfold();
-    byId('title').focus();
+}
+
+/** @param {boolean} isRestore - A backup has its accounts. @returns {Promise<Fault[]>} */
+async function checkCode(isRestore) {
+    const { document, problems } = await request('find', {});
+    if (problems.length > 0)
+        return problems;
+    if (start === undefined)
+        showSteps(document);
+    return isRestore ? [] : (await request('account', await requestOf([accountStep]))).problems;
+}
+
+/** @param {SubmitEvent} event */
+async function enter(event) {
+    event.preventDefault();
+    const isRestore = event.submitter === byId('to-restore');
+    code = /** @type {HTMLInputElement} */ (byId('code')).value.replace(/[^0-9a-z]/gi, '');
+    showOutcome(byId('code-outcome'), 'Checking …', 'idle');
+    const problems = await checkCode(isRestore);
+    showOutcome(byId('code-outcome'), problems.find(({ field }) => !field)?.detail ?? '');
+    problems.filter(({ field }) => field).forEach(showFault);
+    if (problems.length > 0)
+        return;
+    showScreen(isRestore ? 'restore' : 'pool');
     links.follow();
 }
 
-byId('code-form').addEventListener('submit', async (event) => {
-    event.preventDefault();
-    code = /** @type {HTMLInputElement} */ (byId('code')).value.replace(/[^0-9a-z]/gi, '');
-    showOutcome(byId('code-outcome'), 'Looking for your full node …', 'idle');
-    const { document, problems } = await request('find', {});
-    if (problems.length > 0)
-        showOutcome(byId('code-outcome'), problems[0].detail);
-    else
-        showSteps(document);
-});
+byId('code-form').addEventListener('submit', enter);
 byId('restore').append(makeRestore({
     path: 'setup/restore', headers, proxy: () => proxyStep.form.typed().proxy,
     onDone: (note) => {
@@ -390,10 +449,14 @@ byId('restore').append(makeRestore({
         showRunning({ account: { name: '', password: '' } });
     } }));
 answers.prepend(...steps.map(({ card }) => card));
+byId('code-buttons').before(accountStep.card);
+accountStep.show(/** @type {any} */ (undefined));
+beginScreens();
 daemonStep.addTest('test', test);
 auxStep.addTest('test-aux', test);
 proxyStep.addTest('test-proxy', testProxy);
-poolStep.body.append(becomesPublic, odds);
-answers.addEventListener('submit', finish);
+poolStep.body.append(becomesPublic);
+oddsStep.body.append(odds);
+answers.addEventListener('submit', goOn);
 answers.addEventListener('input', followInput);
 byId('hashrate').addEventListener('change', () => { reading = readHashrate(true); });

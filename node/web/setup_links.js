@@ -2,6 +2,7 @@
 // Settings or to the field of a key (remedies.js). Typed answers stay meanwhile.
 import { byId, make } from './dom.js';
 import { manual } from './page_manual.js';
+import { currentScreen } from './setup_screens.js';
 
 /** @param {string} parameter @param {string} query */
 function showManual(parameter, query) {
@@ -15,18 +16,18 @@ function showManual(parameter, query) {
 function showStep(steps, name) {
     const step = steps.find(({ kind, card }) => !card.hidden &&
         (kind.name === name || kind.fields.some(({ key }) => key === name)));
-    if (step === undefined || byId('answers').hidden)
+    if (step === undefined || currentScreen() === 'code')
         return;
-    step.unfold();
+    forgetAddress();
+    step.reveal();
     step.card.scrollIntoView({ block: 'center' });
     step.form.focus(step.kind.fields.find(({ key, type }) =>
         key === name && type !== 'choice')?.name ?? '');
-    forgetAddress();
 }
 
 // A link to the current address would cause no event.
 function forgetAddress() {
-    history.replaceState(null, '', location.pathname + location.search);
+    history.replaceState(history.state, '', location.pathname + location.search);
 }
 
 /**

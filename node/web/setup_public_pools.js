@@ -1,20 +1,43 @@
-// The table of the first start that says which public pool suits which miner. It is that of the
-// README, so its figures stand in one place.
-import { make } from './dom.js';
-import { makeMarkdown } from './markdown.js';
-import { makeCard } from './parts.js';
+// The public pools that the first start offers for a device, and the one that it recommends.
+import { algorithmOf } from './connect_devices.js';
+import { average, hashrate } from './units.js';
 
-/** @returns {HTMLElement} A card, which stays hidden if the table does not load. */
-export function makePublicPools() {
-    const { card, body } = makeCard('public-pools', 'Which public pool suits your miner?');
-    card.hidden = true;
-    body.className = 'manual';
-    fetch('public_pools.md').then((answer) => (answer.ok ? answer.text() : null)).catch(() => null)
-        .then((table) => {
-            card.hidden = table === null;
-            body.append(...makeMarkdown(table ?? '', () => null), make('p', {},
-                'A smaller pool pays less often. You can add the ',
-                make('a', { href: '#/manual/daemons' }, 'daemon of its coin'), ' later.'));
-        });
-    return card;
+/** @typedef {import('./setup.js').Start} Start */
+/** @typedef {import('./settings_form.js').Option} Option */
+
+/** @type {Record<string, { name: string, small: number }>} small: H/s of one miner for the home. */
+const ALGORITHMS = { sha256d: { name: 'SHA-256', small: 1e12 }, scrypt: { name: 'scrypt', small: 1e9 } };
+
+/** The odds are those of a miner alone: the pool may be empty. @param {Start} start @param {string} name */
+function optionOf(start, name) {
+    const { title, algorithm, block_work: work } = start.public.coins[name];
+    const { name: algorithmName, small } = ALGORITHMS[algorithm];
+    const aux = start.public.aux[name];
+    if (title === null)
+        return { value: `pool ${name}`, words: name, badge: 'Test' };
+    return { value: `pool ${name}`, words: aux ? `${title} and ${aux.aux_coin}` : title,
+             note: (algorithmOf(start.device) === undefined ? `For ${algorithmName}. ` : '') +
+                 `Alone, ${hashrate(small).replace(/\.0+/, '')} finds a block in about ${average(work / small)}.` +
+                 (start.found?.some(({ chain }) => chain === name) ? ' You have its full node.' : '') };
+}
+
+/**
+ * The first is the coin whose blocks take the least work, and so pay most often.
+ * @param {Start} start
+ * @param {boolean} hasTests - With all test chains; else with those whose full node was found.
+ * @returns {Option[]}
+ */
+export function publicOptions(start, hasTests) {
+    const { chains, coins } = start.public;
+    const algorithm = algorithmOf(start.device);
+    const isOffered = (/** @type {string} */ name) => name !== start.daemon?.chain &&
+        (algorithm ?? coins[name].algorithm) === coins[name].algorithm;
+    const real = Object.keys(ALGORITHMS).flatMap((each) => chains
+        .filter((name) => coins[name].title !== null && coins[name].algorithm === each)
+        .sort((a, b) => coins[a].block_work - coins[b].block_work));
+    const tests = chains.filter((name) => coins[name].title === null &&
+        (hasTests || start.found?.some(({ chain }) => chain === name)));
+    const best = real.find((name) => coins[name].algorithm === algorithm);
+    return [...real, ...tests].filter(isOffered).map((name) =>
+        ({ ...optionOf(start, name), ...(name === best ? { badge: 'Recommended' } : {}) }));
 }

@@ -2,8 +2,9 @@
 // founder also gets the invitation.
 import { alarmsOf, coinNoticesOf, showBanners } from './banners.js';
 import { fillConnect, makeConnect } from './connect.js';
-import { BASE_HEADER, byId, make, rebuild, setText } from './dom.js';
+import { BASE_HEADER, byId, make, rebuild } from './dom.js';
 import { makeInvitation } from './invitation.js';
+import { showScreen } from './setup_screens.js';
 import { setCoins } from './units.js';
 
 const STARTING_MS = 300; // between two requests until the node answers
@@ -64,17 +65,15 @@ function showMoved(address) {
 }
 
 /**
- * @param {{ account: { name: string, password: string }, isFounder?: boolean, moved?: string | null }}
- *     answers - moved: the address of the dashboard, if it is not that of this page.
+ * @param {{ account: { name: string, password: string }, isFounder?: boolean, device?: string,
+ *     moved?: string | null }} answers - moved: the address of the dashboard, if it is not that of this page.
  */
-export async function showRunning({ account, isFounder = false, moved = null }) {
-    const connect = makeConnect();
+export async function showRunning({ account, isFounder = false, device, moved = null }) {
+    const connect = makeConnect(device);
     const invitation = makeInvitation();
     byId('answers').remove();
-    byId('restore').hidden = true;
-    byId('running').hidden = false;
-    setText(byId('title'), 'Your node');
-    byId('title').focus();
+    byId('code-form').remove();
+    showScreen('running');
     if (moved !== null) {
         showMoved(moved);
         return;

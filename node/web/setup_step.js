@@ -1,10 +1,11 @@
-// The frame of a card (settings_kinds.js) on the page of the first start: a numbered step, or a fold
+// The frame of a card (settings_kinds.js) on the page of the first start: a question, or a fold
 // for a card that most owners leave as it is.
 import { make, setText, setTone } from './dom.js';
 import { makeOutcome } from './forms.js';
 import { makeCard, makeFold, setLead, setTitle } from './parts.js';
 import { setMessage } from './remedies.js';
 import { CardForm } from './settings_form.js';
+import { showScreen } from './setup_screens.js';
 import { sentence } from './units.js';
 
 /** @param {string} text - Messages about a daemon begin with its URL. Empty stays empty. */
@@ -26,6 +27,8 @@ export class Step {
         this.fold = kind.isFolded ? makeFold(kind.name, kind.name) : null;
         this.parts = this.fold ?? makeCard(kind.name, kind.name);
         this.card = this.parts.card;
+        this.card.dataset.screens = kind.screens?.join(' ');
+        this.wasOpen = false; // by its state; the owner may fold it again
         this.body = this.parts.body;
         this.outcome = makeOutcome();
         this.buttons = make('p', { class: 'buttons', hidden: '' });
@@ -33,32 +36,38 @@ export class Step {
         this.body.append(this.form.element);
     }
 
-    /** The button is shown while the card asks for an address. @param {string} id @param {() => void} run */
+    /** The button is shown while the card has something to test. @param {string} id @param {() => void} run */
     addTest(id, run) {
         const button = make('button', { class: 'action', type: 'button', id }, 'Test');
         button.addEventListener('click', run);
         this.buttons.append(button);
     }
 
-    /**
-     * @param {import('./setup.js').Start} start
-     * @param {number} number
-     * @returns {boolean} Whether the step is shown with this number.
-     */
-    show(start, number) {
+    /** @param {import('./setup.js').Start} start - Undefined on the screen of the code. */
+    show(start) {
         const state = this.form.show((typed, wrong) => this.kind.first?.(start, typed, wrong) ?? null,
-                                     start.locked);
+                                     start?.locked ?? []);
         this.card.hidden = state === null;
         if (state === null)
-            return false;
-        setTitle(this.parts, this.fold === null ? `${number}. ${state.title}` : state.title);
+            return;
+        if ((state.isOpen ?? false) !== this.wasOpen) {
+            this.wasOpen = !this.wasOpen;
+            this.fold?.card.toggleAttribute('open', this.wasOpen);
+        }
+        setTitle(this.parts, state.title);
         setLead(this.parts, state.lead);
         if (this.fold !== null)
             setText(this.fold.note,
                     state.note ?? Object.values({ ...state.values, ...this.form.typed() }).join(', '));
-        const { url, proxy } = this.form.typed();
-        this.buttons.hidden = (url ?? proxy) === undefined;
-        return this.fold === null;
+        const { password, proxy } = this.form.typed();
+        this.buttons.hidden = (password ?? proxy) === undefined || !this.buttons.hasChildNodes();
+    }
+
+    // Goes to its screen.
+    reveal() {
+        if (this.card.classList.contains('is-away') && this.kind.screens !== undefined)
+            showScreen(this.kind.screens[0]);
+        this.unfold();
     }
 
     unfold() {

@@ -21,7 +21,7 @@ import { BIN, Process, folder } from './lib/processes.mjs';
 import { heldShares } from './lib/referee.mjs';
 import { Rig, steadyPool } from './lib/rig.mjs';
 import { submitCard } from './lib/settings_steps.mjs';
-import { PHONE, codeInLog, enterCode, startNode } from './lib/setup.mjs';
+import { PHONE, codeInLog, enterCode, startNode, toScreen } from './lib/setup.mjs';
 import { Node, shoal } from './lib/shoal.mjs';
 
 const AUX_BITS = '207fffff';
@@ -113,10 +113,11 @@ class Borrowing {
             async () => (await fetch('http://127.0.0.1:8080/')).url), PHONE);
         const { page } = this.watched;
         await enterCode(this.watched, await codeInLog(() => node.process.log()));
-        await page.check('#found [value="none"]');
         await page.check('[value="invitation"]');
         await page.fill('#invitation', /shoal1\w+/.exec(invited.out + invited.error)[0]);
         await page.check('#trust');
+        await toScreen(this.watched, 'work');
+        await page.check('#found [value="none"]');
         const began = Date.now();
         await startNode(this.watched);
         this.rig = await this.connect(node, NEWCOMER);

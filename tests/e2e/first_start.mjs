@@ -11,11 +11,12 @@ import { addressOf } from './lib/addresses.mjs';
 import { WatchedPage, withBrowser } from './lib/browser.mjs';
 import { copySetting, fillConnect, readSettings, waitForMiner } from './lib/connect.mjs';
 import { Litecoind } from './lib/daemons.mjs';
+import { MockPool } from './lib/mock_pool.mjs';
 import { enterOwnNetwork } from './lib/netns.mjs';
 import { BIN, Process, TOP, folder, isListening } from './lib/processes.mjs';
 import { openSettings } from './lib/settings_steps.mjs';
-import { ADMIN_PASSWORD, PHONE, codeInLog, enterCode, enterDaemon, judgeLook, startNode }
-    from './lib/setup.mjs';
+import { ADMIN_PASSWORD, PHONE, choosePool, codeInLog, enterCode, enterDaemon, enterOldPool, finish,
+         judgeHeight, judgeLook, startNode, toScreen } from './lib/setup.mjs';
 import { shoal } from './lib/shoal.mjs';
 import { StratumMiner } from './lib/stratum.mjs';
 import { WAIT_S, check, checkEqual, checkReached, part, script, skip, waitFor }
@@ -42,7 +43,8 @@ class FreshNode {
         this.name = name;
         this.data = folder(`${name}-data`);
         this.url = `http://${address}/`;
-        this.env = { SHOAL_SETUP: '1', SHOAL_DATA: this.data, SHOAL_UPNP: '0', ...env };
+        this.env = { SHOAL_SETUP: '1', SHOAL_DATA: this.data, SHOAL_UPNP: '0',
+                     SHOAL_RENDEZVOUS_NODE: '127.0.0.1:6881', ...env };
         this.start();
     }
 
@@ -60,7 +62,7 @@ async function startFurther(name, n, env, host = HOME_IP) {
     const node = new FreshNode(name, `${host}:${8080 + n}`, {
         SHOAL_HTTP_LISTEN: `0.0.0.0:${8080 + n}`, SHOAL_STRATUM_LISTEN: `0.0.0.0:${3333 + n}`,
         SHOAL_PEER_LISTEN: `127.0.0.1:${8400 + n}`, SHOAL_SETUP_CODE: 'shown by-the home server',
-        SHOAL_RENDEZVOUS_NODE: '127.0.0.1:6881', ...env,
+        ...env,
     });
     await waitFor('the page', WAIT_S, () => node.process.log().includes('setup-code'));
     return node;
@@ -71,7 +73,6 @@ async function openFurther(browser, ...place) {
     const node = await startFurther(...place);
     const watched = await WatchedPage.open(browser, node.url, PHONE);
     await enterCode(watched, CODE);
-    await watched.page.fill('#new-password', ADMIN_PASSWORD);
     return { node, watched };
 }
 
@@ -83,6 +84,11 @@ async function outcome(watched, card, wanted) {
 async function fault(watched, field, wanted) {
     await watched.waitForText(`#${field}[aria-invalid] ~ .field-problem`, wanted);
     check(`${field}: “${wanted}”`, true);
+}
+
+async function judgeScreen(watched, what, schemes) {
+    await judgeLook(watched, what, schemes);
+    await judgeHeight(watched, what);
 }
 
 function statusFor(localAddress, url) {
@@ -105,6 +111,71 @@ async function judgeStrangers(browser, node) {
     checkEqual('a wrong code is refused', guessed.status, 401);
 }
 
+async function judgeWelcome(watched) {
+    const { page } = watched;
+    await judgeScreen(watched, 'code');
+    await page.fill('#code', 'wrong');
+    await page.press('#code', 'Enter');
+    await outcome(watched, 'code-form', 'The code is wrong');
+    await page.fill('#code', CODE);
+    await page.press('#code', 'Enter');
+    await fault(watched, 'new-password', 'fewer than 10 characters');
+    await enterCode(watched, CODE);
+}
+
+async function judgeRecommendation(watched) {
+    const { page } = watched;
+    const chosen = () => watched.text('#kind .option:has(:checked)');
+    check('a Bitaxe gets the public pool of Bitcoin Cash, with its odds alone',
+          /^Bitcoin Cash Recommended\nAlone, 1\sTH.* \d\d\syears/.test(await chosen()),
+          await chosen());
+    await judgeScreen(watched, 'coin', ['dark', 'light']);
+    await page.selectOption('#device', 'goldshell');
+    check('a scrypt miner that of Litecoin', (await chosen()).startsWith('Litecoin and Dogecoin'));
+    await choosePool(watched, 'pool bitcoincash-regtest', 'nerdaxe');
+    await judgeHeight(watched, 'test chains');
+    await toScreen(watched, 'work');
+    await page.goBack();
+    await page.locator('#kind').waitFor();
+    check('the browser’s “back” keeps the answers', (await chosen()).includes('cash-regtest'));
+}
+
+// The owner has no full node, and mines Bitcoin so far.
+async function judgeNewcomer(browser) {
+    const old = await new MockPool({ difficulty: 1e-9 }).listen();
+    const user = `${addressOf('regtest', 'p2wpkh', 'old').address}.axe`;
+    const node = await startFurther('newcomer', 8, {});
+    const watched = await WatchedPage.open(browser, node.url, PHONE);
+    const { page } = watched;
+    await judgeWelcome(watched);
+    await judgeRecommendation(watched);
+    await toScreen(watched, 'work');
+    await watched.waitForText('#found .option:has(:checked)', 'install Bitcoin Cash Node later');
+    await judgeScreen(watched, 'work');
+    await page.click('#finish');
+    await fault(watched, 'urls', 'or choose Nowhere yet');
+    await page.check('#has_pool [value="0"]');
+    await watched.waitForText('#has_pool', 'may have no work until your full node has synced');
+    await enterOldPool(watched, { url: ' stratum+tcp:// 127.0.0.1/ ', port: old.port, user: ' ' });
+    await finish(watched);
+    await fault(watched, 'upstream-user', 'that your miner has at this pool');
+    await page.fill('#upstream-user', ` ${user} `);
+    await startNode(watched);
+    await fillConnect(watched,
+                      { address: addressOf('bitcoincash-regtest', 'p2pkh', 'new').address });
+    const miner = new StratumMiner(3341, { user: (await readSettings(watched)).Username });
+    await miner.connect();
+    await waitFor('a job', WAIT_S, () => miner.job !== null);
+    await waitFor('a share', WAIT_S, async () => await miner.find() && old.shares.length > 0);
+    checkEqual('the old pool pays its own user, on its own coin', old.shares[0].user, user);
+    await waitForMiner(watched, 'The first share is accepted');
+    await judgeScreen(watched, 'connected');
+    miner.connection.close();
+    await watched.close();
+    await node.process.stop();
+    await old.close();
+}
+
 // A bitcoind at the beginning of its first sync, when blocks had difficulty 1.
 function startSyncingBitcoind(port) {
     return createServer(async (request, answer) => {
@@ -119,19 +190,26 @@ function startSyncingBitcoind(port) {
 async function judgeOdds(watched) {
     const { page } = watched;
     const bitcoind = startSyncingBitcoind(8555);
+    await choosePool(watched, 'pool bitcoin');
     await enterDaemon(watched, { url: '127.0.0.1:8555', ...RPC });
+    await watched.unfold('chances');
     await page.fill('#hashrate', '5 TH/s');
     await watched.waitForText('#odds',
         'alone, it finds one block in 3\u202f400\u00a0years: as good as solo');
-    await watched.waitForText('#public-pools', 'small SHA-256 miners, such as a Bitaxe');
-    check('the page says which public pool suits which miner', true);
     check('a daemon that syncs brings the proposal to borrow',
           await page.isVisible('#borrow') && await page.isChecked('#borrow'));
     await judgeLook(watched, 'proposal');
-    check('the public pool is the default', await page.isChecked('[value="public"]'));
+    check('and the question for the old pool', await page.isVisible('#urls'));
     check('its hashrate is said to be unknown',
           (await watched.text('#odds')).includes('only after'));
-    await page.check('[value="new"]');
+    await choosePool(watched, 'new');
+    check('a club is private and findable by default',
+          await page.isChecked('#private') && await page.isChecked('#rendezvous'));
+    await judgeScreen(watched, 'new-pool');
+    await page.uncheck('#rendezvous');
+    await page.fill('#pool_name', 'My Home!');
+    await toScreen(watched, 'work');
+    checkEqual('it needs a full node', await page.locator('#found [value="none"]').count(), 0);
     await watched.waitForText('#odds', 'That is as good as solo mining');
     check('a new pool has no node to borrow from', await page.isHidden('#borrow'));
     await page.fill('#hashrate', '1 EH/s');
@@ -144,17 +222,18 @@ async function judgeOdds(watched) {
 async function answerAll(watched) {
     const { page } = watched;
     await page.click('text=devchain on this machine');
-    await page.fill('#pool_name', 'My Home!');
     await page.fill('#hashrate', '');
     await page.fill('#user', RPC.user);
     await page.fill('#password', 'wrong');
     await watched.unfold('ports');
     await page.fill('#stratum_port', '8080');
-    await page.click('#finish');
-    await outcome(watched, 'daemon', 'at http://127.0.0.1:18643/ rejected the user');
+    await finish(watched);
     await fault(watched, 'pool_name', '1 to 32 letters');
+    check('the page returns to the first wrong answer', await page.isVisible('#pool_name:focus'));
+    await page.fill('#pool_name', 'My Home');
+    await toScreen(watched, 'work');
+    await outcome(watched, 'daemon', 'at http://127.0.0.1:18643/ rejected the user');
     await fault(watched, 'hashrate', 'such as 1200 GH/s or 1.2 TH/s');
-    await fault(watched, 'new-password', 'fewer than 10 characters');
     await fault(watched, 'stratum_port',
                 'Port 8080 is the port for the dashboard. Port 8081 is free');
     await judgeLook(watched, 'questions', ['dark', 'light']);
@@ -162,7 +241,6 @@ async function answerAll(watched) {
     await page.fill('#password', ` ${RPC.password} `);
     await page.click('#test');
     await outcome(watched, 'daemon', 'Your devchain answers: devchain, block');
-    await page.fill('#pool_name', 'My Home');
     await page.fill('#hashrate', '0,5 mh/s');
     await startNode(watched);
 }
@@ -246,12 +324,12 @@ async function poolFileOf(node) {
 
 async function judgeUpload(watched, first) {
     const { page } = watched;
-    await page.check('[value="file"]');
-    await page.click('#finish');
+    await choosePool(watched, 'file');
+    await finish(watched);
     await fault(watched, 'text', 'upload a pool file');
     await page.setInputFiles('#file',
         { name: 'pool.txt', mimeType: 'text/plain', buffer: await poolFileOf(first) });
-    await page.click('#finish');
+    await finish(watched);
     await watched.waitForText('#outcome', 'One answer');
     await fault(watched, 'seed', 'Enter a seed');
 }
@@ -332,7 +410,7 @@ async function judgeCause(watched) {
             Object.assign(json.stratum, { is_paused: true, pause_reason: 'no work' });
         return route.fulfill({ response, json });
     });
-    await page.click('#finish');
+    await finish(watched);
     await watched.waitForText('#banners', 'has no peers');
     await watched.checkReached('the last step says why miners cannot connect, with a link', () =>
         page.isVisible('#banners a[href^="#/settings/"]'));
@@ -347,7 +425,7 @@ async function judgeInvited(browser, first, invitation) {
     check('devchain has no public pool', await page.isDisabled('[value="public"]'));
     await outcome(watched, 'daemon', 'Your devchain answers');
     await judgeUpload(watched, first);
-    await page.check('[value="invitation"]');
+    await choosePool(watched, 'invitation');
     await page.fill('#invitation', invitation.slice(0, -20));
     await fault(watched, 'invitation', 'cut short');
     await page.fill('#invitation', '');
@@ -378,7 +456,7 @@ async function judgeHidden(browser, invitation) {
     check('behind it, a new pool has no rendezvous, and the node no port for peers',
           await page.isHidden('#rendezvous') &&
           !(await watched.text('#ports-fold')).includes('8407'));
-    await page.check('[value="invitation"]');
+    await choosePool(watched, 'invitation');
     await page.fill('#invitation', invitation);
     await watched.waitForText('#becomes-public', 'the address of the proxy instead of yours');
     await page.click('#test-proxy');
@@ -431,17 +509,18 @@ async function judgeMoving(browser) {
     await waitFor('the second start', WAIT_S, () => second.log().includes('setup: '));
     check('a second process serves no second page', second.log().includes('already serves'));
     await second.stop();
-    await page.fill('#hashrate', '1 kH/s');
     checkEqual('locked check boxes show the configured values',
                `${await page.isChecked('#private')} ${await page.isChecked('#rendezvous')}`,
                'false true');
+    await toScreen(watched, 'work');
+    await page.fill('#hashrate', '1 kH/s');
     await watched.unfold('ports');
     await page.fill('#http_port', '6665');
-    await page.click('#finish');
+    await finish(watched);
     await fault(watched, 'http_port', 'Browsers do not open pages at port 6665. Port 6670 is free');
     await judgeLinks(watched);
     await page.fill('#http_port', '6670');
-    await page.click('#finish');
+    await finish(watched);
     await watched.waitForText('#steps', `http://${HOME_IP}:6670/`);
     await waitFor('the node', WAIT_S, () => node.process.log().includes('node: running'));
     await page.click('#dashboard');
@@ -495,7 +574,9 @@ async function judgeLitecoinValues(watched) {
     const { address } = addressOf('litecoin-regtest', 'p2wpkh', 'L7');
     await fillConnect(watched, { address, aux_address: address });
     await watched.waitForText('#connect .field-problem', 'use a dogecoin-regtest address');
-    checkEqual('the devices are those for scrypt', await watched.text('#connect [name="device"]'),
+    checkEqual('the devices are those for scrypt',
+               (await watched.page.locator('#connect [name="device"] *').allTextContents())
+                   .join('\n'),
                'Antminer L\nGoldshell Mini-DOGE\nElphaPex DG Home 1, DG1\n' +
                'VolcMiner D1, Hammer D10\ncpuminer\nAnother device');
     await fillConnect(watched, { aux_address: addressOf('regtest', 'p2pkh', 'doge').address });
@@ -550,23 +631,26 @@ async function judgeBorrower(browser, lender) {
         SHOAL_SEED: '127.0.0.1:8403', SHOAL_RENDEZVOUS: '0', SHOAL_STRATUM_DIFFICULTY: '1e-9',
         SHOAL_STRATUM_DIFFICULTY_MIN: '1e-9' });
     const { page } = watched;
+    await toScreen(watched, 'work');
     await page.check('#found [value="none"]');
+    await watched.unfold('templates');
     check('“No daemon yet” states its limits',
-          /gives up the fees[^]*withhold/.test(await watched.text('section:has(#templates)')));
-    check('and excludes a new pool', await page.isDisabled('[value="new"]'));
-    await page.check('[value="pool litecoin-regtest"]');
+          /gives up the fees[^]*withhold/.test(await watched.text('details:has(#templates)')));
+    await choosePool(watched, 'pool litecoin-regtest', 'antminer-l');
+    await toScreen(watched, 'work');
+    await page.check('#found [value="none"]');
     check('the pool decides the second coin, which has no daemon either',
           await page.isChecked('#found-aux [value="none"]'));
-    await page.click('#finish');
+    await finish(watched);
     await fault(watched, 'lenders', 'needs a lender that you trust, or a fall-back pool');
     await judgeLook(watched, 'no-daemon');
-    await page.check('[value="invitation"]');
+    await choosePool(watched, 'invitation');
     await page.fill('#invitation',
                     (await shoal('invite', '--data', lender.data, '--address', '127.0.0.1')).out);
     await page.locator('#trust').waitFor();
     check('the maker of an invitation is not trusted unasked', !await page.isChecked('#trust'));
     await page.check('#trust');
-    await judgeLook(watched, 'trust');
+    await judgeScreen(watched, 'trust');
     await startNode(watched);
     await watched.waitForText('#banners', 'This node borrows its litecoin-regtest templates');
     await checkReached('the lender counts it', WAIT_S, async () =>
@@ -590,11 +674,12 @@ async function judgeBorrower(browser, lender) {
 async function judgeFallBackOnly(browser) {
     const { node, watched } = await openFurther(browser, 'cautious', 6, {
         SHOAL_SEED: '127.0.0.1:8403', SHOAL_RENDEZVOUS: '0', SHOAL_UPSTREAM_AFTER: '1' });
-    const { page } = watched;
-    await page.check('#found [value="none"]');
-    await page.check('[value="pool litecoin-regtest"]');
-    await page.fill('#urls', 'stratum+tcp://127.0.0.1:3336');
-    await page.fill('#upstream-password', 'x,doge=none');
+    await choosePool(watched, 'pool litecoin-regtest', 'antminer-l');
+    await toScreen(watched, 'work');
+    await watched.page.check('#found [value="none"]');
+    await enterOldPool(watched, { url: 'stratum+tcp://127.0.0.1:3336', user: '{address}.{worker}',
+                                  password: 'x,doge=none' });
+    await judgeHeight(watched, 'two coins without a full node');
     await startNode(watched);
     const { address: user } = addressOf('litecoin-regtest', 'p2wpkh', 'cautious');
     const miner = new StratumMiner(3339, { user, password: 'x,doge=none', algorithm: 'scrypt' });
@@ -614,18 +699,22 @@ async function judgePublicPool(browser) {
         HOME: home, SHOAL_STRATUM_DIFFICULTY: '1e-9', SHOAL_STRATUM_DIFFICULTY_MIN: '1e-9',
     }, '127.0.0.1');
     const { page } = watched;
-    await page.click('text=litecoind on this machine');
+    await choosePool(watched, 'pool litecoin-regtest', 'antminer-l');
     checkEqual('the page offers the public pool, an invitation and a new pool in this order',
                (await page.$$eval('[name="kind"]', (all) => all.map(({ value }) => value))).join(),
-               'public,invitation,new,file');
+               'pool litecoin,pool litecoin-regtest,invitation,new');
 
-    await watched.waitForText('#aux-daemon', 'Your dogecoind answers');
+    await toScreen(watched, 'work');
+    await watched.waitForText('#found .option:has(:checked)', 'Litecoin Core on this machine');
+    await judgeHeight(watched, 'two full nodes');
+    await watched.unfold('chances');
+    await watched.waitForText('#aux-daemon', 'Your Dogecoin Core answers');
     await page.fill('#hashrate', '1 GH/s');
     await watched.waitForText('#odds',
                               'alone find one block of dogecoin-regtest in 72\u00a0minutes');
     await judgeLook(watched, 'merged');
 
-    await page.check('[value="invitation"]');
+    await choosePool(watched, 'invitation');
     // In one step, before the page has checked the invitation.
     await page.locator('#invitation').evaluate((field, text) => {
         field.value = text;
@@ -635,17 +724,19 @@ async function judgePublicPool(browser) {
     check('an invitation with rendezvous first says what becomes public',
           (await watched.text('#becomes-public')).includes('see the IP addresses'));
     await judgeLook(watched, 'invited', ['dark']);
-    await page.click('#finish');
+    await toScreen(watched, 'work');
+    await page.click('text=Litecoin Core on this machine');
+    await finish(watched);
     await outcome(watched, 'pool', 'on regtest, but your full node is on litecoin-regtest');
 
+    await choosePool(watched, 'pool litecoin-regtest');
     check('the public pool says what becomes public',
-          (await watched.text('#kind')).includes('Anyone can list the IP addresses'));
-    await page.click('text=Join the public pool of litecoin-regtest');
+          (await watched.text('#becomes-public')).includes('Anyone can list the IP addresses'));
     await watched.unfold('proxy');
     await page.check('#use-proxy');
-    await watched.waitForText('#kind', 'Behind a proxy, it needs a seed');
+    await watched.waitForText('#seed-hint', 'Behind a proxy, the node cannot search');
     await page.fill('#proxy-address', '127.0.0.1:9');
-    await page.click('#finish');
+    await finish(watched);
     await fault(watched, 'seed', 'Behind a proxy, the node cannot search for the pool');
     await page.uncheck('#use-proxy');
     await startNode(watched);
@@ -694,6 +785,7 @@ await script('first_start', async () => {
         await part('proxy', () => judgeHidden(browser, invitation));
         await part('joining', () => judgeJoining(node));
         await part('moving', () => judgeMoving(browser));
+        await part('newcomer', () => judgeNewcomer(browser));
         await publicPool;
         await part('restart', () => judgeRestart(node));
     }, { 'shoal.local': HOME_IP, 'evil.example': HOME_IP });

@@ -10,7 +10,7 @@ import { WatchedPage, withBrowser } from './lib/browser.mjs';
 import { Scene } from './lib/devchain_scene.mjs';
 import { BIN, Process, TOP, folder, freePort, runCommand } from './lib/processes.mjs';
 import { signIn } from './lib/settings_steps.mjs';
-import { ADMIN_PASSWORD, PHONE, codeInLog, enterCode } from './lib/setup.mjs';
+import { ADMIN_PASSWORD, PHONE, codeInLog } from './lib/setup.mjs';
 import { Node, readPoolFile, shoal } from './lib/shoal.mjs';
 import { SmallDisk } from './lib/small_disk.mjs';
 import { WAIT_S, check, checkEqual, part, script, skip, waitFor } from './lib/checks.mjs';
@@ -384,8 +384,9 @@ async function judgeBrowser(browser) {
           refused.code === 1 && refused.error.includes('waits for its setup'), refused.error);
 
     const watched = await WatchedPage.open(browser, fresh.url, PHONE);
-    await enterCode(watched, fresh.code);
-    await watched.page.click('#restore summary');
+    await watched.page.fill('#code', fresh.code);
+    await watched.page.click('#to-restore');
+    await watched.page.locator('#restore').waitFor();
     await judgeRefusals(watched, fresh, saved);
     await judgeInterruptions(watched, fresh, saved);
     await watched.page.check('#restore-twin');

@@ -8,7 +8,7 @@ import { WAIT_S, check, waitFor } from '../e2e/lib/checks.mjs';
 import { copySetting, fillConnect, waitForMiner } from '../e2e/lib/connect.mjs';
 import { Litecoind } from '../e2e/lib/daemons.mjs';
 import { submitCard } from '../e2e/lib/settings_steps.mjs';
-import { PHONE, enterCode, startNode } from '../e2e/lib/setup.mjs';
+import { PHONE, choosePool, enterCode, startNode, toScreen } from '../e2e/lib/setup.mjs';
 import { StratumMiner } from '../e2e/lib/stratum.mjs';
 
 const RPC_PORT = 19443; // the usual one, at which the page finds the daemon
@@ -82,11 +82,12 @@ export class Owner {
     async setUp(watched, code) {
         const { page } = watched;
         await enterCode(watched, code);
-        await page.click('text=litecoind on this machine');
+        await choosePool(watched, 'pool litecoin-regtest', 'antminer-l');
+        await toScreen(watched, 'work');
+        await page.click('text=Litecoin Core on this machine');
         await page.fill('#user', RPC_USER);
         await page.fill('#password', this.password);
         await page.click('#test');
-        await page.click('text=Join the public pool of litecoin-regtest');
         await startNode(watched);
     }
 

@@ -14,27 +14,6 @@
 #include "node/mining/trial/trial_ports.h"
 #include "node/mining/trial/trial_upstream.h"
 
-// Makes a word the value of a key, in place. False if it is not valid.
-typedef bool word_reader(char *word);
-
-static bool edit_list(struct settings_change *change, const char *member, const char *key,
-                      word_reader *normalise)
-{
-    char text[SETTINGS_TEXT_SIZE], word[CONFIG_TEXT_SIZE];
-    struct config_list list = {.count = 0};
-    if (!settings_member(change, member, text))
-        return true;
-    for (const char *rest = text; typed_next_word(&rest, word);) {
-        if (list.count == CONFIG_LIST_MAX)
-            return settings_fail(change, member, "Enter eight at most.");
-        if (normalise != NULL && !normalise(word))
-            return settings_refuse(change, 400, member,
-                                   "\"%.100s\" is not a host name such as pool.example.org.", word);
-        memcpy(list.items[list.count++], word, sizeof(word));
-    }
-    return settings_set_list(change, member, key, &list);
-}
-
 static bool has_pool(const struct config_list *urls, const struct pool_url *pool)
 {
     struct pool_url other;
@@ -61,11 +40,37 @@ static bool has_new_pool(const struct settings_change *change)
     return false;
 }
 
+static bool edit_pools(struct settings_change *change)
+{
+    char text[SETTINGS_TEXT_SIZE], port[SETTINGS_TEXT_SIZE];
+    struct config_list pools;
+    struct error problem;
+    if (!settings_member(change, "urls", text))
+        return true;
+    settings_member_plain(change, "port", port);
+    if (!typed_pools(text, port, &pools, &problem))
+        return settings_fail(change, "urls", problem.text);
+    if (pools.count == 0 && settings_member_switch(change, "has_pool") == CONFIG_ON)
+        return settings_fail(change, "urls",
+                             "Enter the address of your pool, or choose Nowhere yet.");
+    return settings_set_list(change, "urls", "upstream-url", &pools);
+}
+
+// The pool where the owner mines today may have accounts, or mine another coin. The default user,
+// the miner's payout address at this node, would then be refused or never be paid.
+static bool check_old_user(struct settings_change *change)
+{
+    char user[SETTINGS_TEXT_SIZE];
+    return settings_member_switch(change, "has_pool") != CONFIG_ON ||
+           !settings_member_plain(change, "user", user) || user[0] != '\0' ||
+           settings_fail(change, "user", "Enter the user name that your miner has at this pool.");
+}
+
 static bool edit_fall_back(struct settings_change *change)
 {
     bool keeps_password = change->before.upstream_password[0] != '\0' &&
                           !json_is_present(settings_value(change, "password"));
-    if (!edit_list(change, "urls", "upstream-url", NULL))
+    if (!edit_pools(change) || !check_old_user(change))
         return false;
     if (keeps_password && json_is_present(settings_value(change, "urls")) && has_new_pool(change))
         return settings_fail(change, "password",
@@ -134,9 +139,26 @@ static bool read_host(char *text)
            strspn(text, "abcdefghijklmnopqrstuvwxyz0123456789-_.") == size;
 }
 
+static bool edit_host_names(struct settings_change *change)
+{
+    char text[SETTINGS_TEXT_SIZE], word[CONFIG_TEXT_SIZE];
+    struct config_list list = {.count = 0};
+    if (!settings_member(change, "http_hosts", text))
+        return true;
+    for (const char *rest = text; typed_next_word(&rest, word);) {
+        if (list.count == CONFIG_LIST_MAX)
+            return settings_fail(change, "http_hosts", "Enter eight at most.");
+        if (!read_host(word))
+            return settings_refuse(change, 400, "http_hosts",
+                                   "\"%.100s\" is not a host name such as pool.example.org.", word);
+        memcpy(list.items[list.count++], word, sizeof(word));
+    }
+    return settings_set_list(change, "http_hosts", "http-host", &list);
+}
+
 static bool edit_hosts(struct settings_change *change)
 {
-    return edit_list(change, "http_hosts", "http-host", read_host) &&
+    return edit_host_names(change) &&
            settings_set_member(change, "stratum_address", "stratum-address");
 }
 

@@ -5,6 +5,10 @@
 export async function fillConnect(watched, answers) {
     for (const [name, value] of Object.entries(answers)) {
         const field = watched.page.locator(`#connect [name="${name}"]`);
+        await field.waitFor({ state: 'attached' });
+        const fold = watched.page.locator(`#connect details:not([open]):has([name="${name}"])`);
+        if (await fold.count() > 0)
+            await fold.locator('summary').click();
         if (typeof value === 'boolean')
             await field.setChecked(value);
         else if (['device', 'protocol', 'mode'].includes(name))

@@ -10,28 +10,74 @@ export function codeInLog(log) {
     return waitFor('the code in the log', WAIT_S, () => / code=(\S+)/.exec(log())?.[1]);
 }
 
+/** Answers the first screen, with the account "admin". */
 export async function enterCode({ page }, code) {
     await page.fill('#code', code);
+    await page.fill('#new-password', ADMIN_PASSWORD);
     await page.click('#code-form .button');
     await page.locator('#answers').waitFor();
 }
 
+/** Goes to the second screen, "pool", or the third, "work", from either. */
+export async function toScreen({ page }, screen) {
+    if (await page.getAttribute('#main', 'data-screen') !== screen)
+        await page.click(screen === 'work' ? '#next' : '#back');
+    await page.locator(`#main[data-screen="${screen}"]`).waitFor();
+}
+
+/** @param {string} choice "pool NAME", "invitation", "new" or "file"
+ *  @param {string} [device] such as "antminer-l"; a pool is offered only if it suits the device */
+export async function choosePool(watched, choice, device) {
+    const { page } = watched;
+    await toScreen(watched, 'pool');
+    if (device !== undefined)
+        await page.selectOption('#device', device);
+    const option = page.locator(`#kind [value="${choice}"]`);
+    if (await option.count() === 0)
+        await page.check('#more');
+    await option.check();
+}
+
+/** Answers "Where do you mine today?". */
+export async function enterOldPool(watched, { url, port = '', user, password = '' }) {
+    const { page } = watched;
+    await toScreen(watched, 'work');
+    await page.check('#has_pool [value="1"]');
+    await page.fill('#urls', url);
+    await page.fill('#upstream-port', String(port));
+    await page.fill('#upstream-user', user);
+    await page.fill('#upstream-password', password);
+}
+
 /** Enters a coin daemon instead of one that the page has found. */
-export async function enterDaemon({ page }, { url, user = '', password = '' }) {
-    const another = page.locator('#found [value=""]');
-    if (await another.count() > 0)
-        await another.check();
+export async function enterDaemon(watched, { url, user = '', password = '' }) {
+    const { page } = watched;
+    await toScreen(watched, 'work');
+    await page.check('#found [value=""]');
     await page.fill('#url', url);
     await page.fill('#user', user);
     await page.fill('#password', password);
 }
 
-/** Starts the node with the account "admin" and the chosen pool, by default the public one. Waits
- *  until miners can connect. */
+/** Presses "Start the node". An owner who has entered no pool mines nowhere yet. */
+export async function finish(watched) {
+    const { page } = watched;
+    await toScreen(watched, 'work');
+    if (await page.isVisible('#urls') && await page.inputValue('#urls') === '')
+        await page.check('#has_pool [value="0"]');
+    await page.click('#finish');
+}
+
+/** The same, and waits until miners can connect. */
 export async function startNode(watched) {
-    await watched.page.fill('#new-password', ADMIN_PASSWORD);
-    await watched.page.click('#finish');
+    await finish(watched);
     await watched.waitForText('#steps', 'Miners can connect');
+}
+
+export async function judgeHeight({ page }, what) {
+    const height = await page.locator('html').evaluate((all) => all.scrollHeight);
+    check(`${what}: ${height} px are two heights of a phone at most`,
+          height <= 2 * PHONE.viewport.height);
 }
 
 /** Checks access and width. With E2E_SHOTS, a folder, it saves a screenshot there. */

@@ -12,7 +12,8 @@ import { fillConnect, readSettings, waitForMiner } from '../lib/connect.mjs';
 import { enterOwnNetwork } from '../lib/netns.mjs';
 import { BIN, Process, folder } from '../lib/processes.mjs';
 import { Rpc } from '../lib/rpc.mjs';
-import { PHONE, codeInLog, enterCode, judgeLook, startNode } from '../lib/setup.mjs';
+import { PHONE, choosePool, codeInLog, enterCode, judgeLook, startNode, toScreen }
+    from '../lib/setup.mjs';
 import { StratumMiner } from '../lib/stratum.mjs';
 
 const CHAIN = 'bitcoincash-regtest';
@@ -40,6 +41,7 @@ async function meetStartingDaemon(watched, code) {
     const rpc = new Rpc(18443, { cookie: join(folder('home'), '.bitcoin/regtest/.cookie') });
     await rpc.call('devfault', 'warmup', 'getblockchaininfo');
     await enterCode(watched, code);
+    await toScreen(watched, 'work');
     await watched.page.click('text=is starting');
     check('a daemon that is starting needs no password',
           await watched.page.isHidden('#password'));
@@ -52,13 +54,16 @@ async function joinPublicPool(watched) {
     const { page } = watched;
     checkEqual('each daemon is offered once',
                await page.locator('#found .option:not(:has([value="none"]))').count(), 3);
-    await watched.waitForText('#kind', 'Join the public pool of your coin');
+    await toScreen(watched, 'work');
+    await watched.waitForText('#found .option:has(:checked)', 'The one at port 8332');
     check('a daemon without its password has no coin yet, and no second one',
           await page.isHidden('#aux-daemon'));
-    await page.click(`text=Your bitcoind answers: ${CHAIN}`);
+    await choosePool(watched, `pool ${CHAIN}`);
+    await toScreen(watched, 'work');
+    await watched.waitForText('#found .option:has(:checked)',
+                              `Your Bitcoin Cash Node answers: ${CHAIN}`);
     check('the setup names the option that the daemon needs',
           (await watched.text('#found')).includes('needs blockmaxsize=4000000'));
-    await watched.waitForText('#kind', `Join the public pool of ${CHAIN}`);
     await judgeLook(watched, 'cash-setup', ['dark', 'light']);
     await startNode(watched);
 }
