@@ -8,8 +8,9 @@ import { count, sentence } from './units.js';
 /** @typedef {Api['SettingsDaemon']} Daemon */
 /** @typedef {Api['Status']['borrowing']} Seen */
 
-/** @param {string} words @param {string} anchor */
-function manualLink(words, anchor) {
+/** A product with a namesake has a section of its own. @param {string} words @param {Daemon} daemon */
+function manualLink(words, { product, namesake }) {
+    const anchor = namesake === null ? 'install-a-pruned-daemon' : product.toLowerCase().replaceAll(' ', '-');
     return make('a', { href: `#/manual/daemons?at=${anchor}` }, words);
 }
 
@@ -19,14 +20,14 @@ function hint(...children) {
 }
 
 /** @param {Daemon} daemon */
-function makeDownload({ product, product_url: href, disk_gb: disk, namesake }) {
+function makeDownload(daemon) {
+    const { product, product_url: href, disk_gb: disk, namesake } = daemon;
     return make('li', {},
         make('p', {}, 'Install the newest ',
              make('a', { href: href ?? '', target: '_blank', rel: 'noreferrer' }, product), '.'),
         disk === 0 ? '' : hint(`It needs about ${disk} GB on an SSD.`),
         namesake === null ? '' : hint(`If the machine has ${namesake}, `,
-            manualLink('follow these steps instead', product.toLowerCase().replaceAll(' ', '-')),
-            ': the two must not share a folder.'));
+            manualLink('follow these steps instead', daemon), ': the two must not share a folder.'));
 }
 
 /** @param {Daemon} daemon @param {string} id */
@@ -42,18 +43,17 @@ function makeConfiguration({ configuration, configuration_file: file, configurat
         setText(outcome, isCopied ? 'Copied.' : 'The browser refused. Copy the selected text.');
     });
     return make('li', {}, make('p', {}, 'Save this as ', make('code', {}, file ?? '')), text, button,
-                outcome, hint('Already in use? Add only the lines server and rpcauth at the top, ' +
-                              'so that it keeps its old blocks and wallet.'));
+                outcome, hint('If you already use this program, put only the last two settings at ' +
+                              'the top of its file, and restart it. It then keeps its blocks and wallet.'));
 }
 
 /** @param {Daemon} daemon */
-function makeStart({ program }) {
-    return make('li', {}, make('p', {}, 'Start it: ', make('code', {}, `${program} -daemon`)),
-                hint('The manual shows how to ',
-                     manualLink('start it at each boot', 'install-a-pruned-daemon'), '.'));
+function makeStart(daemon) {
+    return make('li', {}, make('p', {}, 'Start it: ', make('code', {}, `${daemon.program} -daemon`)),
+                hint('Or ', manualLink('install it as a service', daemon), ', which starts at each boot.'));
 }
 
-/** @param {Daemon} daemon @param {Seen} seen @returns {[string, string]} Tone and words. */
+/** @param {Daemon} daemon @param {Seen} seen @returns {[Tone, string]} */
 function presenceOf({ product, is_sought: isSought }, seen) {
     if (!isSought)
         return ['none', `When ${product} runs, press Save.`];
@@ -67,7 +67,7 @@ function presenceOf({ product, is_sought: isSought }, seen) {
     case 'failing':
         return ['warn', 'The full node on this machine is not usable. Press Test to see why.'];
     default:
-        return ['none', `Waiting for ${product}. The node connects by itself.`];
+        return ['none', `Waiting for ${product}. The node connects by itself; if not, Test shows why.`];
     }
 }
 

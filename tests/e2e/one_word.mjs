@@ -4,17 +4,21 @@ import { execFileSync } from 'node:child_process';
 import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { addressOf } from './lib/addresses.mjs';
+import { WatchedPage, withBrowser } from './lib/browser.mjs';
 import { WAIT_S, check, checkEqual, checkReached, part, script, skip, waitFor }
     from './lib/checks.mjs';
 import { Litecoind } from './lib/daemons.mjs';
 import { enterOwnNetwork } from './lib/netns.mjs';
+import { shoalWithInput } from './lib/api_client.mjs';
 import { BIN, Process, folder, runCommand } from './lib/processes.mjs';
 import { Rpc } from './lib/rpc.mjs';
+import { judgeLook } from './lib/setup.mjs';
 import { StratumMiner } from './lib/stratum.mjs';
 
 const SHOAL = join(BIN, 'shoal');
 const POOL = 'litecoin-regtest';
 const RPC_PORT = 19443;
+const PASSWORD = 'a long password';
 
 // A user whose commands have no flags for the data directory.
 class User {
@@ -132,6 +136,37 @@ async function judgePassword(daemon) {
     await user.node.stop();
 }
 
+// As for the service of the package, the node has no access to the daemon's cookie file.
+async function judgeOfferedConfiguration(daemon, browser) {
+    const user = new User('service');
+    await daemon.process.stop();
+    user.start('--pool', POOL);
+    await waitFor('the node', WAIT_S, async () => (await user.status()).borrowing);
+    shoalWithInput(`${PASSWORD}\n`, 'account', 'add', 'ada', '--role=admin', '--data',
+                   join(user.home, '.shoal'));
+    const watched = await WatchedPage.open(browser, 'http://127.0.0.1:8080/#/settings/daemon',
+                                           { viewport: { width: 360, height: 740 } });
+    const { page } = watched;
+    await page.fill('#session [name="name"]', 'ada');
+    await page.fill('#session [name="password"]', PASSWORD);
+    await page.keyboard.press('Enter');
+    await watched.waitForText('#set-daemon', 'Waiting for Litecoin Core');
+    checkEqual('the page links to the program',
+               await page.getAttribute('#set-daemon a[target]', 'href'), 'https://litecoin.org/');
+    await page.click('#set-daemon >> text=Copy configuration');
+    await watched.waitForText('#set-daemon', 'Copied.');
+    await judgeLook(watched, 'daemon-steps', ['light', 'dark']);
+    writeFileSync(join(daemon.folder, 'litecoin.conf'),
+                  await watched.text('#set-daemon-configuration'));
+    daemon.rpc = new Rpc(RPC_PORT, { cookie: daemon.cookie }); // it still serves other programs
+    await daemon.start();
+    await watched.waitForText('#set-daemon', 'Litecoin Core is connected.');
+    await judgeLook(watched, 'daemon-connected');
+    await watched.close();
+    await user.logs('the copied configuration admits the node', '.shoal/daemon.cookie');
+    await judgeUpkeep(user);
+}
+
 await script('one_word', async () => {
     const reason = await enterOwnNetwork(import.meta.url);
     if (reason !== '')
@@ -151,5 +186,7 @@ await script('one_word', async () => {
     await part('stale cookie', () => judgeStaleCookie(daemon));
     await part('other coin', () => judgeOtherCoin(daemon));
     await part('password', () => judgePassword(daemon));
+    await part('offered configuration',
+               () => withBrowser((browser) => judgeOfferedConfiguration(daemon, browser)));
     return daemon.process.stop();
 });

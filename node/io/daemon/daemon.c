@@ -59,15 +59,17 @@ static void describe_refused(const struct daemon_client *client, struct error *e
     const struct chain_params *params = client->params;
     const char *with = params->daemon_rpc_option == NULL ? "" : " with ";
     const char *option = params->daemon_rpc_option == NULL ? "" : params->daemon_rpc_option;
-    if (client->is_local)
-        error_set(error,
-                  "no %s found on this machine (tried %s): start it%s%s, or set %s to its URL",
-                  params->daemon_product, client->shown, with, option, local_config_key(params));
-    else
+    if (!client->is_local) {
         error_set(error, "connection refused by %s: start %s%s%s, or correct the URL",
                   client->shown, params->daemon_product, with, option);
-    if (client->is_local && params->daemon_site != NULL)
-        error_append(error, " (download: %s)", params->daemon_site);
+        return;
+    }
+    error_set(error, "no %s found on this machine (tried %s): ", params->daemon_product,
+              client->shown);
+    if (params->daemon_site != NULL)
+        error_append(error, "install it (%s) and ", params->daemon_site);
+    error_append(error, "start it%s%s, or set %s to its URL", with, option,
+                 local_config_key(params));
 }
 
 // From release 32, Bitcoin Core closes the connection of a client outside rpcallowip, where earlier

@@ -519,8 +519,7 @@ static void watch_safety(struct backend *backend, struct now now)
     bool is_confirmed = confirmed_ms < backend->config.unsafe_after_ms;
     int64_t age = is_confirmed ? now.mono.ms - templates->asked_at.ms : confirmed_ms;
     error_set(&reason, "%s for %lld s%s%s",
-              is_confirmed ? "no template from a coin daemon"
-                           : "tip not confirmed by a coin daemon",
+              is_confirmed ? "no template from a full node" : "tip not confirmed by a full node",
               (long long)age / 1000, error[0] != '\0' ? ": " : "", error);
     block_template_release(templates->current);
     templates->current = NULL;

@@ -3,7 +3,10 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include "node/io/daemon/cookie.h"
+#include "sharechain/pool/pool_built_in.h"
 #include "tests/world/actors/scene.h"
+#include "tests/world/client.h"
 #include "tests/world/command.h"
 
 static struct coin_daemon *add_local_daemon(struct world *world, const char *chain)
@@ -70,6 +73,88 @@ WORLD_TEST(node_uses_a_configured_password_for_the_daemon_that_it_finds)
     shoal_configure(scene.node, "daemon =\ndaemon-user = ana\ndaemon-password = secret");
     scene_start(&scene);
     assert_true(rig_works_on(scene.rig, coin_daemon_tip(scene.daemon).id));
+}
+
+static struct scene start_without_daemon(struct world *world)
+{
+    struct scene scene = {.world = world};
+    world_use_own_home(world);
+    assert_true(pool_built_in_find("bitcoincash-regtest", &scene.pool));
+    scene.daemon = coin_daemon_new_built_in(world, "node", &scene.pool);
+    coin_daemon_use_usual_port(scene.daemon);
+    coin_daemon_stop(scene.daemon);
+    scene.node = scene_add_node(&scene, "node");
+    shoal_configure(scene.node, "daemon =\nrendezvous = 0\nfirst-node = 0\nseed = 127.0.0.1:1");
+    shoal_start(scene.node);
+    world_advance(world, 10 * SECOND);
+    return scene;
+}
+
+static bool has_daemon_state(struct shoal *node, const char *state)
+{
+    return json_text_equals(value_at(shoal_ask(node, "status"), "borrowing.daemon"), state);
+}
+
+static struct json_value card_of(struct shoal *node)
+{
+    return value_at(shoal_ask(node, "settings"), "daemons.0");
+}
+
+static void save_card(struct world *world, struct client *admin, const char *card,
+                      const char *members)
+{
+    world_advance(world, SECOND); // stays below the rate limit
+    assert_contains(client_post(admin, world_text(world, "settings/%s", card),
+                                world_text(world, "{'mode':'save',%s}", members))
+                        .text,
+                    "\"is_saved\":true");
+}
+
+WORLD_TEST(daemon_with_the_offered_login_is_found_and_is_saved_when_borrowing_ends)
+{
+    struct scene scene = start_without_daemon(world);
+    struct client *admin = client_with_role(scene.node, "admin");
+    assert_true(has_daemon_state(scene.node, "none"));
+    assert_true(advises(scene.node, "https://bitcoincashnode.org/"));
+    save_card(world, admin, "templates", "'borrow':'1'");
+    world_advance(world, 10 * SECOND);
+    const char *advice = text_at(shoal_ask(scene.node, "status"), "borrowing.advice");
+    assert_contains(advice, "Install Bitcoin Cash Node (https://bitcoincashnode.org/)");
+    assert_null(strstr(advice, "ask a member"));
+
+    const char *offered = text_at(card_of(scene.node), "configuration");
+    assert_contains(offered, "blockmaxsize=4000000\nserver=1\nrpcauth=shoal:");
+    assert_string_equal(text_at(card_of(scene.node), "namesake"), "Bitcoin Core");
+    assert_int_equal(client_get(client_new(scene.node, "guest"), "settings").status, 401);
+    struct cookie own = {.params = scene.pool.chain};
+    snprintf(own.path, sizeof(own.path), "%s/daemon.cookie", shoal_data(scene.node));
+    cookie_read(&own);
+    assert_null(strstr(client_get(admin, "settings").text, own.password));
+
+    coin_daemon_require(scene.daemon, world_text(world, "shoal:%s", own.password));
+    world_until(world, has_daemon_state(scene.node, "ready"), 10 * SECOND);
+    assert_null(strstr(shoal_log(scene.node), own.password));
+
+    shoal_configure(scene.node, "setup = 1");
+    save_card(world, admin, "templates", "'borrow':'0'");
+    assert_string_equal(text_at(card_of(scene.node), "cookie"), own.path);
+    world_until(world, has_daemon_state(scene.node, "ready"), 10 * SECOND);
+    assert_string_equal(text_at(card_of(scene.node), "configuration"), offered);
+}
+
+WORLD_TEST(replaced_search_gets_no_blocks)
+{
+    struct scene scene = scene_prepare(world);
+    shoal_configure(scene.node, "daemon =");
+    shoal_start(scene.node);
+    save_card(world, client_with_role(scene.node, "admin"), "daemon",
+              world_text(world, "'url':'%s'", coin_daemon_url(scene.daemon)));
+    scene_await_work(scene.node);
+    size_t errors = shoal_logged(scene.node, "Z error ");
+    rig_submit(rig_start(scene.node, "ana.rig"), SHARE_BLOCK);
+    world_advance(world, 11 * MINUTE);
+    assert_int_equal(coin_daemon_height(scene.daemon), 1);
+    assert_int_equal(shoal_logged(scene.node, "Z error "), errors);
 }
 
 static struct scene prepare_merged(struct world *world)

@@ -295,7 +295,7 @@ WORLD_TEST(summary_reminds_a_borrower_to_add_a_daemon)
     rig_submit(owner.rig, SHARE_LINK);
     mine_slowly(&owner, owner.scene.daemon, 1); // its header confirms the clock
     world_until(world, notified(&owner, "summary") == 1, 25 * HOUR); // in any time zone
-    assert_int_equal(inbox_count(owner.hook, "still borrows templates. With a synced coin"), 1);
+    assert_int_equal(inbox_count(owner.hook, "still borrows templates. With a synced full"), 1);
     assert_int_equal(inbox_count(owner.hook, "no confirmed payment"), 1);
 }
 
