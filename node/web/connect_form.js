@@ -89,8 +89,7 @@ function* stepsOf(answer, stratum, hasValues) {
     }
     yield { tone: 'ok', text: 'The first share is accepted: your miner works',
             links: [[`./${minerLink(address)}`, 'Open its page']] };
-    yield { tone: 'idle', text: 'Last step: get a message if it stops',
-            note: 'This needs an account of this node.',
+    yield { tone: 'idle', text: 'Get a message if it stops',
             links: [['./#/settings/notifications', 'Set up notifications']] };
 }
 

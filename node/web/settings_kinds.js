@@ -135,14 +135,15 @@ function oldPoolState(start, { has_pool: hasPool }) {
         'Your miner may have no work until your full node has synced, which takes hours or days.';
     return {
         title: 'Where do you mine today?',
-        lead: 'That pool becomes your fall-back pool: your miner earns there while this node has no work.',
+        lead: 'Your miner falls back to that pool while this node has no work.',
         options: { has_pool: [{ value: '1', words: 'At a pool' },
-                              { value: '0', words: 'Nowhere yet', note: hasPool === '0' ? without : '' }] },
+                              { value: '0', words: 'Nowhere yet' }] },
         values: { has_pool: start.invited === null ? '1' : '0',
                   ...(hasPool === '0' ? {} : { urls: '', port: '', user: '', password: '' }) },
         labels: { urls: 'Pool host or URL', user: 'User', password: 'Password (optional)' },
-        hints: { user: 'Copy all from your miner’s settings, even if they are for another coin. ' +
-            'That pool pays this user for all miners of the node.' } };
+        hints: { has_pool: hasPool === '0' ? without :
+                     'Copy these from your miner’s settings, even if they are for another coin.',
+                 user: 'That pool pays it for all your miners.' } };
 }
 
 /** @type {CardKind} */

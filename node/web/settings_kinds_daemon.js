@@ -9,9 +9,9 @@ import { count } from './units.js';
 /** @typedef {import('./setup.js').Start} Start */
 
 const NONE = { value: 'none', words: 'No full node yet' };
-const BORROWING = 'This works only while another node of the pool lends.';
+const BORROWING = 'Only if another node lends.';
 const MEANWHILE = { key: 'borrow-templates', name: 'borrow', type: 'switch',
-                    label: 'Borrow templates until it has synced' };
+                    label: 'Borrow work until it has synced' };
 
 /** @param {string} key - That locks them. @param {string} [prefix] - Of their ids. */
 export function loginFields(key, prefix = '') {
@@ -104,7 +104,9 @@ function firstFields(offer, { place, url: typedUrl }, program) {
                   ...(isSyncing && offer.canPropose ? { borrow: '1' } : {}),
                   ...(!hasNone && chosen === undefined ? { url: '' } : {}),
                   ...(needsLogin ? { user: '', password: '' } : {}) },
-        hints: { url, borrow: BORROWING, password: loginHint(chosen?.program ?? program) } };
+        labels: { user: 'rpcuser', password: 'rpcpassword' },
+        hints: { borrow: BORROWING, ...(tested?.problem === null ? {} :
+            { url, password: loginHint(chosen?.program ?? program) }) } };
 }
 
 /** @param {Start} start @returns {string | undefined} The chain of the chosen pool. */
@@ -184,6 +186,7 @@ export const daemon = {
         return {
             title: isLocked ? 'Your full node' : 'Do you have a full node?',
             lead: start.isFounder ? 'A new pool needs one, and mines its coin.' :
+                start.known !== null ? '' :
                 `That is the coin’s own program${product ? `, ${product}` : ''}. It proposes your blocks.`,
             ...(isLocked ? lockedFields(start) : firstFields({
                 tested: start.known, canPropose: canPropose(start),
@@ -224,7 +227,7 @@ export const auxDaemon = {
         const daemons = offeredAuxDaemons(start);
         const isSet = Boolean(typed.url) || Number(typed.place || -1) >= 0;
         return {
-            title, note: isSet ? '' : 'later',
+            title, note: isSet ? 'set' : '',
             isOpen: daemons.length > 0 || (!start.hasNoDaemon && aux.coin === undefined),
             lead: `${aux.coin === undefined ? 'The' : `Only for ${aux.coin}: the`} same work earns ` +
                 `${aux.aux_coin} as well, often most of the income. That needs ${aux.product}, ` +

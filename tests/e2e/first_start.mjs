@@ -144,7 +144,7 @@ async function judgeRecommendation(watched) {
 async function judgeNewcomer(browser) {
     const old = await new MockPool({ difficulty: 1e-9 }).listen();
     const user = `${addressOf('regtest', 'p2wpkh', 'old').address}.axe`;
-    const node = await startFurther('newcomer', 8, {});
+    const node = await startFurther('newcomer', 8, { SHOAL_UPSTREAM_AFTER: '1' });
     const watched = await WatchedPage.open(browser, node.url, PHONE);
     const { page } = watched;
     await judgeWelcome(watched);
@@ -155,7 +155,7 @@ async function judgeNewcomer(browser) {
     await page.click('#finish');
     await fault(watched, 'urls', 'or choose Nowhere yet');
     await page.check('#has_pool [value="0"]');
-    await watched.waitForText('#has_pool', 'may have no work until your full node has synced');
+    await watched.waitForText('#has_pool-hint', 'may have no work until your full node has synced');
     await enterOldPool(watched, { url: ' stratum+tcp:// 127.0.0.1/ ', port: old.port, user: ' ' });
     await finish(watched);
     await fault(watched, 'upstream-user', 'that your miner has at this pool');
@@ -192,6 +192,9 @@ async function judgeOdds(watched) {
     const bitcoind = startSyncingBitcoind(8555);
     await choosePool(watched, 'pool bitcoin');
     await enterDaemon(watched, { url: '127.0.0.1:8555', ...RPC });
+    await page.click('#test');
+    await outcome(watched, 'daemon', 'still downloads');
+    await judgeHeight(watched, 'a full node that syncs');
     await watched.unfold('chances');
     await page.fill('#hashrate', '5 TH/s');
     await watched.waitForText('#odds',
@@ -613,7 +616,7 @@ async function judgeUnconfirmed(watched, node) {
         return (await node.report('blocks')).total > 0;
     });
     await watched.goTo(`payments/${address}`);
-    await watched.waitForText('#unconfirmed', 'no full node of this node confirms it');
+    await watched.waitForText('#unconfirmed', 'confirmed or disappears once your full node works');
     await watched.waitForText('#sums', 'No payment is confirmed yet');
     await watched.waitForText('#news', 'Unconfirmed: ');
     check('its block and its payment are shown as unconfirmed', true);
