@@ -43,8 +43,8 @@ function makeConfiguration({ configuration, configuration_file: file, configurat
         setText(outcome, isCopied ? 'Copied.' : 'The browser refused. Copy the selected text.');
     });
     return make('li', {}, make('p', {}, 'Save this as ', make('code', {}, file ?? '')), text, button,
-                outcome, hint('If you already use this program, put only the last two settings at ' +
-                              'the top of its file, and restart it. It then keeps its blocks and wallet.'));
+                outcome, hint('If you already use this program, add these lines at the top of its ' +
+                              'file, without disablewallet and prune, and restart it.'));
 }
 
 /** @param {Daemon} daemon */
