@@ -185,6 +185,13 @@ static void leave_undecided(struct watch_node *watch, enum problem_kind kind, en
         problem->is_seen = true;
 }
 
+static void leave_step(struct watch_node *watch, const struct view_problem *step)
+{
+    struct watched_problem *problem = find(watch, view_problem_code(step->kind, step->coin));
+    if (problem != NULL && problem->is_notified)
+        problem->is_seen = true;
+}
+
 struct problems_check {
     struct watch_node *watch;
     const struct look *look;
@@ -196,6 +203,11 @@ static void see_problem(void *context, const struct view_problem *problem)
     struct problems_check *check = context;
     if (problem->is_intended)
         return;
+    // An open step is no news, but it does not solve a fault of the same kind either.
+    if (problem->is_step) {
+        leave_step(check->watch, problem);
+        return;
+    }
     if (problem->kind == PROBLEM_WORK_REFUSED && problem->coin == COIN_OWN)
         check->is_work_refused = true;
     // The message about refused work, which is visited earlier, says that miners are not served.

@@ -7,6 +7,7 @@
 #include "node/view/view_daemons.h"
 #include "node/view/view_network.h"
 #include "node/view/view_problems_search.h"
+#include "node/view/view_proxy.h"
 #include "node/view/view_upstream.h"
 
 #define START_MS   30000 // a node usually has its peers and templates within this time
@@ -18,7 +19,7 @@ struct alert {
     enum problem_kind kind;
     enum coin coin;
     enum severity severity;
-    bool names_upstream;
+    bool names_upstream, is_about_seeds;
     struct buffer title, text, advice;
 };
 
@@ -88,6 +89,8 @@ static const char *title_of(const struct view *view, const struct view_problem *
         return "Your full node is syncing";
     if (problem->kind == PROBLEM_NETWORK && problem->is_about_seeds)
         return swarm_problem(view->mining->swarm).text;
+    if (problem->kind == PROBLEM_PROXY)
+        return view_proxy(view).problem;
     if (problem->kind == PROBLEM_NETWORK && has_peers(view))
         return "Catching up with the pool";
     return view_problem_title(problem->kind);
@@ -104,6 +107,7 @@ static void add(struct alerts *alerts, const struct view_problem *problem, const
     struct alert *alert = &alerts->items[alerts->count++];
     *alert = (struct alert){.kind = problem->kind,
                             .coin = problem->coin,
+                            .is_about_seeds = problem->is_about_seeds,
                             .names_upstream = problem->names_upstream,
                             .severity = loses_money(view, problem) ? SEVERITY_LOSS
                                         : is_calm                  ? SEVERITY_INFO
@@ -233,6 +237,7 @@ static void visit_and_clear(struct alert *alert, view_alert_visit *visit, void *
     static const char *const severities[SEVERITIES_COUNT] = {"loss", "warning", "info"};
     visit(context, &(struct view_alert){.code = view_problem_code(alert->kind, alert->coin),
                                         .severity = severities[alert->severity],
+                                        .is_about_seeds = alert->is_about_seeds,
                                         .title = problem_finish(&alert->title),
                                         .text = problem_finish(&alert->text),
                                         .advice = problem_finish(&alert->advice)});

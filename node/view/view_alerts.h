@@ -3,6 +3,7 @@
 #ifndef SHOAL_NODE_VIEW_VIEW_ALERTS_H
 #define SHOAL_NODE_VIEW_VIEW_ALERTS_H
 
+#include <stdbool.h>
 #include "node/view/view.h"
 
 #define VIEW_SEVERITIES "loss warning info"
@@ -12,6 +13,7 @@ struct view_alert {
     const char *code;     // that of its problem, or "starting"
     const char *severity; // "loss" only while the owner loses money
     const char *title, *text, *advice;
+    bool is_about_seeds;
 };
 typedef void view_alert_visit(void *context, const struct view_alert *alert);
 

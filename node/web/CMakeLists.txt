@@ -1,5 +1,5 @@
 # Embeds the files of the dashboard in the program.
-set(files index.html markdown.js page_manual.js remedies.js
+set(files index.html markdown.js page_manual.js remedies.js checklist.js
   style.css theme.js app.js banners.js bans.js chain_picture.js
   chart.js connect.js documents.js dom.js earnings.js feed.js forms.js health.js history_chart.js
   invitation.js link_picture.js notified.js page_history.js page_pool.js

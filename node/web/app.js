@@ -180,7 +180,7 @@ function showState(documents) {
                                   ...coinNoticesOf(documents.status)]);
     const live = byId('live');
     const hasAny = documents.status !== null;
-    setTone(live, isLost ? 'bad' : hasAny ? 'ok' : 'idle');
+    setTone(live, isLost ? 'warn' : hasAny ? 'ok' : 'idle');
     setText(live, isLost ? 'Connection lost' : hasAny ? 'Live' :
         isClosed() ? 'Not signed in' : 'Connecting');
     byId('main').classList.toggle('is-old', isLost);
@@ -196,7 +196,8 @@ function showTitle(shown, documents, alarms) {
     const title = shown.page.title(shown.parameter, documents);
     setText(shown.title, title);
     const pool = documents.status?.pool.name;
-    const names = [alarms[0]?.title, title, pool, 'shoal'];
+    const urgent = alarms.find(({ tone }) => tone === 'bad' || store.isLost);
+    const names = [urgent?.title, title, pool, 'shoal'];
     const text = names.filter((name) => name !== undefined).join(' · ');
     if (document.title !== text)
         document.title = text;

@@ -1,6 +1,6 @@
 // "Is it working?": a row for each part of the node. The card is one line while all is well, and
 // unfolds when a problem begins.
-import { hasReady, isAlone, isBorrowed } from './banners.js';
+import { isStarting } from './banners.js';
 import { setText, setTone } from './dom.js';
 import { fillFacts, makeFacts, makeFold, troubleOf } from './parts.js';
 import { ago, AUX_MONEY, bytes, count, counted, duration, hashrate, latency, OWN_MONEY, percent,
@@ -24,6 +24,11 @@ const DAEMON_WORDS = {
     'wrong chain': ['bad', 'on the wrong chain'],
     down: ['bad', 'not working'],
 };
+
+/** @param {Api['Borrowing'] | undefined} borrowing - Of one coin. */
+function isBorrowed(borrowing) {
+    return borrowing?.state === 'active';
+}
 
 /**
  * @param {Api['Status']} status
@@ -72,7 +77,7 @@ function daemonRow(daemon, label, borrowing, behind) {
 /** @param {string} label @param {Api['Borrowing']} borrowing @returns {Fact} */
 function borrowedRow(label, { source, lender, template_age_ms: ageMs }) {
     if (source === 'none')
-        return { label, tone: 'bad', words: 'none: no peer lends a usable template' };
+        return { label, tone: 'bad', words: 'none from a full node or a peer' };
     if (source === 'empty')
         return { label, tone: 'ok', words: 'empty blocks', note: 'without fees, until a full node works' };
     const isTrusted = source === 'trusted';
@@ -84,7 +89,7 @@ function borrowedRow(label, { source, lender, template_age_ms: ageMs }) {
 /** @param {Api['Status']} status @param {Daemon[]} all @param {Fact | null} behind @returns {Fact} */
 function templateRow({ borrowing, daemons, job }, all, behind) {
     if (borrowing.text !== null)
-        return borrowedRow('Work for miners', borrowing);
+        return borrowedRow(borrowing.source === 'none' ? 'Work of this pool' : 'Work for miners', borrowing);
     if (!daemons.has_work && job === null && all.some(({ state }) => state === 'checking'))
         return { label: 'Work for miners', tone: 'idle', words: 'none yet' };
     if (!daemons.has_work)
@@ -154,13 +159,13 @@ function refusedRows(documents) {
 }
 
 /** @param {Api['Status']} status @returns {Fact} */
-function workRow({ stratum, job }) {
+function workRow({ stratum }) {
     if (stratum.is_paused)
         return { label: 'Miners', tone: 'bad', words: 'get no work',
                  note: stratum.pause_reason ?? '' };
     if (stratum.sessions_authorized === 0)
         return { label: 'Miners', tone: 'idle', words: 'none connected',
-                 note: job === null ? 'waiting for a template' : 'ready for connections' };
+                 note: 'ready for connections' };
     const { accepted } = stratum.shares;
     const all = Object.values(stratum.shares).reduce((sum, number) => sum + number, 0);
     return { label: 'Miners', tone: 'ok',
@@ -224,7 +229,7 @@ function auxRows({ aux_tips: tips, aux_daemons: daemons, aux_borrowing: borrowin
         return [borrowedRow(label, borrowing)];
     if (daemons === undefined)
         return [{ label, tone: 'idle', words: 'not mined: add its full node', href }];
-    if (!hasReady(all) && all.some(({ state }) => state !== 'checking'))
+    if (all.every(({ state }) => state !== 'ready') && all.some(({ state }) => state !== 'checking'))
         return [{ label, tone: 'bad', words: 'no full node is ready', href }];
     if (!daemons.has_work)
         return [{ label, tone: 'idle', words: 'no work yet' }];
@@ -252,11 +257,10 @@ function syncWords({ sync, peers, catching_up: progress }) {
 }
 
 /** @param {Api['Status']} status @returns {Fact} */
-function networkRow(status) {
-    const { network } = status;
+function networkRow({ network }) {
     if (network === null)
         return { label: 'Other nodes', tone: 'idle', words: 'turned off' };
-    const tone = network.problem && !isAlone(status) ? 'warn' : network.peers > 0 ? 'ok' : 'idle';
+    const tone = network.problem ? 'warn' : network.peers > 0 ? 'ok' : 'idle';
     return { label: 'Other nodes', tone, words: network.peers === 0 ? 'none connected' :
         `${counted(network.peers, 'node')} connected`, note: syncWords(network) };
 }
@@ -284,28 +288,39 @@ function rowsOf(documents, now) {
     const all = daemons?.daemons ?? [];
     const aux = daemons?.aux_daemons ?? [];
     const behind = behindRow(status, false), auxBehind = behindRow(status, true);
-    return [...all.map((daemon) =>
-                daemonRow(daemon, `${OWN_MONEY.chain()} full node`, status.borrowing, behind)),
-            ...aux.map((daemon) =>
-                daemonRow(daemon, `${AUX_MONEY.chain()} full node`, status.aux_borrowing, auxBehind)),
-            choiceRow(status), templateRow(status, all, behind), ...auxRows(status, aux, auxBehind),
+    const trouble = troubleOf(documents);
+    const isCalm = trouble === null && (isStarting(status) || status.checklist?.length > 0);
+    /** What a new or starting node still lacks is no fault. @param {Fact} row @returns {Fact} */
+    const awaited = (row) => (isCalm && row.tone !== 'ok' ? { ...row, tone: 'idle', problem: '' } : row);
+    /** Only the node knows whether a fault loses money. @param {Fact} row @returns {Fact} */
+    const judged = (row) => (row.tone === 'bad' && trouble?.tone !== 'bad' ? { ...row, tone: 'warn' } : row);
+    const sources = [
+        ...all.map((daemon) =>
+            daemonRow(daemon, `${OWN_MONEY.chain()} full node`, status.borrowing, behind)),
+        ...aux.map((daemon) =>
+            daemonRow(daemon, `${AUX_MONEY.chain()} full node`, status.aux_borrowing, auxBehind)),
+        choiceRow(status), templateRow(status, all, behind), ...auxRows(status, aux, auxBehind)];
+    return [...sources.map(awaited),
             ...selfCheckRows(status.borrowing.text === null ? status.self_check : undefined,
                              OWN_MONEY.chain(), now),
-            ...selfCheckRows(status.aux_self_check, AUX_MONEY.chain(), now), workRow(status),
+            ...selfCheckRows(status.aux_self_check, AUX_MONEY.chain(), now), awaited(workRow(status)),
             ...splitRows(status), ...fallBackRows(status),
             ...troubledRows(documents), ...refusedRows(documents),
-            recordRow(status, now), ...proxyRows(status), networkRow(status), diskRow(status)];
+            recordRow(status, now), ...proxyRows(status), awaited(networkRow(status)),
+            diskRow(status)].map(judged);
 }
 
 /**
  * @param {Fact[]} rows
- * @param {Sentence | null} trouble - An alarm, which may have no row.
+ * @param {Shown} documents - Their alarm may have no row.
  * @returns {Sentence}
  */
-function answerOf(rows, trouble) {
-    const tones = [trouble?.tone, ...rows.map(({ tone }) => tone)];
+function answerOf(rows, documents) {
+    const tones = [troubleOf(documents)?.tone, ...rows.map(({ tone }) => tone)];
     if (tones.includes('bad'))
         return { tone: 'bad', text: 'No' };
+    if (documents.status.stratum.is_paused)
+        return tones.includes('warn') ? { tone: 'warn', text: 'No' } : { tone: 'idle', text: 'Not yet' };
     return tones.includes('warn') ? { tone: 'warn', text: 'Partly' } : { tone: 'ok', text: 'Yes' };
 }
 
@@ -317,13 +332,13 @@ export function makeHealth() {
     /** @param {Shown} documents @param {number} now */
     const show = (documents, now) => {
         const rows = rowsOf(documents, now);
-        const { tone, text } = answerOf(rows, troubleOf(documents));
+        const { tone, text } = answerOf(rows, documents);
         fillFacts(facts, rows);
         setTone(fold.note, tone);
         setText(fold.note, text);
         // Workers with a problem have their own card, and a farm always has some.
-        const isWell = answerOf(rows.filter(({ href }) => !href?.startsWith('#/miners?state=')),
-                                troubleOf(documents)).tone === 'ok';
+        const ofNode = rows.filter(({ href }) => !href?.startsWith('#/miners?state='));
+        const isWell = ['ok', 'idle'].includes(answerOf(ofNode, documents).tone);
         if (wasWell !== isWell) // only on a change, so that the reader's own choice stays
             fold.card.open = wasWell;
         wasWell = isWell;

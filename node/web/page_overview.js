@@ -1,5 +1,7 @@
 // The overview, for the owner of a miner: does it mine, when does it pay, and what has happened.
 import { activityPathOf, makeBest, makeFleet, makeRate } from './activity.js';
+import { isStarting } from './banners.js';
+import { makeChecklist } from './checklist.js';
 import { fillConnect, makeConnect } from './connect.js';
 import { make } from './dom.js';
 import { ADDRESSES_PATH, earningFigures, newcomerWords, oddsWords, pathOf, paymentsPathOf, stateOf,
@@ -32,12 +34,14 @@ function withoutMiners(documents) {
 
 /** @param {Shown} documents @returns {Sentence} */
 function verdictOf(documents) {
-    const { status: { stratum, job }, workers } = documents;
+    const { status, status: { stratum }, workers } = documents;
     const trouble = troubleOf(documents);
     if (trouble !== null)
         return trouble;
-    if (job === null)
-        return { tone: 'idle', text: 'Starting: waiting for work from the full node.' };
+    if (isStarting(status) && status.job === null)
+        return { tone: 'idle', text: 'Starting: waiting for work.' };
+    if (stratum.is_paused)
+        return { tone: 'idle', text: 'No work for miners yet.' };
     if (stratum.sessions_authorized === 0 || workers === null)
         return withoutMiners(documents);
     const mining = workers.total + workers.workers_low;
@@ -150,9 +154,9 @@ export const overview = {
         const verdict = makeVerdict('verdict');
         const connect = makeConnect();
         const [own, pool, health, history] = [makeOwn(), makePool(), makeHealth(), makeHistory()];
-        const mining = makeMining();
+        const [checklist, mining] = [makeChecklist(), makeMining()];
         const left = make('div', { class: 'stack' }, mining.fleet, own.card);
-        root.append(verdict, connect.card, mining.rate,
+        root.append(verdict, checklist.card, connect.card, mining.rate,
                     make('div', { class: 'split' }, left, mining.best), pool.card, history.card,
                     health.card);
         return (documents) => {
@@ -160,7 +164,7 @@ export const overview = {
             fillVerdict(verdict, verdictOf(documents));
             const { stratum } = documents.status;
             fillConnect(connect, stratum, !stratum.is_paused && stratum.sessions_authorized === 0);
-            for (const { show } of [mining, own, pool, health, history])
+            for (const { show } of [checklist, mining, own, pool, health, history])
                 show(documents, now);
         };
     },

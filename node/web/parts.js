@@ -75,15 +75,17 @@ export function showProblem({ card }, problem) {
 /**
  * The worst alarm as the beginning of a page's status sentence, so that no page shows "Working"
  * below an alarm.
- * @param {{ status: Api['Status'], daemons: Api['Daemons'] | null }} documents - Of the page.
+ * @param {{ status: Api['Status'] }} documents - Of the page.
  * @returns {Sentence | null} Null if there is no alarm.
  */
-export function troubleOf({ status, daemons }) {
-    const alarm = alarmsOf({ isLost: false, status, daemons }).find((each) => !each.isAside);
+export function troubleOf({ status }) {
+    const alarm = alarmsOf({ isLost: false, status }).find((each) => !each.isAside);
     if (alarm === undefined)
         return null;
+    if (status.stratum.is_paused)
+        return { tone: alarm.tone, text: 'Problem: Miners get no work.' };
     // The title keeps its capital letter, as it may begin with a name or an abbreviation.
-    return { tone: alarm.tone ?? 'bad', text: `Problem: ${alarm.title.replace(/\.$/, '')}.` };
+    return { tone: alarm.tone, text: `Problem: ${alarm.title}.` };
 }
 
 /** @param {string} [id] @returns {HTMLElement} For the status sentence of a page or a card. */

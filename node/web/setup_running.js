@@ -47,12 +47,10 @@ function showSteps(status, isLate) {
 }
 
 /** The banners of the dashboard, which have the cause and a link to its card. @param {any} status */
-async function showCause(status) {
-    const daemons = status === null ? null : await read('daemons');
+function showCause(status) {
     if (status !== null)
         setCoins(status.pool);
-    showBanners(byId('banners'), status === null ? [] : status.stratum.is_paused ?
-        alarmsOf({ isLost: false, status, daemons }) : coinNoticesOf(status));
+    showBanners(byId('banners'), [...alarmsOf({ isLost: false, status }), ...coinNoticesOf(status)]);
 }
 
 /** A browser lets this page ask nothing at another port. @param {string} address */
@@ -91,7 +89,7 @@ export async function showRunning({ account, isFounder = false, device, moved = 
         const status = await read('status');
         misses = status === null ? misses + 1 : 0;
         showSteps(status, misses >= PATIENCE);
-        await showCause(status);
+        showCause(status);
         if (status === null)
             continue;
         fillConnect(connect, status.stratum, true);

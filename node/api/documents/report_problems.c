@@ -115,6 +115,7 @@ static const struct column alert_columns[] = {
     COLUMN("title", view_alert, title, TEXT, "The cause, in one line."),
     COLUMN("text", view_alert, text, TEXT, "The cause and its effects, in sentences."),
     COLUMN("advice", view_alert, advice, TEXT, "What to do about it."),
+    COLUMN("is_about_seeds", view_alert, is_about_seeds, BOOL, "True if the seeds are the cause."),
 };
 const struct schema report_alert_schema =
     SCHEMA(view_alert, alert_columns, .name = "Alert", .doc = "A cause of problems.");

@@ -25,7 +25,7 @@ async function loseDaemon(scene, watched) {
     await daemon.process.kill();
     // The first alarm can be about a request that the kill interrupted.
     await watched.until('an alarm with the daemon and what to do', async () => {
-        const alarm = await watched.text('#alarms');
+        const alarm = await watched.details('#alarms');
         return ['full node', daemon.url, 'start'].every((words) => alarm.includes(words));
     });
     check('the title of the tab names the daemon too',
@@ -62,7 +62,8 @@ async function loseNode({ node, port }, watched) {
         return status === 503 && body === 'not ready: no working full node\n';
     });
     await watched.waitForText('#live', 'Live');
-    await watched.waitForText('#alarms', 'Miners get no work');
+    await watched.waitForDetails('#alarms', 'Miners get no work');
+    checkEqual('one cause has one banner', await watched.page.locator('#alarms .banner').count(), 1);
     // The node chooses the sentence; with a fall-back pool, it says that miners wait for that.
     const { pause_effect: effect } = (await node.ask('status')).stratum;
     await watched.checkText('the alarm says what miners do meanwhile', '#alarms',

@@ -53,10 +53,11 @@ async function judgeEarlierCoin(watched, scene) {
 // Each state of the self-check has its row, and each refusal its alarm, also behind another one.
 async function judgeSelfCheck(watched) {
     const reason = '<b>bad-cb-amount</b>';
-    const problem = (code, level, text) => ({ code, level, text, advice: `Reason: ${reason}.` });
-    const problems = [problem('aux_work_refused', 'error', 'The daemon refuses. Work has stopped.'),
-                      problem('block_rejected', 'error', 'The daemon rejected block 7.'),
-                      problem('share_refused', 'warning', 'A test block was refused.')];
+    const problem = (code, severity, title) =>
+        ({ code, severity, title, text: '', advice: `Reason: ${reason}.` });
+    const problems = [problem('aux_work_refused', 'loss', 'Your full node refuses the work'),
+                      problem('block_rejected', 'loss', 'A found block was rejected'),
+                      problem('share_refused', 'warning', 'A test block was refused')];
     const cases = [
         { own: { state: 'valid', payouts: 48 }, aux: { state: 'unsupported', reason },
           words: ['valid, 48\u00a0payouts', 'not checked', `no proposal mode (${reason})`] },
@@ -71,8 +72,7 @@ async function judgeSelfCheck(watched) {
             return;
         Object.assign(document.self_check, shown.own);
         Object.assign(document.aux_self_check, shown.aux);
-        document.block_problems = shown.problems ?? [];
-        document.banner = shown.problems?.[0] ?? null;
+        document.alerts = shown.problems ?? [];
     };
     await watched.whileChanged(change, async () => {
         await watched.goTo('');
@@ -83,7 +83,7 @@ async function judgeSelfCheck(watched) {
             check(`the self-checks are shown as ${shown.own.state} and ${shown.aux.state}`, true);
         }
         await watched.waitForText('#alarms', 'A test block was refused');
-        const alarms = await watched.text('#alarms');
+        const alarms = await watched.details('#alarms');
         check('each refusal has one alarm, with its reason as text',
               alarms.split(reason).length - 1 === problems.length, alarms);
         check('a rejected block leads to the blocks',
@@ -162,7 +162,7 @@ async function judgeCommands(scene) {
 async function judgeLostDaemon({ auxDaemon }, watched) {
     await watched.goTo('');
     await auxDaemon.process.kill();
-    await watched.waitForText('#alarms', 'The devchain-aux full node is not working');
+    await watched.waitForText('#alarms', 'Your full node is not working (devchain-aux)');
     checkEqual('the alarm leads to the field of that daemon',
                await watched.page.locator('#alarms a').getAttribute('href'),
                '#/settings/aux-daemon');

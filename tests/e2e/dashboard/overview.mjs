@@ -162,20 +162,19 @@ async function judgeClub(address, watched) {
 
 async function judgeAlone(address, watched) {
     const asAlone = asOwner(OWNERS.alone, address);
-    let peers = 0;
+    const alerts = [];
     const change = (document) => {
         asAlone(document);
-        Object.assign(document.network ?? {}, { peers });
+        document.alerts?.push(...alerts);
     };
     await watched.whileChanged(change, async () => {
         await watched.goTo('');
-        await watched.waitForText('#notices', 'Solo mining');
+        await watched.waitForText('#checklist', 'You are first');
         const text = await watched.text('body');
         check('a node that is alone says so once, and calmly',
               text.match(/solo/gi).length === 1 && !/Problem|DHT|Partly/.test(text), text);
-        await watched.page.locator('#notices summary').click();
-        await watched.waitForText('#notices', 'DHT not reachable');
-        peers = 1;
+        alerts.push({ code: 'network', severity: 'warning', title: 'DHT not reachable', text: '',
+                      advice: '' });
         await watched.waitForText('#verdict', 'Problem: DHT not reachable');
         check('a problem keeps its capital letters', true);
     });

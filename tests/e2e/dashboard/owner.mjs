@@ -277,43 +277,35 @@ async function judgeRare(scene, watched) {
     });
 }
 
-// The node's advice is also for terminals: node/mining/swarm/swarm_problem.c.
+// The words of an alert are only text: its kind decides the action, and its severity the colour.
 async function judgeAdvice(watched) {
-    const change = byName({ status: (status) => {
-        status.network.is_first = false;
-        status.banner = { code: 'network', level: 'warning', text: 'No peer is connected.',
-            advice: 'Check the internet connection of this machine, and that the seeds run. ' +
-                '"shoal dht" on another node prints its seed line. Use --first-node only there.' };
-    } });
-    await watched.whileChanged(change, async () => {
+    const { page } = watched;
+    const alert = { code: 'network', severity: 'warning', is_about_seeds: true, title: 'One. Two',
+                    text: 'It reports "<b>low</b>".', advice: 'See upstream-url.' };
+    await watched.whileChanged(byName({ status: (status) => { status.alerts = [alert]; } }), async () => {
         await watched.goTo('');
         await watched.waitForText('#alarms a[href="#/settings/seeds"]', 'seeds');
-        checkEqual('a banner has a link instead of a command', await watched.text('#alarms'),
-                   'No peer is connected\nCheck the internet connection of this machine, and ' +
-                   'that the seeds run. The Peers page of another node shows its seed line. ' +
-                   'Turn on “First node” only there. Change the seeds');
-        await watched.waitForText('#alarms a[href="#/settings/first-node"]', 'First node');
+        checkEqual('a banner is one line and one action', await watched.text('#alarms'),
+                   'One. Two\nChange the seeds');
+        check('a warning leaves the title of the tab alone', !(await page.title()).includes('One'));
+        await page.click('#alarms summary');
+        Object.assign(alert, { severity: 'loss', text: `${alert.text} Again.` });
+        await watched.waitForText('#alarms', `${alert.text} ${alert.advice}`);
+        checkEqual('its details stay open, and add no action',
+                   await page.locator('#alarms [data-tone="bad"] a').count(), 1);
+        check('a loss is in the title of the tab', (await page.title()).startsWith('One. Two'));
     });
 }
 
-// Each is shown once, whether or not it is the node's own banner.
-async function judgeDaemonWarnings(watched) {
-    const [size, notice] = ['the daemon offers too many transactions', 'It reports "<b>low</b>"'];
-    let banner = null;
-    const change = byName({ status: (status) => {
-        Object.assign(status.daemons, { template_size: size, notice });
-        status.banner = banner;
-    } });
+// Behind a load balancer, such a node may answer.
+async function judgeEarlierRelease(watched) {
+    const banner = { code: 'disk', level: 'error', text: 'The disk is full.', advice: '' };
+    const change = byName({ status: (status) =>
+        Object.assign(status, { banner, alerts: undefined, checklist: undefined }) });
     await watched.whileChanged(change, async () => {
-        for (const [code, advice] of [['template_size', size], ['daemon_warning', notice]]) {
-            banner = { code, level: 'warning', text: `Problem ${code}.`, advice };
-            await watched.goTo('');
-            await watched.waitForText('#alarms', `Problem ${code}`);
-            const alarms = await watched.text('#alarms');
-            checkEqual(`both warnings of a daemon beside the banner ${code}`,
-                       String([size, notice].map((text) => alarms.split(text.slice(1)).length - 1)),
-                       '1,1');
-        }
+        await watched.goTo('');
+        await watched.checkText('the problem of an earlier release is shown', '#alarms',
+                                (text) => text.includes(banner.text));
     });
 }
 
@@ -321,7 +313,7 @@ export async function judgeOwner(scene, watched) {
     await scene.keepMining();
     await part('rare payments', () => judgeRare(scene, watched));
     await part('advice', () => judgeAdvice(watched));
-    await part('warnings of a daemon', () => judgeDaemonWarnings(watched));
+    await part('an earlier release', () => judgeEarlierRelease(watched));
     await part('a miner that is gone', () => judgeGone(scene, watched));
     await part('the workers of a farm', () => judgeCounts(scene, watched));
     await part('reasons', () => judgeReason(watched));

@@ -94,7 +94,7 @@ async function judgeServer({ port }) {
 }
 
 export async function judgeBeginning(scene, watched) {
-    await watched.waitForText('#notices', 'Shared payouts start in about 6 devchain blocks');
+    await watched.waitForDetails('#notices', 'Shared payouts start in about 6 devchain blocks');
     check('the page says when shared payouts start', true);
     await watched.goTo('pool');
     scene.ben = await scene.connect('ben', 'p2tr');

@@ -207,6 +207,17 @@ export class WatchedPage {
         return this.page.locator(selector).innerText();
     }
 
+    // The text of the banners in this place, after unfolding them.
+    async details(selector) {
+        await this.page.locator(`${selector} details`).evaluateAll((all) =>
+            all.forEach((details) => { details.open = true; }));
+        return this.text(selector);
+    }
+
+    waitForDetails(selector, words) {
+        return this.until(words, async () => (await this.details(selector)).includes(words));
+    }
+
     skipTime() {
         return this.page.evaluate((ms) => globalThis.skipTime(ms), SKIP_MS);
     }

@@ -113,7 +113,7 @@ class Owner {
         const [own, aux] = this.coins;
         Object.assign(status.pool, this.pool);
         Object.assign(status, { prices: this.prices, network_difficulty: own.work / this.unit,
-                                uptime_s: this.age_s, banner: null });
+                                uptime_s: this.age_s, alerts: [] });
         Object.assign(status.job, { expected_s: own.work / this.poolRate, is_solo: !this.others,
                                     is_detached: false, is_alone: !this.others });
         Object.assign(status.job.aux ?? {}, { expected_s: aux?.work / this.poolRate });
@@ -124,9 +124,12 @@ class Owner {
         status.stratum.sessions_authorized = this.counts.workers_mining;
         if (this.others)
             return;
-        status.network.problem = 'DHT not reachable';
-        status.banner = { code: 'network', level: 'warning', advice: 'Check the firewall.',
-                          text: 'DHT not reachable. Miners mine solo.' };
+        status.network.problem = 'no other node found';
+        status.checklist = [
+            ['miner', 'done', 'Your miner works solo'], ['install', 'done', 'Bitcoin Core is installed'],
+            ['sync', 'done', 'Your full node is synced'], ['peers', 'active', 'You are first in this pool'],
+            ['pool', 'waiting', 'Mine in this pool'],
+        ].map(([code, state, title]) => ({ code, state, title, text: '', percent: null }));
     }
 
     miner(miner) {

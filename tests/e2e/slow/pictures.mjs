@@ -3,18 +3,23 @@
 // one block a day. Checks the layout and runs axe, on a phone and in a wide window, light and dark.
 //
 // With PICTURES=FOLDER it saves a screenshot of each, and the picture of the README. With
-// PICTURES_OF=overview it ends after the three owners.
+// PICTURES_OF=overview it ends after the three owners, and with PICTURES_OF=problems it shows only
+// a new node's checklist and the five commonest problems.
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { shoalWithInput } from '../lib/api_client.mjs';
 import { PAGES, WatchedPage, withBrowser } from '../lib/browser.mjs';
-import { WAIT_S, part, script, waitFor } from '../lib/checks.mjs';
+import { WAIT_S, checkEqual, part, script, waitFor } from '../lib/checks.mjs';
 import { USUAL_DAY_S, setClock } from '../lib/clock.mjs';
+import { DaemonRelay } from '../lib/daemon_relay.mjs';
 import { MergedScene, Scene } from '../lib/devchain_scene.mjs';
 import { CpuMiner } from '../lib/miner.mjs';
+import { MockPool } from '../lib/mock_pool.mjs';
 import { asOwner, OWNERS } from '../lib/owners.mjs';
+import { freePort } from '../lib/processes.mjs';
 import { asRealPool, BITCOIN, LITECOIN } from '../lib/real_pool.mjs';
 import { signIn } from '../lib/settings_steps.mjs';
+import { Node } from '../lib/shoal.mjs';
 
 const FOLDER = process.env.PICTURES;
 const VIEWS = [[360, 'light'], [360, 'dark'], [1280, 'light'], [1280, 'dark']];
@@ -36,6 +41,18 @@ class DailyScene extends MergedScene {
     bits = { block: '1f0fffff', aux: '1f2fffff', link: '2003ffff' }; // 4,096, 1,365 and 64 hashes
     rate = 10;
     minerFlags = (kind) => ['--password', 'd=0.00005', '--scrypt', '--doge', this.auxAddress(kind)];
+}
+
+class SyncingRelay extends DaemonRelay {
+    async exchange(call, send) {
+        const reply = await send(call);
+        const body = JSON.parse(reply.body);
+        if (call.includes('getblockchaininfo'))
+            Object.assign(body.result, { blocks: 371204, headers: 921530, initialblockdownload: true });
+        if (call.includes('getblocktemplate'))
+            Object.assign(body, { result: null, error: { code: -10, message: 'downloading blocks' } });
+        return { ...reply, body: JSON.stringify(body) };
+    }
 }
 
 async function mine(scene) {
@@ -132,8 +149,63 @@ async function judgeOwners(browser, scene, names) {
     await scene.node.process.kill();
 }
 
+async function judgeProblem(browser, url, name, expected) {
+    const watched = await WatchedPage.open(browser, url);
+    const banners = () => watched.page.locator('#alarms .banner').evaluateAll((all) =>
+        all.map((one) => `${one.dataset.tone}: ${one.querySelector('summary').textContent}`).join());
+    await watched.waitUntilAt('');
+    await watched.until(name, async () => await banners() === expected).catch(() => {});
+    checkEqual(`the banners of ${name}`, await banners(), expected);
+    await judgeViews(watched, `problem-${name}`);
+    await watched.resize(360);
+    await watched.details('#alarms');
+    await watched.judgeLayout(`${name}, unfolded`);
+    await save(watched, `problem-${name}-unfolded`);
+    await watched.close();
+}
+
+// Each state is that of a real node.
+async function judgeProblems(browser) {
+    const scene = await Scene.begin('troubled');
+    const [relay, old] = [await SyncingRelay.open(scene.daemon.port), await new MockPool().listen()];
+    const running = [scene.node];
+    const start = async (name, daemon, flags) => {
+        const address = `127.0.0.1:${await freePort()}`;
+        const node = await Node.make(name, scene.pool, [daemon], {
+            'http-listen': address, 'peer-listen': `127.0.0.1:${await freePort()}`, ...flags });
+        node.launch();
+        await waitFor(name, WAIT_S, () => node.ask('status'));
+        running.push(node, new CpuMiner(`${name}-miner`, node.port, [`${scene.address('p2wpkh')}.bitaxe`], 1));
+        return `http://${address}/`;
+    };
+    const fallBack = { 'upstream-url': old.url };
+    const silent = `127.0.0.1:${await freePort()}`;
+    const cases = [
+        ['none', await start('new', relay.url, fallBack), ''],
+        ['fall-back', await start('covered', `http://${silent}`, fallBack),
+         'warn: Your full node is not working'],
+        ['no-work', await start('idle', relay.url, {}), 'bad: Miners get no work'],
+        ['seed', await start('lone', scene.daemon.url, { ...fallBack, found: 0, seed: silent }),
+         'warn: The seed does not answer'],
+        ['lender', await start('borrower', relay.url, { ...fallBack, found: 0, 'borrow-templates': 1,
+            seed: (await scene.node.ask('dht')).own.seed, lender: 'ab'.repeat(32) }),
+         'warn: No peer lends work']];
+    for (const [name, url, expected] of cases)
+        await judgeProblem(browser, url, name, expected);
+    await (await scene.connect('bitaxe', 'p2wpkh')).link();
+    await scene.daemon.process.kill();
+    await judgeProblem(browser, scene.url, 'full-node', 'bad: Your full node is not working');
+    await Promise.all(running.map((each) => each.process.kill()));
+    relay.close();
+    await old.close();
+}
+
 setClock(USUAL_DAY_S); // the overview shows the payments of this month
 await script('pictures', () => withBrowser(async (browser) => {
+    if (process.env.PICTURES_OF !== 'overview')
+        await part('problems', () => judgeProblems(browser));
+    if (process.env.PICTURES_OF === 'problems')
+        return;
     await part('Bitaxe', async () =>
         judgeOwners(browser, await Scene.begin('bitaxe'), ['alone', 'club']));
     await part('farm', async () => judgeOwners(browser, await MergedScene.begin('farm'), ['farm']));

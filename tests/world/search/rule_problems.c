@@ -1,5 +1,7 @@
 // The owner learns of every lasting loss of work or credit, by a banner and a notification. And
-// each problem that the owner sees has a cause, so a healthy node raises none.
+// each problem that the owner sees has a cause, so a healthy node raises none. Only a node that has
+// never mined in its pool may show a step of its checklist instead. Red means a loss, and the
+// reverse.
 #include <string.h>
 #include "tests/world/client.h"
 #include "tests/world/search/delays.h"
@@ -75,6 +77,8 @@ struct site_problems {
     struct spell is_untold[TROUBLES_COUNT];
     bool has_open_device_message; // it stays valid while a restarted node tests the device again
     unsigned uncredited;
+    bool has_joined; // the judge has seen it serve jobs of the pool
+    struct spell lacks_red, has_false_red;
 };
 
 struct problems_memory {
@@ -292,6 +296,51 @@ static void read_health(struct judge *judge, const struct site *site,
         spell_set(&problems->is_shown[i], shown[i], stage_now(stage));
 }
 
+// With `code` NULL, any alert of that severity counts.
+static bool has_alert(struct json_value status, const char *severity, const char *code)
+{
+    for (struct json_value alert = json_first(json_get(status, "alerts")); json_exists(alert);
+         alert = json_next(alert)) {
+        if (json_text_equals(json_get(alert, "severity"), severity) &&
+            (code == NULL || json_text_equals(json_get(alert, "code"), code)))
+            return true;
+    }
+    return false;
+}
+
+static void check_red(struct judge *judge, const struct site *site, struct site_problems *problems,
+                      bool serves)
+{
+    const struct stage *stage = judge->stage;
+    struct json_value status = judge->statuses[site->number];
+    size_t running = 0, idle = 0, wasted = 0;
+    for (size_t i = 0; i < stage->devices_count && serves; i++) {
+        if (stage->devices[i].site != site || stage_is_off(stage, &stage->devices[i]))
+            continue;
+        running++;
+        idle += judge->jobs[i] == JOB_NONE ? 1 : 0;
+        wasted += judge->jobs[i] == JOB_WASTED ? 1 : 0;
+    }
+    bool denies_work = has_alert(status, "loss", "paused") || has_alert(status, "loss", "daemon") ||
+                       has_alert(status, "loss", "network") ||
+                       has_alert(status, "loss", "no_lender");
+    spell_set(&problems->lacks_red, idle > 0 && !has_alert(status, "loss", NULL), stage_now(stage));
+    spell_set(&problems->has_false_red, denies_work && running > 0 && idle + wasted == 0,
+              stage_now(stage));
+    if (spell_has_lasted(&problems->lacks_red, NOTICE_MS))
+        judge_fail(judge, "no red alert", "node %s has a device without work", site->name);
+    if (spell_has_lasted(&problems->has_false_red, NOTICE_MS))
+        judge_fail(judge, "false red alert", "all devices of node %s earn", site->name);
+}
+
+static bool is_new(struct json_value status, struct site_problems *problems)
+{
+    problems->has_joined |=
+        json_text_equals(value_at(status, "choice.jobs"), "pool") &&
+        !(json_is_present(json_get(status, "upstream")) && truth_at(status, "upstream.is_away"));
+    return !problems->has_joined && json_size(json_get(status, "checklist")) > 0;
+}
+
 static void check_site(struct judge *judge, const struct site *site, struct site_problems *problems)
 {
     // While these last, a trouble that comes and goes needs only one message.
@@ -301,13 +350,18 @@ static void check_site(struct judge *judge, const struct site *site, struct site
     const struct spell *runs = &judge->sources.sites[site->number].runs;
     const char *text = judge_banner(judge, site, "text");
     bool serves = spell_has_lasted(runs, DELAY_LOOK) && !site->is_drained;
+    struct json_value status = judge->statuses[site->number];
+    bool is_alerted = has_alert(status, "loss", NULL) || has_alert(status, "warning", NULL);
+    bool takes_steps = serves && is_new(status, problems) && !is_alerted;
+    check_red(judge, site, problems, serves);
     read_health(judge, site, problems);
     read_inbox(judge, site, problems);
     for (enum trouble trouble = 0; trouble < TROUBLES_COUNT; trouble++) {
         if (spell_has_lasted(runs, NOTICE_MS) && !spell_is_recent(episodes[trouble], NOTICE_MS))
             problems->is_notified[trouble] = false;
-        const char *what = serves ? find_trouble(judge, site, problems, trouble) : NULL;
-        bool is_shown = problems->is_shown[trouble].is_on;
+        bool is_step = takes_steps && trouble == TROUBLE_LOSS;
+        const char *what = serves && !is_step ? find_trouble(judge, site, problems, trouble) : NULL;
+        bool is_shown = problems->is_shown[trouble].is_on && is_alerted;
         spell_set(&problems->is_untold[trouble],
                   what != NULL && !(is_shown && problems->is_notified[trouble]),
                   stage_now(judge->stage));

@@ -1,0 +1,197 @@
+// The checklist of a new node, and the alerts of one that loses what it had.
+#include <string.h>
+#include "sharechain/pool/pool_built_in.h"
+#include "sharechain/store/record.h"
+#include "tests/world/actors/foreign_pool.h"
+#include "tests/world/actors/inbox.h"
+#include "tests/world/actors/mainline_dht.h"
+#include "tests/world/scenes/cluster.h"
+
+// "daemon:loss network:warning "
+static const char *listed(struct shoal *node, const char *list, const char *member)
+{
+    const char *all = "";
+    for (struct json_value item = json_first(value_at(shoal_ask(node, "status"), list));
+         json_exists(item); item = json_next(item))
+        all = world_text(shoal_world(node), "%s%s:%s ", all, text_at(item, "code"),
+                         text_at(item, member));
+    return all;
+}
+
+static const char *alerts(struct shoal *node)
+{
+    return listed(node, "alerts", "severity");
+}
+
+static const char *steps(struct shoal *node)
+{
+    return listed(node, "checklist", "title");
+}
+
+static void stay_calm(struct shoal *node, int64_t span_ms)
+{
+    for (int64_t ms = 0; ms < span_ms; ms += SECOND) {
+        if (strcmp(alerts(node), "starting:info ") != 0)
+            assert_string_equal(alerts(node), "");
+        world_advance(shoal_world(node), SECOND);
+    }
+}
+
+static void assert_lasts(struct shoal *node, const char *expected)
+{
+    world_advance(shoal_world(node), 4 * MINUTE);
+    assert_string_equal(alerts(node), expected);
+    assert_true(shoal_upgrade(node));
+    world_advance(shoal_world(node), MINUTE);
+    assert_string_equal(alerts(node), expected);
+    shoal_kill(node);
+    shoal_start(node);
+    world_advance(shoal_world(node), MINUTE);
+    assert_string_equal(alerts(node), expected);
+}
+
+static struct shoal *add_stranger(const struct scene *scene, const char *name)
+{
+    struct shoal *node = scene_add_node(scene, name);
+    shoal_configure(node, "first-node =\npool = %s\nrendezvous-node = " MAINLINE_DHT_NODE,
+                    scene->pool.name);
+    return node;
+}
+
+static struct scene prepare_empty_pool(struct world *world)
+{
+    struct scene scene = {.world = world};
+    assert_true(pool_built_in_find(COIN_DAEMON_CASH, &scene.pool));
+    scene.daemon = coin_daemon_new(world, "daemon", COIN_DAEMON_CASH);
+    coin_daemon_mine(scene.daemon, 40);
+    mainline_dht_new(world);
+    scene.node = add_stranger(&scene, "node");
+    shoal_configure(scene.node, "borrow-templates = 1");
+    return scene;
+}
+
+WORLD_TEST(first_miner_of_a_pool_takes_each_step_without_an_alert_or_a_notification)
+{
+    struct scene scene = prepare_empty_pool(world);
+    struct shoal *node = scene.node;
+    struct inbox *hook = inbox_new(world, "hook");
+    shoal_configure(node, "daemon =\nnotify = http://hook/\nupstream-url = %s",
+                    foreign_pool_url(foreign_pool_new(world, "old")));
+    shoal_start(node);
+    assert_contains(steps(node), "peers:Searching for other nodes");
+    stay_calm(node, 2 * MINUTE);
+    assert_contains(steps(node), "miner:Connect your miner");
+    rig_dial(rig_new(node, &(struct rig_options){.name = "ana.rig"}));
+    stay_calm(node, MINUTE);
+    assert_string_equal(
+        steps(node), "miner:Your miner works at your old pool install:Install Bitcoin Cash Node "
+                     "sync:Let it sync peers:You are first in this pool pool:Mine in this pool ");
+
+    coin_daemon_set_headers(scene.daemon, 100);
+    shoal_configure(node, "daemon = %s", coin_daemon_url(scene.daemon));
+    shoal_reload(node);
+    stay_calm(node, 2 * MINUTE);
+    assert_contains(json_as_text(world, value_at(shoal_ask(node, "status"), "checklist")),
+                    "\"percent\":40");
+    coin_daemon_mine(scene.daemon, 60);
+    stay_calm(node, MINUTE);
+    assert_string_equal(listed(node, "checklist", "state"),
+                        "miner:done install:done sync:done peers:active pool:waiting ");
+
+    shoal_start(add_stranger(&scene, "second"));
+    stay_calm(node, MINUTE);
+    assert_contains(steps(node), "peers:Another node found");
+    stay_calm(node, 6 * MINUTE);
+    assert_string_equal(steps(node), "");
+    assert_int_equal(inbox_count(hook, "\"event\":\"problem\""), 0);
+}
+
+WORLD_TEST(node_without_work_loses_money_only_once_a_miner_comes)
+{
+    struct shoal *node = prepare_empty_pool(world).node;
+    shoal_configure(node, "daemon =");
+    shoal_start(node);
+    assert_lasts(node, "");
+    assert_contains(steps(node), "miner:No work for your miner yet");
+    assert_false(rig_connect(rig_new(node, &(struct rig_options){.name = "ana.rig"})));
+    world_advance(world, SECOND);
+    assert_string_equal(alerts(node), "paused:loss ");
+}
+
+WORLD_TEST(lost_full_node_is_no_step_although_the_node_is_still_first)
+{
+    struct scene scene = prepare_empty_pool(world);
+    scene_start(&scene);
+    rig_submit(scene.rig, SHARE_BLOCK);
+    stay_calm(scene.node, MINUTE);
+    coin_daemon_set_headers(scene.daemon, 100);
+    assert_lasts(scene.node, "daemon:loss ");
+    // Like a full node that was found without a URL, and no longer answers.
+    shoal_configure(scene.node, "daemon =");
+    shoal_reload(scene.node);
+    assert_lasts(scene.node, "daemon:loss ");
+}
+
+WORLD_TEST(lost_peers_are_one_warning_and_a_normal_start_is_none)
+{
+    struct scene scene = prepare_empty_pool(world);
+    struct shoal *second = add_stranger(&scene, "second");
+    shoal_start(second);
+    world_advance(world, MINUTE);
+    scene_start(&scene);
+    stay_calm(scene.node, MINUTE);
+    shoal_stop(scene.node);
+    shoal_start(scene.node);
+    stay_calm(scene.node, MINUTE);
+    shoal_stop(second);
+    assert_lasts(scene.node, "network:warning ");
+    assert_string_equal(steps(scene.node), "");
+}
+
+WORLD_TEST(failed_full_node_is_a_loss_only_for_a_miner_without_a_fall_back_pool)
+{
+    struct scene scene = scene_prepare(world);
+    struct foreign_pool *old = foreign_pool_new(world, "old");
+    struct shoal *idle = scene_add_node(&scene, "idle");
+    shoal_start(idle);
+    shoal_configure(scene.node, "upstream-url = %s", foreign_pool_url(old));
+    scene_start(&scene);
+    coin_daemon_stop(scene.daemon);
+    world_advance(world, 2 * MINUTE);
+    assert_string_equal(alerts(idle), "daemon:warning ");
+    assert_string_equal(alerts(scene.node), "daemon:warning ");
+    assert_contains(listed(scene.node, "alerts", "text"), "Miners work for old");
+    foreign_pool_stop(old);
+    world_advance(world, 2 * MINUTE);
+    assert_string_equal(alerts(scene.node), "daemon:loss ");
+}
+
+WORLD_TEST(failed_spare_full_node_is_a_warning)
+{
+    struct scene scene = scene_prepare(world);
+    shoal_configure(scene.node, "daemon = %s\ndaemon = http://daemon:1",
+                    coin_daemon_url(scene.daemon));
+    scene_start(&scene);
+    world_advance(world, MINUTE);
+    assert_string_equal(alerts(scene.node), "daemon:warning ");
+    coin_daemon_stop(scene.daemon);
+    world_advance(world, 2 * MINUTE);
+    assert_string_equal(alerts(scene.node), "daemon:loss ");
+}
+
+WORLD_TEST(node_of_an_earlier_release_is_not_new)
+{
+    struct scene scene = scene_begin(world);
+    struct error error;
+    rig_submit(scene.rig, SHARE_LINK);
+    shoal_stop(scene.node);
+    const struct store_lmdb_options options = {
+        .path = world_text(world, "%s/chain", shoal_data(scene.node))};
+    struct store *store = store_lmdb_open(&options, &error);
+    record_remove(store, RECORD_FIRSTS, RECORD_NO_KEY);
+    store_close(store);
+    coin_daemon_set_headers(scene.daemon, 100);
+    shoal_start(scene.node);
+    assert_lasts(scene.node, "daemon:loss ");
+    assert_string_equal(steps(scene.node), "");
+}
