@@ -67,10 +67,12 @@ static void advise(struct view_borrowing *borrowing, enum coin coin)
             error_append(advice, " (%s) with the configuration from Settings",
                          borrowing->product_url);
         error_append(advice, ". If it runs on another machine, %s.",
-                     coin == COIN_AUX ? "set aux-daemon to its URL" : "set daemon to its URL");
+                     coin == COIN_AUX ? "enter its URL (set aux-daemon)"
+                                      : "enter its URL (set daemon)");
         break;
     case OWN_DAEMON_FAILING:
-        error_append(advice, "Your %s does not work. Run \"shoal daemons\" to see why.", program);
+        error_append(advice, "Your %s does not work. The overview (\"shoal daemons\") shows why.",
+                     program);
         break;
     case OWN_DAEMON_SYNCING:
         error_append(advice, "Your %s is syncing", program);
@@ -137,7 +139,7 @@ static void advise_loan(const struct view *view, const struct borrow_status *sta
     const struct config *config = view->config;
     if (status->lack == BORROW_LACKS_CONNECTION)
         error_append(advice, " To borrow, check that your lender runs and can be reached, and "
-                             "compare the node id in lender.");
+                             "compare its node id.");
     else if (status->lack == BORROW_LACKS_NEW_BLOCK)
         error_append(advice,
                      " If the coin has newer blocks, a lender's full node is behind; tell its "
@@ -145,12 +147,13 @@ static void advise_loan(const struct view *view, const struct borrow_status *sta
     else if (config->lender.count > 0)
         error_append(advice,
                      " To borrow, ask the owner of your lender whether its full node works, "
-                     "and to set lend-templates = 1 there.");
+                     "and to turn on lending there (lend-templates = 1).");
     else if (status->state == BORROW_ACTIVE && config->secret[0] == '\0')
-        error_append(advice, " To earn the fees until then, set lender to a node that you trust.");
-    else if (has_peers(view)) // the first node of a pool has no member to ask
         error_append(advice,
-                     " To borrow, ask a member with a full node to set lend-templates = 1 there.");
+                     " To earn the fees until then, name a lender that you trust (set lender).");
+    else if (has_peers(view)) // the first node of a pool has no member to ask
+        error_append(advice, " To borrow, ask a member with a full node to turn on lending there "
+                             "(lend-templates = 1).");
 }
 
 static void explain(const struct view *view, enum coin coin, struct view_borrowing *borrowing)
@@ -169,11 +172,12 @@ static void explain(const struct view *view, enum coin coin, struct view_borrowi
     else if (!is_active || status->source == BORROW_EMPTY_BLOCKS)
         advise_loan(view, status, &borrowing->advice);
     if (status->is_bar_lasting)
-        error_append(&borrowing->advice, " To replace the barred lender, set lender to a node that "
-                                         "you trust. To use it again, turn borrowing off and on.");
+        error_append(&borrowing->advice,
+                     " To replace the barred lender, name a lender that you trust (set lender). To "
+                     "use it again, turn borrowing off and on.");
     if (!is_active && coin == COIN_OWN && view->config->upstream_url.count == 0)
         error_append(&borrowing->advice,
-                     " To mine elsewhere meanwhile, enter a pool in upstream-url.");
+                     " To mine elsewhere meanwhile, add a fall-back pool (upstream-url).");
 }
 
 void view_borrowing(const struct view *view, enum coin coin, struct view_borrowing *borrowing)

@@ -43,7 +43,7 @@ static const char *daemons_advice(const struct backend_view *daemons)
 {
     if (daemons->daemons_count == 1 && error_is_set(&daemons->daemons[0].error))
         return daemons->daemons[0].error.text;
-    return "Run \"shoal daemons\" to see the problem of each, and check their logs.";
+    return "The overview (\"shoal daemons\") shows the problem of each. Check their logs, too.";
 }
 
 // A daemon that syncs is the usual start of a borrower, and problem_find_borrowing shows its
@@ -69,8 +69,9 @@ static void propose_borrowing(struct problem_search *search, enum coin coin)
         search->view->config->borrow_templates)
         return;
     problem_end_sentence(&search->advice);
-    write_format(&search->advice, " To mine meanwhile, set borrow-templates = 1%s.",
-                 borrowing.allows_empty_blocks ? "" : " with a lender that you trust");
+    write_format(&search->advice,
+                 " To mine meanwhile, borrow templates (set borrow-templates = 1)%s.",
+                 borrowing.allows_empty_blocks ? "" : " from a lender that you trust");
 }
 
 static void find_own_daemons(struct problem_search *search, const struct backend_view *daemons)
@@ -266,7 +267,8 @@ static void find_drained(struct problem_search *search)
     if (reason == NULL)
         return;
     problem_begin_sentence(&search->text, reason);
-    write_text(&search->advice, "Run \"shoal undrain\" or restart the node to serve miners again.");
+    write_text(&search->advice,
+               "Use Node control (\"shoal undrain\") or restart the node to serve miners again.");
     problem_add(search, (struct view_problem){
                             .kind = PROBLEM_DRAINED, .is_intended = true, .is_pause_cause = true});
 }
@@ -344,8 +346,9 @@ static void find_refused_name(struct problem_search *search)
     if (!feeds.is_name_refused)
         return;
     write_text(&search->text, "A fall-back pool refuses the user name of a miner.");
-    write_text(&search->advice, "That miner earns nothing there. The log has the pool's reason. If "
-                                "it lasts, check upstream-url and upstream-user.");
+    write_text(&search->advice,
+               "That miner earns nothing there. The log has the pool's reason. If "
+               "it lasts, check the pool's URL and user name (upstream-url, upstream-user).");
     problem_add(search, (struct view_problem){.kind = PROBLEM_UPSTREAM_REJECTS,
                                               .idles_miner = search->mining->work.plan.jobs ==
                                                              WORK_JOBS_NONE});
@@ -362,7 +365,7 @@ static void find_rejecting_upstream(struct problem_search *search)
     write_format(&search->text, "Fall-back to %s failed: %s", host, words);
     write_text(&search->advice,
                "Miners use the next fall-back pool, the node's own work or their backup pool, and "
-               "try this one again later. If it keeps failing, replace it in upstream-url.");
+               "try this one again later. If it keeps failing, replace it (upstream-url).");
     problem_add(search, (struct view_problem){.kind = PROBLEM_UPSTREAM_REJECTS});
 }
 
@@ -390,8 +393,9 @@ static void find_failing_split(struct problem_search *search)
         write_format(&search->text, "The split leaves out %zu %s.", feeds.split_left_out,
                      feeds.split_left_out == 1 ? "miner" : "miners");
     write_text(&search->advice,
-               "This pool gets all their work until a fall-back pool can serve them. See "
-               "\"shoal miners\" for the reason, and check upstream-url and upstream-user.");
+               "This pool gets all their work until a fall-back pool can serve them. See the "
+               "Workers page (\"shoal miners\") for the reason, and check the pool's URL and user "
+               "name (upstream-url, upstream-user).");
     problem_add(search, (struct view_problem){.kind = PROBLEM_SPLIT});
 }
 
@@ -564,8 +568,8 @@ static void find_certificate(struct problem_search *search, const struct view_ce
                  when, is_valid ? " after that" : "");
     if (!is_valid)
         write_text(&search->advice, "Connected miners continue. Check the clock of this machine. ");
-    write_text(&search->advice, "Sign a new certificate with the offline authority key, and run "
-                                "\"shoal certificate install\".");
+    write_text(&search->advice, "Sign a new certificate with the offline authority key, and "
+                                "install it at the node (\"shoal certificate install\").");
     problem_add(search, (struct view_problem){.kind = PROBLEM_CERTIFICATE,
                                               .is_error = !is_valid,
                                               .happened_at = age->alerted_at});
@@ -581,17 +585,19 @@ static void find_v2_keys(struct problem_search *search)
             search, (struct view_problem){
                         .kind = PROBLEM_V2_FILES,
                         .text = "The files for Stratum V2 in the data directory are unusable.",
-                        .advice = "The node keeps its earlier keys only until it stops. Run "
-                                  "\"shoal reload\" to see the cause."});
+                        .advice = "The node keeps its earlier keys only until it stops. Reload the "
+                                  "configuration (\"shoal reload\") to see the cause."});
     // The file may hold an earlier key: moved, it would overwrite the one that has signed.
     if (own.has_authority_file)
         problem_add_worded(
-            search, (struct view_problem){
-                        .kind = PROBLEM_AUTHORITY_KEY,
-                        .text = "An authority key of Stratum V2 is still on this node.",
-                        .advice = "The node uses a certificate instead. If the key that has signed "
-                                  "it is safe offline, delete authority.key in the data directory. "
-                                  "Run \"shoal reload\" afterwards."});
+            search,
+            (struct view_problem){
+                .kind = PROBLEM_AUTHORITY_KEY,
+                .text = "An authority key of Stratum V2 is still on this node.",
+                .advice =
+                    "The node uses a certificate instead. If the key that has signed "
+                    "it is safe offline, delete its file in the data directory (authority.key). "
+                    "Reload the configuration (\"shoal reload\") afterwards."});
 }
 
 static void for_each_coin(struct problem_search *search,

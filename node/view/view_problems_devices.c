@@ -77,10 +77,10 @@ static void find(struct problem_search *search, enum problem_kind kind)
                                   : " The device earns nothing here.");
     if (misfits.count > 1)
         write_text(&search->text, " Other devices are affected, too.");
-    write_text(&search->advice, "See \"shoal miners\" for the remedy.");
+    write_text(&search->advice, "See the Workers page (\"shoal miners\") for the remedy.");
     if (misfits.has_presumed)
-        write_text(&search->advice, " A presumed limit may be too low: use \"Try it anyway\" on "
-                                    "the Workers page, or set stratum-device-override.");
+        write_text(&search->advice, " A presumed limit may be too low: use \"Try it anyway\" there "
+                                    "(stratum-device-override).");
     // After a restart, the known devices return one by one.
     size_t affected = problem_is_device_undecided(search->view, kind) ? 0 : misfits.count;
     problem_add(search, (struct view_problem){

@@ -33,10 +33,11 @@ static void add_stranger(struct problem_search *search, enum coin coin)
 {
     write_format(&search->text, "Any peer can spoil the %s blocks that this node finds.",
                  problem_coin_title(search, coin));
-    write_text(&search->advice,
-               "The node borrows from strangers, and a spoiled block costs the whole pool. Until "
-               "your own full node works, set lender to a node that you trust. Otherwise turn "
-               "borrowing off, and enter a pool in upstream-url.");
+    write_text(
+        &search->advice,
+        "The node borrows from strangers, and a spoiled block costs the whole pool. Until "
+        "your own full node works, name a lender that you trust (set lender). Otherwise turn "
+        "borrowing off, and add a fall-back pool (upstream-url).");
     problem_add(search, (struct view_problem){.kind = PROBLEM_UNTRUSTED_LENDER, .coin = coin});
 }
 
@@ -92,7 +93,7 @@ void problem_find_lending_off(struct problem_search *search)
     write_text(&search->text, "A member without a working full node has asked this node for "
                               "templates, but lending is off.");
     write_text(&search->advice, "Unless another node lends, that member cannot mine in this pool. "
-                                "To lend, set lend-templates = 1.");
+                                "Turn on lending (set lend-templates = 1).");
     problem_add(search, (struct view_problem){.kind = PROBLEM_LENDING_OFF});
 }
 

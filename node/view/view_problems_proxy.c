@@ -24,6 +24,7 @@ void problem_find_lost_proxy(struct problem_search *search)
     write_text(&search->text, "The proxy is missing in the settings.");
     write_text(&search->advice,
                "The node keeps the last saved one, so its IP address stays hidden. "
-               "Check whether other settings are lost, too. Then " CONFIG_PROXY_LOST_REMEDY ".");
+               "Check whether other settings are lost, too. Then save the proxy again, or turn it "
+               "off (set proxy to an empty value).");
     problem_add(search, (struct view_problem){.kind = PROBLEM_PROXY_SETTING});
 }

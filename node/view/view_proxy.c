@@ -22,17 +22,17 @@ struct view_proxy view_proxy(const struct view *view)
     case NET_PROXY_UP:
         break;
     case NET_PROXY_DOWN:
-        return failing("the proxy is down",
-                       "Start Tor or your other proxy, or correct the key proxy and restart the "
-                       "node." EFFECT);
+        return failing("the proxy is down", "Start Tor or your other proxy, or correct the proxy "
+                                            "in the settings and restart the node." EFFECT);
     case NET_PROXY_NOT_SOCKS:
-        return failing("the proxy does not speak SOCKS5",
-                       "Another program answers at its port; that of Tor is usually 9050. Stop "
-                       "that program, or correct the key proxy and restart the node." EFFECT);
+        return failing(
+            "the proxy does not speak SOCKS5",
+            "Another program answers at its port; that of Tor is usually 9050. Stop "
+            "that program, or correct the proxy in the settings and restart the node." EFFECT);
     case NET_PROXY_LOGIN_REFUSED:
         return failing("the proxy refuses the login",
-                       "Look up its user and password, then correct the key proxy and restart the "
-                       "node." EFFECT);
+                       "Look up its user and password, then correct the proxy in the settings and "
+                       "restart the node." EFFECT);
     }
     return (struct view_proxy){
         .is_set = proxy->state != NET_PROXY_NONE,

@@ -111,17 +111,17 @@ function selfCheckRows(check, chain, now) {
     if (check === undefined)
         return [];
     const label = `${chain} self-check`;
-    const { state, program, reason } = check;
+    const { state, product, reason } = check;
     if (state === 'not_yet')
         return [{ label, tone: 'idle', words: 'not yet',
                   note: reason === null ?
-                      `${program} checks a block of this node after the first share` :
+                      `${product} checks a block of this node after the first share` :
                       `the last try had no result (${reason})` }];
     if (state === 'unsupported')
         return [{ label, tone: 'idle', words: 'not checked',
-                  note: `this ${program} has no proposal mode (${reason ?? ''})` }];
+                  note: `this ${product} has no proposal mode (${reason ?? ''})` }];
     const maker = state === 'refused' && check.user !== null ? 'a miner' : 'this node';
-    const note = `${program} checked a block of ${maker} ${ago(check.checked_at ?? now, now)}`;
+    const note = `${product} checked a block of ${maker} ${ago(check.checked_at ?? now, now)}`;
     if (state === 'valid')
         return [{ label, tone: 'ok', words: `valid, ${counted(check.payouts, 'payout')}`, note }];
     return [{ label, note, problem: reason ?? '', tone: state === 'refused' ? 'warn' : 'bad',

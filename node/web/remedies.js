@@ -1,6 +1,7 @@
 // Shows a message of the node with remedies that work in a browser. The node words each message once,
 // for its terminal, log and notifications, so a message can name a configuration key or a command.
-// A page shows the field that does the same instead, as a link.
+// A page shows the field that does the same instead, as a link. Banners need none of this: their
+// messages have the remedy in words, and a key or command only in parentheses, which stay as they are.
 //
 // tests/lint/remedies.py reads the table below. It refuses a message with a key, flag or command that
 // has no row here, a row that no message uses, and a link to a field that Settings lacks.
@@ -13,74 +14,37 @@ import { make } from './dom.js';
  */
 const REMEDIES = [
     // Daemons
-    ['set daemon to its URL', 'enter its URL', '#/settings/daemon'],
-    ['set aux-daemon to its URL', 'enter its URL', '#/settings/aux-daemon'],
     ['set aux-daemon', 'add that full node', '#/settings/aux-daemon'],
-    ['set daemon-cookie, or daemon-user and daemon-password', 'enter its RPC user and password',
-     '#/settings/daemon'],
-    ['set aux-daemon-cookie, or aux-daemon-user and aux-daemon-password',
-     'enter its RPC user and password', '#/settings/aux-daemon'],
     ['set borrow-templates = 1', 'borrow templates', '#/settings/templates'],
-    ['set lend-templates = 1', 'turn on “Lend templates”', '#/settings/templates'],
-    ['set lend-templates = 1 there', 'turn on “Lend templates” in Settings there'],
     ['set lender to a node that you trust', 'name a lender that you trust', '#/settings/lender'],
-    ['the node id in lender', 'its node id', '#/settings/lender'],
-    ['Run "shoal daemons"', 'Open the overview', '#/'],
 
     // Other nodes
-    ['Copy the pool file from', 'Join with the invitation of', '#/settings/pool'],
-    ['"shoal pool check FILE" prints', 'the Peers page shows', '#/peers'],
-    ['"shoal chain"', 'the Peers page', '#/peers'],
-    ['"shoal dht"', 'the Peers page', '#/peers'],
-    ['"shoal dht" on another node prints', 'the Peers page of another node shows'],
-    ['"shoal dht" there prints', 'the Peers page there shows'],
-    ['"shoal dht" prints there', 'its Peers page shows'],
     [' and by "shoal dht"', ''],
-    ['"shoal invite" there prints', 'its Peers page shows'],
-    ['"shoal status" there', 'the dashboard there'],
-    ['Use --first-node', 'Turn on “First node”', '#/settings/first-node'],
-    ['set first-node = 1 and restart this node', 'turn on “First node”', '#/settings/first-node'],
     ['set rendezvous = 1 and restart it', 'make it findable without an open port',
      '#/settings/rendezvous'],
-    ['run with rendezvous = 1,', 'are findable without an open port, and have'],
-    [': set rendezvous-node to a node of a private mainline DHT', ''],
     ['the port of peer-listen', 'the peer port', '#/settings/peer-listen'],
-    ['Set peer-listen, and forward its port', 'Set the peer port, and forward it',
-     '#/settings/peer-listen'],
     ['peer-listen', 'the peer port', '#/settings/peer-listen'],
     ['peer-public', 'its public address', '#/settings/peer-public'],
-    ['correct the key proxy and restart the node', 'correct it in Settings', '#/settings/proxy'],
     ['set proxy, or use "Hide the IP address (Tor)" in Settings', 'use “Hide the IP address (Tor)”',
      '#/settings/proxy'],
     ['set proxy again, or set it to an empty value to connect directly',
      'save the proxy again, or turn it off', '#/settings/proxy'],
-    ['run "shoal upgrade" or restart', 'restart'],
-    ['Stop one of the two, delete identity.key in its data directory, and start it again',
-     'At one of the two, download a backup and restore it with an identity of its own',
-     '#/settings/backup'],
 
     // Miners
     ['stratum-listen', 'the port for miners', '#/settings/stratum-listen'],
     ['another port (http-listen)', 'another port', '#/settings/http-listen'],
     ['connect the load balancer to an address of stratum-listen-proxied',
      'turn off the PROXY protocol in the load balancer'],
-    ['Run "shoal undrain" or restart the node', 'Use “Node control”', '#/settings/deeds'],
     ['"shoal miners"', 'the Workers page', '#/miners'],
     ['"shoal workers"', 'the Workers page', '#/miners'],
-    ['use "Try it anyway" on the Workers page, or set stratum-device-override',
-     'use “Try it anyway” there', '#/miners'],
     ['upstream-url', 'the fall-back pools', '#/settings/upstream-url'],
     ['upstream-user', 'the user name for these pools', '#/settings/upstream-user'],
     ['run "shoal certificate install"', 'install it at the node', '#/manual/authority-key'],
     ['run "shoal certificate request"', 'request a certificate', '#/manual/authority-key'],
-    ['delete authority.key in the data directory', 'delete the file authority.key at the node',
-     '#/manual/authority-key'],
-    ['Run "shoal reload"', 'Reload the configuration', '#/settings/deeds'],
 
     // Accounts and notifications
     ['"shoal account list"', 'the Accounts card', '#/settings/accounts'],
     [', or run "shoal account remove" on the node\'s machine', ''],
-    ['in the settings and in "shoal status"', 'in Settings', '#/settings/notifications'],
 
     // The configuration, as a reload or a card reads it
     ['"shoal help config"', 'the manual', '#/manual/configuration'],
@@ -94,7 +58,7 @@ const REMEDIES = [
 ];
 
 // The longest phrase goes first, because it may contain another. A phrase is no part of a longer name.
-const PHRASES = new RegExp(`(${REMEDIES.map(([phrase]) => phrase).sort((a, b) => b.length - a.length)
+const PHRASES = new RegExp(`(?<!\\([^()]*)(${REMEDIES.map(([phrase]) => phrase).sort((a, b) => b.length - a.length)
     .map((phrase) => (/^\w/.test(phrase) ? '(?<![\\w./-])' : '') + phrase.replace(/[()]/g, '\\$&'))
     .join('|')})(?![\\w-])`);
 

@@ -3,6 +3,9 @@
 Every sentence in the sources of the node counts as a message that a page may show, unless it is
 known to go elsewhere. A configuration key, flag, command or file to delete in it needs a row in
 node/web/remedies.js, and each link into Settings needs its card or field.
+
+Banners do not use that table. Their messages give the remedy in words, and may add a key or command
+in parentheses.
 """
 
 import re
@@ -24,6 +27,18 @@ OTHER_READERS = (
     "node/config/config_table.c",
     "node/config/config_topic.c",
     "node/config/daemon_setting.c",
+)
+# Files that word banners.
+BANNERS = (
+    "node/view/view_problems",
+    "node/view/view_alerts.c",
+    "node/view/view_checklist.c",
+    "node/view/view_borrowing.c",
+    "node/view/view_proxy.c",
+    "node/api/documents/report_problems.c",
+    "node/io/daemon/",
+    "node/mining/clock.c",
+    "node/mining/swarm/swarm_",
 )
 # Texts in the arguments of these go to the log, or describe the API.
 OTHER_CALLS = re.compile(r"\b(?:log_\w+|LOG_\w+|COLUMN|CARD|TEXT|SWITCH)\(")
@@ -142,6 +157,10 @@ def check_messages(tree: Tree) -> Iterator[Finding]:
     for path, line, text in messages(tree):
         # An error about a value begins with its key, which is its subject and no remedy.
         rest = re.sub(r"^[a-z-]+(: | = .*\\n$)", "", text)
+        if path.startswith(BANNERS):
+            for found in remedy.findall(re.sub(r"\([^()]*\)", "", rest)):
+                yield Finding(path, line, f"a banner needs words, with ({found.strip()}) behind")
+            continue
         for phrase in phrases:
             if phrase not in rest:
                 continue
@@ -197,8 +216,10 @@ RULES = [
             sample('f("set upnp");', row="'set upnp', 'a', '#/settings/upnp'"),
             sample('f("other words");', row="'set upnp', 'a'"),
             sample("setText(a, sentence(problem.detail));", "node/web/a.js"),
+            sample('f("set upnp");', "node/view/view_problems.c"),
         ],
         accepted=[
+            sample('f("forward it (set upnp)");', "node/view/view_problems.c"),
             sample('f("set peer-listen");', row="'peer-listen', 'a', '#/settings/peer-listen'"),
             sample('f("peer-listen: no upnp, update shoal now"); g("peer-listen"); // set upnp'),
             sample('log_event(log, f(1), LOG_TEXT("a", "set upnp")); x = {.doc = "set upnp"};'),

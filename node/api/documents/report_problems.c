@@ -42,11 +42,10 @@ static bool visit_receivers(const struct report_sources *sources, enum api_role 
                             view_problem_visit *visit, void *context)
 {
     struct notify_failure failure;
-    struct view_problem problem = {
-        .kind = PROBLEM_RECEIVER,
-        .text = "A receiver of notifications fails.",
-        .advice = "Mining is not affected. Operators see the receiver and the reason in the "
-                  "settings and in \"shoal status\"."};
+    struct view_problem problem = {.kind = PROBLEM_RECEIVER,
+                                   .text = "A receiver of notifications fails.",
+                                   .advice = "Mining is not affected. Operators see the receiver "
+                                             "and the reason in Settings (\"shoal status\")."};
     if (sources->notify == NULL || !notify_find_failure(sources->notify, 0, &failure))
         return false;
     if (role >= API_OPERATOR) {

@@ -121,7 +121,8 @@ static void describe_search(struct cookie *cookie, char paths[][COOKIE_PATH_SIZE
         error_append(&cookie->error, "%s %.*s", i == 0 ? "" : ",", i == 0 ? 100 : 50, shown);
     }
     const char *key = local_config_key(cookie->params);
-    error_append(&cookie->error, "): set %s-cookie, or %s-user and %s-password", key, key, key);
+    error_append(&cookie->error, "): enter its login (set %s-cookie, or %s-user and %s-password)",
+                 key, key, key);
 }
 
 static void search(struct cookie *cookie)

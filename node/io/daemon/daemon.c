@@ -68,7 +68,7 @@ static void describe_refused(const struct daemon_client *client, struct error *e
               client->shown);
     if (params->daemon_site != NULL)
         error_append(error, "install it (%s) and ", params->daemon_site);
-    error_append(error, "start it%s%s, or set %s to its URL", with, option,
+    error_append(error, "start it%s%s, or enter its URL (set %s)", with, option,
                  local_config_key(params));
 }
 

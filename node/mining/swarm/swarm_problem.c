@@ -31,8 +31,9 @@ static void write_pool_advice(struct swarm *swarm)
     bool is_private = swarm->membership.is_private;
     hex_encode(swarm->membership.pool_id.bytes, POOL_ID_SHOWN, id);
     snprintf(swarm->other_pool_advice, sizeof(swarm->other_pool_advice),
-             "Copy the pool file from a running node instead of creating one: \"shoal pool check "
-             "FILE\" prints the pool id, which must be the same on all nodes and begins with %s "
+             "Use the invitation or pool file of a running node instead of creating one: the Peers "
+             "page (\"shoal pool check FILE\") shows the pool id, which must be the same on all "
+             "nodes and begins with %s "
              "here.%s%s",
              id, upgraded, is_private ? " Then compare the secret." : "");
     if (swarm->core->is_built_in) {
@@ -42,16 +43,17 @@ static void write_pool_advice(struct swarm *swarm)
                  knock_advice(swarm));
         return;
     }
-    snprintf(
-        swarm->no_peer_advice, sizeof(swarm->no_peer_advice),
-        "Compare the pool file: \"shoal pool check FILE\" prints the pool id, which "
-        "must be the same on all nodes and begins with %s here.%s%s Then check that the seeds "
-        "run, and that \"shoal dht\" there prints the same seed lines.%s Use --first-node only "
-        "on the first node of a new pool.",
-        id, upgraded,
-        is_private ? " Then compare the secret."
-                   : " A private pool also needs its secret, and this node has none.",
-        knock_advice(swarm));
+    snprintf(swarm->no_peer_advice, sizeof(swarm->no_peer_advice),
+             "Compare the pool file: the Peers page (\"shoal pool check FILE\") shows the pool id, "
+             "which "
+             "must be the same on all nodes and begins with %s here.%s%s Then check that the seeds "
+             "run, and that their Peers page (\"shoal dht\") has the same seed lines.%s Turn on "
+             "\"First node\" (--first-node) only "
+             "on the first node of a new pool.",
+             id, upgraded,
+             is_private ? " Then compare the secret."
+                        : " A private pool also needs its secret, and this node has none.",
+             knock_advice(swarm));
 }
 
 void swarm_problem_init(struct swarm *swarm)
@@ -61,8 +63,8 @@ void swarm_problem_init(struct swarm *swarm)
 }
 
 static const char lost_advice[] =
-    "Check the internet connection of this machine, and that the seeds run. \"shoal dht\" on "
-    "another node prints its seed line.";
+    "Check the internet connection of this machine, and that the seeds run. The Peers page "
+    "(\"shoal dht\") of another node shows its seed line.";
 
 struct swarm_progress swarm_progress_of(const struct sync_stats *sync)
 {
@@ -106,8 +108,8 @@ bool swarm_lacks_many_links(const struct swarm *swarm)
 
 static struct swarm_problem find_other_pool(const struct swarm *swarm)
 {
-    static const char built_in_advice[] =
-        "Use a seed that runs the same built-in pool: \"shoal status\" there names its pool.";
+    static const char built_in_advice[] = "Use a seed that runs the same built-in pool: its "
+                                          "dashboard (\"shoal status\") names its pool.";
     return (struct swarm_problem){
         .text = swarm->membership.is_private ? "the seed has another pool file or secret"
                                              : "the seed belongs to another pool",
@@ -132,7 +134,8 @@ static struct swarm_problem find_no_peer(const struct swarm *swarm,
     if (swarm->has_rendezvous)
         return (struct swarm_problem){
             .text = "the node searches for other nodes",
-            .advice = "This takes up to two minutes; \"shoal dht\" shows the progress.",
+            .advice =
+                "This takes up to two minutes; the Peers page (\"shoal dht\") shows the progress.",
             .stops_work = true};
     if (was_member)
         return (struct swarm_problem){
@@ -213,7 +216,8 @@ const char *swarm_last_resort(const struct swarm_problem *problem)
 {
     if (!problem->may_start_alone)
         return "";
-    return " If all other nodes of the pool are down, set first-node = 1 and restart this node: it "
+    return " If all other nodes of the pool are down, turn on \"First node\" (set first-node = 1) "
+           "and restart this node: it "
            "then continues its stored share-chain. If another node still mines, the pool splits, "
            "and the work of the weaker part may not be paid.";
 }
@@ -240,17 +244,18 @@ struct swarm_problem swarm_problem(const struct swarm *swarm)
     if (network_is_synced(swarm->network) && stats.sync.is_behind &&
         stats.sync.phase != SYNC_COMPARING)
         return (struct swarm_problem){.text = "the node is behind the pool",
-                                      .advice = "Mining continues while it fetches the chain of "
-                                                "its peers; \"shoal chain\" shows the "
-                                                "progress."};
+                                      .advice =
+                                          "Mining continues while it fetches the chain of "
+                                          "its peers; the Peers page (\"shoal chain\") shows the "
+                                          "progress."};
     if (network_is_synced(swarm->network))
         return find_alone(swarm);
     if (stats.sync.phase == SYNC_ALONE)
         return offer_start_alone(swarm, find_no_peer(swarm, &stats));
-    return (struct swarm_problem){
-        .text = "the node is syncing with the pool",
-        .advice = "Mining for the pool starts when it is done; \"shoal chain\" shows the progress.",
-        .stops_work = true};
+    return (struct swarm_problem){.text = "the node is syncing with the pool",
+                                  .advice = "Mining for the pool starts when it is done; the Peers "
+                                            "page (\"shoal chain\") shows the progress.",
+                                  .stops_work = true};
 }
 
 struct swarm_problem swarm_twin_problem(const struct swarm *swarm)

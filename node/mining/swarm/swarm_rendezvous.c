@@ -11,7 +11,7 @@ static const char *const public_hosts[] = {"dht.libtorrent.org:25401",
 
 #define PUBLIC_HOSTS_COUNT (sizeof(public_hosts) / sizeof(public_hosts[0]))
 
-#define OTHER_WAY "Or join through a node of the pool: \"shoal invite\" there prints an invitation."
+#define OTHER_WAY "Or join with the invitation (\"shoal invite\") of a node of the pool."
 
 bool swarm_wants_rendezvous(const struct config *config, const struct pool *pool)
 {
@@ -35,8 +35,8 @@ static void word_unreachable(struct swarm *swarm)
     if (inner == 0) {
         snprintf(text, sizeof(swarm->unreachable_text), "nodes found, none reachable: open a port");
         snprintf(advice, sizeof(swarm->unreachable_advice),
-                 "One node of the pool has to accept connections. Set peer-listen, and forward its "
-                 "port, TCP and UDP, on the router to this machine.");
+                 "One node of the pool has to accept connections. Set the peer port (peer-listen), "
+                 "and forward it, TCP and UDP, on the router to this machine.");
         return;
     }
     snprintf(text, sizeof(swarm->unreachable_text), "nodes found, none reachable: forward port %u",
@@ -132,11 +132,11 @@ static const char *no_dht_advice(const struct swarm *swarm)
     for (size_t i = 0; i < swarm->bootstrap_count; i++)
         failures += swarm->bootstrap[i].has_failed ? 1 : 0;
     if (swarm->udp_ipv4_count == 0)
-        return "Rendezvous in the mainline DHT needs IPv4: add an IPv4 address to "
-               "peer-listen. " OTHER_WAY;
+        return "Rendezvous in the mainline DHT needs IPv4: add an IPv4 address to the peer port "
+               "(peer-listen). " OTHER_WAY;
     if (swarm->bootstrap_count == 0)
-        return "Regtest and devchain have no bootstrap hosts: set rendezvous-node to a node of a "
-               "private mainline DHT. " OTHER_WAY;
+        return "Regtest and devchain have no bootstrap hosts: name a node of a private mainline "
+               "DHT (set rendezvous-node). " OTHER_WAY;
     if (failures == swarm->bootstrap_count && host_port_is_onion(swarm->bootstrap[0].name))
         return "The bootstrap host is not usable: " PROXY_ONION_BOOTSTRAP ".";
     if (failures == swarm->bootstrap_count)
@@ -150,9 +150,10 @@ static const char *none_found_advice(const struct swarm *swarm)
 {
     if (swarm->core->is_built_in)
         return "The mainline DHT answers, but no other node of this pool is announced there. The "
-               "node keeps searching, and nodes that start later find it. " OTHER_WAY;
+               "node keeps searching, and nodes that start later find it.";
     return "The mainline DHT answers, but no other node of this pool is announced there. The node "
-           "keeps searching. Check that the other nodes run with rendezvous = 1, the same pool "
+           "keeps searching. Check that the other nodes are findable without an open port "
+           "(rendezvous = 1), and have the same pool "
            "file and, in a private pool, the same secret. " OTHER_WAY;
 }
 

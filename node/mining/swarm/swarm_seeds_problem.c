@@ -1,6 +1,5 @@
 // Why the seeds bring no peer, and what to do about it.
 #include <stdio.h>
-#include "node/config/proxy_url.h"
 #include "node/mining/swarm/swarm_state.h"
 
 #define UDP_ADVICE                                                                                 \
@@ -27,7 +26,7 @@ struct cause {
 static const struct cause other_key = {
     "the seed has another key",
     BOTH("The seed was set up anew, or another node has its address. Ask its operator for a new "
-         "invitation, or for the seed line that \"shoal dht\" prints there.")};
+         "invitation, or for the seed line on its Peers page (\"shoal dht\").")};
 static const struct cause own = {
     "the seed has the identity of this node",
     BOTH("If the seed is this node, add another seed. Otherwise one node is a copy of the "
@@ -35,9 +34,9 @@ static const struct cause own = {
 static const struct cause unresolved = {
     "the host name of the seed is not found",
     BOTH("Check its spelling, and the DNS and internet connection of this machine.")};
-static const struct cause onion = {
-    "the seed has an onion address",
-    BOTH("Only Tor reaches it: " PROXY_ONION_REMEDY ". Or ask a member for another seed.")};
+static const struct cause onion = {"the seed has an onion address",
+                                   BOTH("Only Tor reaches it: use \"Hide the IP address (Tor)\" in "
+                                        "Settings (set proxy). Or ask a member for another seed.")};
 #define SILENT_TEXT "the seed does not answer"
 static const struct cause silent = {SILENT_TEXT, BOTH(UDP_ADVICE INTERNET_ADVICE)};
 static const struct cause silent_proxied = {SILENT_TEXT, BOTH(PROXY_ADVICE INTERNET_ADVICE)};

@@ -23,7 +23,8 @@
     "Mining continues: shares are credited if the node reconnects within an hour (15 minutes on "  \
     "Litecoin)."
 #define SWARM_COPY_ADVICE                                                                          \
-    "Stop one of the two, delete identity.key in its data directory, and start it again. All "     \
+    "At one of the two, restore a backup with an identity of its own (or stop it, and delete "     \
+    "identity.key in its data directory). All "                                                    \
     "credits stay valid."
 
 struct swarm_stream {
@@ -161,7 +162,7 @@ struct swarm {
     const struct header_node *best;
     struct hash256 topic_block;
     uint64_t blocks_arrived;
-    char other_pool_advice[400], no_peer_advice[700], silent_advice[SWARM_ADVICE_SIZE];
+    char other_pool_advice[450], no_peer_advice[700], silent_advice[SWARM_ADVICE_SIZE];
     char refusal_advice[SWARM_ADVICE_SIZE];
     char rule_change[64]; // the warning; empty: none
     // Loans, for the start of the engine

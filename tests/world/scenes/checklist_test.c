@@ -122,8 +122,8 @@ WORLD_TEST(lost_full_node_is_no_step_although_the_node_is_still_first)
 {
     struct scene scene = prepare_empty_pool(world);
     scene_start(&scene);
-    rig_submit(scene.rig, SHARE_BLOCK);
     stay_calm(scene.node, MINUTE);
+    rig_submit(scene.rig, SHARE_BLOCK);
     coin_daemon_set_headers(scene.daemon, 100);
     assert_lasts(scene.node, "daemon:loss ");
     // Like a full node that was found without a URL, and no longer answers.

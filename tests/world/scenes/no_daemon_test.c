@@ -125,7 +125,7 @@ WORLD_TEST(node_borrows_only_when_asked_and_names_the_remedy_without_a_lender)
     struct command_output output = shoal_try(owner.node, "status --check");
     assert_int_not_equal(output.status, 0);
     assert_contains(output.out, "no peer lends it a template");
-    assert_contains(text_at(status_of(&owner), "banner.advice"), "set daemon to its URL");
+    assert_contains(text_at(status_of(&owner), "banner.advice"), "enter its URL (set daemon)");
     assert_string_equal(text_at(status_of(&owner), "banner.level"), "error");
     assert_int_equal(client_get(owner.admin, "/healthz").status, 503);
     world_until(world, inbox_count(owner.hook, "no peer lends") == 1, 3 * MINUTE);
@@ -177,7 +177,7 @@ WORLD_TEST(owner_of_empty_blocks_is_told_of_the_fees_until_a_lender_is_trusted)
     assert_true(json_is_null(value_at(status_of(&owner), "borrowing.lender")));
     assert_string_equal(problems_of(&owner), "[\"borrowing\"]");
     assert_contains(shoal_run(owner.node, "status --check"), "mines empty devchain blocks");
-    assert_contains(text_at(status_of(&owner), "banner.advice"), "set daemon to its URL");
+    assert_contains(text_at(status_of(&owner), "banner.advice"), "enter its URL (set daemon)");
     assert_true(client_metric(owner.admin, "shoal_borrowing_source{source=\"empty\"}") == 1);
 
     trust(&owner, id_of(owner.scene.node));
