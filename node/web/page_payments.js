@@ -377,7 +377,9 @@ function makeList(id, name, context) {
 function makeUnconfirmed(context) {
     const card = makeCard('unconfirmed', 'Unconfirmed payments',
                           'Each is confirmed or disappears once your full node works.');
-    const place = makeTablePlace(card.body, 'Unconfirmed payments by block', paymentColumns);
+    // The state has the cause, so phones show it, too.
+    const place = makeTablePlace(card.body, 'Unconfirmed payments by block',
+                                 paymentColumns.map((column) => ({ ...column, isMinor: false })));
     /** @param {Known['payments']} payments */
     const show = (payments) => {
         const rows = (payments?.unconfirmed ?? []).map((each) => ({

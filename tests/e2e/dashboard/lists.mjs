@@ -163,7 +163,7 @@ async function judgeSpans(watched) {
     await page.locator('#hashrate .chart-line').waitFor(DRAWN);
     checkEqual('the chart’s address of earlier releases still leads to it',
                await watched.text('#hashrate [aria-current]'), 'Day');
-    for (const [label, span] of [['Week', 'week'], ['Payout window', 'window']]) {
+    for (const [label, span] of [['Week', 'week'], ['PPLNS window', 'window']]) {
         await page.locator('#hashrate').getByRole('link', { name: label, exact: true }).click();
         await watched.until(`the ${span}`, () =>
             watched.bytes.has(`/api/v1/hashrate?span=${span}`));
