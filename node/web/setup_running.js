@@ -4,6 +4,7 @@ import { alarmsOf, coinNoticesOf, showBanners } from './banners.js';
 import { fillConnect, makeConnect } from './connect.js';
 import { BASE_HEADER, byId, make, rebuild } from './dom.js';
 import { makeInvitation } from './invitation.js';
+import { makeFold } from './parts.js';
 import { showScreen } from './setup_screens.js';
 import { setCoins } from './units.js';
 
@@ -33,11 +34,14 @@ function stepsOf(status, isLate) {
         return [isLate ? ['bad', 'The node does not answer. On its machine, “sudo shoal status” ' +
             'shows the reason'] :
             ['idle', 'Waiting for the node to start']];
-    if (status.stratum.is_paused)
-        return [['ok', 'The node runs'], ['idle', 'Miners cannot connect yet']];
     /** @type {[Tone, string][]} */
-    const solo = status.job?.is_alone ? [['idle', status.job.explanation]] : [];
-    return [['ok', 'The node runs'], ['ok', 'Miners can connect'], ...solo];
+    const next = status.checklist.filter(({ code, state }) => code === 'install' && state !== 'done')
+        .map(({ title }) => ['idle', `Next, in the dashboard: ${title}`]);
+    if (status.job?.is_alone)
+        next.push(['idle', 'They mine solo until the node has synced with another one']);
+    return [['ok', 'The node runs'],
+            status.stratum.is_paused ? ['idle', 'Miners cannot connect yet'] : ['ok', 'Miners can connect'],
+            ...next];
 }
 
 /** @param {Api['Status'] | null} status @param {boolean} isLate */
@@ -68,7 +72,7 @@ function showMoved(address) {
  */
 export async function showRunning({ account, isFounder = false, device, moved = null }) {
     const connect = makeConnect(device);
-    const invitation = makeInvitation();
+    const invitation = makeInvitation(makeFold);
     byId('answers').remove();
     byId('code-form').remove();
     showScreen('running');
@@ -77,7 +81,7 @@ export async function showRunning({ account, isFounder = false, device, moved = 
         return;
     }
     invitation.card.hidden = true;
-    byId('running').append(connect.card, invitation.card);
+    byId('to-dashboard').before(connect.card, invitation.card);
     showSteps(null, false);
     // This address now serves the dashboard, so links to its pages change only the hash.
     addEventListener('hashchange', () => location.reload());
