@@ -15,6 +15,7 @@
 #include "node/config/daemon_setting.h"
 #include "node/config/invitation_text.h"
 #include "node/base/text/text.h"
+#include "node/base/text/typed_price.h"
 
 #define VARIABLE_PREFIX "SHOAL_"
 #define COOKIE_USER     "__cookie__:"
@@ -55,6 +56,17 @@ void config_reader_warn(struct config_reader *reader, const char *format, ...)
     warnings->count++;
 }
 
+// The currency of a price, as in $85, is the default of the key currency.
+static void take_currency(struct config *config, const char *price)
+{
+    char currency[TYPED_CURRENCY_SIZE];
+    if (config->given[config_row_index(config_row_find("currency"))] != CONFIG_LAYER_DEFAULT ||
+        !typed_price_currency(text_span_of(price), currency))
+        return;
+    memset(config->currency, 0, sizeof(config->currency)); // values are compared as bytes
+    snprintf(config->currency, sizeof(config->currency), "%s", currency);
+}
+
 static bool set_row(struct config_reader *reader, const struct config_row *row, const char *value,
                     const char *where)
 {
@@ -69,8 +81,11 @@ static bool set_row(struct config_reader *reader, const struct config_row *row, 
                            row->name, where, row->range);
         return true;
     }
-    if (config_row_set(row, value, reader->config, &wrong))
+    if (config_row_set(row, value, reader->config, &wrong)) {
+        if (row->is_price)
+            take_currency(reader->config, value);
         return true;
+    }
     if (config_row_is_ambiguous(row, value)) {
         // No release has started with such a comma (check_numbers).
         if (strchr(value, ',') != NULL)
@@ -579,7 +594,8 @@ void config_write_setup(const struct config *config, struct buffer *out)
     const struct config_row *row;
     for (size_t i = 0; (row = row_in_file(i)) != NULL; i++) {
         bool is_set = config->given[config_row_index(row)] != CONFIG_LAYER_DEFAULT ||
-                      (row->kind == CONFIG_PROXY && config_proxy_is_from_copy(config));
+                      (row->kind == CONFIG_PROXY && config_proxy_is_from_copy(config)) ||
+                      (strcmp(row->name, "currency") == 0 && config->currency[0] != '\0');
         bool is_written = is_set && !row->is_program;
         for (size_t j = 0; j < sizeof(elsewhere) / sizeof(elsewhere[0]); j++)
             is_written = is_written && strcmp(row->name, elsewhere[j]) != 0;

@@ -15,7 +15,7 @@ const columns = [
 export function makePublicNodes() {
     const { card, body, lead } = makeCard('public-nodes', 'Public nodes');
     const place = makeTablePlace(body, 'Nodes that serve the miners of others', columns);
-    const risk = make('p', { class: 'after' }, 'Such a node could keep your work for itself. To ' +
+    const risk = make('p', { class: 'after' }, 'Such a node could credit your work to itself. To ' +
         'check, look up your address under ', make('a', { href: '#/miners' }, 'Workers'),
     ' at another node: after some hours it must show about your hashrate.');
     body.append(risk);

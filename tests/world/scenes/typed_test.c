@@ -75,6 +75,29 @@ static void check_key(const struct places *places, const struct key *key, const 
     check_settings(places, key, value);
 }
 
+WORLD_TEST(price_names_the_currency_unless_that_is_set)
+{
+    struct places places = begin(world);
+    struct shoal *node = places.scene.node;
+    assert_contains(shoal_run(node, "config --coin-price $85"), "currency = $\n");
+    assert_contains(shoal_run(node, "config --power-price 0,3" GAP "eur"), "currency = EUR\n");
+    assert_contains(shoal_run(node, "config --currency CAD --coin-price $85"), "currency = CAD\n");
+    static const char *const cases[][3] = {
+        {"{'coin_price':'$85','currency':''}", "is_saved", "$"},
+        {"{'coin_price':'86'}", "is_saved", "$"},
+        {"{'coin_price':'$85','currency':'CAD'}", "is_saved", "CAD"},
+        {"{'coin_price':'$85','currency':'€'}", "is in $, but the currency is", "CAD"},
+        {"{'coin_price':'80 €'}", "is_saved", "EUR"},
+    };
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        assert_contains(client_post(places.admin, "settings/prices", cases[i][0]).text,
+                        cases[i][1]);
+        world_advance(world, 10 * SECOND);
+        assert_string_equal(text_at(client_read(places.admin, "status"), "prices.currency"),
+                            cases[i][2]);
+    }
+}
+
 WORLD_TEST(prices_are_read_alike_everywhere)
 {
     static const struct key key = {"coin-price", "SHOAL_COIN_PRICE", "prices", "coin_price"};
