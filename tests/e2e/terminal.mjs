@@ -49,6 +49,7 @@ async function judgeViews(top, user) {
           [/^pool +terminal-pool on devchain/, /^share-chain +link \d+/, /^miners +\d+ connected/,
            /^full nodes +1 of 1 ready/].every((pattern) => sees(overview, pattern)),
           overview.lines.join('\n'));
+    check('it begins with the verdict', /^Working: /.test(overview.lines[2]), overview.lines[2]);
     check('it fills 24 lines of 80 columns', overview.lines.length === 24 &&
           overview.lines[0] !== '' && /q quit/.test(overview.lines[23]), overview.lines.join('\n'));
     check('the terminal is in its second screen, without a cursor',

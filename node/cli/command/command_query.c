@@ -296,8 +296,13 @@ static bool find_subject(const struct command_line *line, struct node_client *cl
     if (!command_worker_read(client, typed, worker, error))
         return false;
     // This list shows all workers of a name, so that the operator can choose among them.
-    return (strcmp(name, "workers") == 0 && worker->address[0] == '\0') ||
-           command_worker_choose(client, COMMAND_WORKER_CONNECTED, worker, error);
+    bool is_workers = strcmp(name, "workers") == 0;
+    if (worker->name[0] == '\0' || (is_workers && worker->address[0] == '\0'))
+        return true;
+    if (!command_worker_choose(client, COMMAND_WORKER_CONNECTED, worker, error))
+        return false;
+    return is_workers || worker->is_connected ||
+           error_set(error, "\"%s\" is not connected", worker->name);
 }
 
 static int print_subject(const struct command_line *line, struct node_client *client,

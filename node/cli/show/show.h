@@ -26,8 +26,8 @@ struct show_coins {
 struct show_coins show_coins(struct json_value status);
 
 // False if the document is unknown or has no text form. The name "overview" shows the document
-// "status" without ids, URLs and storage, for small screens. The names "refused", "reachability"
-// and "sync" show parts of "miners", "dht" and "chain".
+// "status" without verdict, version, ids, URLs and storage, for small screens. The names "refused",
+// "reachability" and "sync" show parts of "miners", "dht" and "chain".
 bool show_document(const char *name, struct json_value document, struct show_out *out);
 
 // The lists of some documents as sortable tables, in the document's order.

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/api/documents/report_table.h"
+#include "node/base/memory.h"
 #include "node/base/text/text.h"
 #include "node/base/text/units.h"
 
@@ -238,13 +239,18 @@ bool show_has_mode(struct json_value array)
     return json_exists(v);
 }
 
+static const char *const colours[] = {[SHOW_PLAIN] = "",
+                                      [SHOW_GOOD] = "\x1b[32m",
+                                      [SHOW_WARNING] = "\x1b[33m",
+                                      [SHOW_BAD] = "\x1b[31m"};
+
 // Writes the label and the text, wrapped to the width of the terminal.
 static void write_labelled(struct show_out *out, const char *label, const char *colour,
                            const char *text)
 {
     struct buffer safe, lines;
-    buffer_init(&safe, LINE_SIZE_MAX * 4);
-    buffer_init(&lines, LINE_SIZE_MAX * 8);
+    buffer_init(&safe, SIZE_MAX);
+    buffer_init(&lines, SIZE_MAX);
     text_write_safe(&safe, text);
     write_u8(&safe, '\0');
     size_t width = out->width > 2 * LABEL_WIDTH ? out->width : LINE_SIZE_MAX;
@@ -283,7 +289,43 @@ void show_problem_of(struct show_out *out, const char *label, const char *words,
     if (!json_to_text(json_get(object, name), text, sizeof(text)) || text[0] == '\0')
         return;
     snprintf(line, sizeof(line), "%s%s", words, text);
-    write_labelled(out, label, "\x1b[31m", line);
+    write_labelled(out, label, colours[SHOW_WARNING], line);
+}
+
+void show_text_of(struct show_out *out, const char *label, enum show_tone tone,
+                  struct json_value object, const char *name)
+{
+    struct json_value member = json_get(object, name);
+    const char *raw;
+    size_t size;
+    if (!json_is_text(member))
+        return;
+    json_raw(member, &raw, &size);
+    char *text = memory_new(size + 1, 1);
+    if (size > 0 && json_to_text(member, text, size + 1))
+        write_labelled(out, label, colours[tone], text);
+    free(text);
+}
+
+void show_headline(struct show_out *out, enum show_tone tone, const char *format, ...)
+{
+    char text[LINE_SIZE_MAX];
+    struct buffer safe, lines;
+    va_list args;
+    va_start(args, format);
+    vsnprintf(text, sizeof(text), format, args);
+    va_end(args);
+    buffer_init(&safe, SIZE_MAX);
+    buffer_init(&lines, SIZE_MAX);
+    text_write_safe(&safe, text);
+    write_u8(&safe, '\0');
+    text_wrap(&lines, (const char *)safe.data, 0, out->width > 0 ? out->width : LINE_SIZE_MAX);
+    if (out->has_colours)
+        write_format(out->text, "\x1b[1m%s", colours[tone]);
+    write_bytes(out->text, lines.data, lines.size - 1);
+    write_text(out->text, out->has_colours ? "\x1b[m\n" : "\n");
+    buffer_clear(&safe);
+    buffer_clear(&lines);
 }
 
 void show_table(struct show_out *out, struct text_table *table, const char *empty)

@@ -70,10 +70,17 @@ bool show_has_mode(struct json_value array);
 // Writes "label   text", escaped for terminals and wrapped to their width.
 void show_line(struct show_out *out, const char *label, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
-// Writes `words` and the member as a problem, in red if there are colours. Nothing if the member is
-// missing.
+// Writes `words` and the member as a problem, in yellow if there are colours. Nothing if the member
+// is missing.
 void show_problem_of(struct show_out *out, const char *label, const char *words,
                      struct json_value object, const char *name);
+enum show_tone { SHOW_PLAIN, SHOW_GOOD, SHOW_WARNING, SHOW_BAD };
+// Writes a member of any length in the colour of the tone. Nothing if it is missing or empty.
+void show_text_of(struct show_out *out, const char *label, enum show_tone tone,
+                  struct json_value object, const char *name);
+// Writes a bold line without a label.
+void show_headline(struct show_out *out, enum show_tone tone, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
 // Writes the table, or the text `empty` (may be NULL) if it has no rows, and frees it.
 void show_table(struct show_out *out, struct text_table *table, const char *empty);
 
@@ -82,7 +89,11 @@ void show_table(struct show_out *out, struct text_table *table, const char *empt
 void show_more(struct show_out *out, struct json_value document, const char *name,
                const char *which);
 
-// In show_status.c. The overview is the first part of the status, for `shoal top`.
+// In show_verdict.c: the verdict, alerts and checklist of the document "status".
+void show_verdict(struct json_value status, struct show_out *out);
+// Whether show_verdict shows the problem with this code.
+bool show_has_alert(struct json_value status, const char *code);
+// In show_status.c. The overview is the part after the verdict, shortened for `shoal top`.
 void show_status(struct json_value document, struct show_out *out);
 void show_overview(struct json_value document, struct show_out *out);
 // In show_network.c.

@@ -1,4 +1,4 @@
-// The document "status" as text for terminals: problems, miners and earnings come first.
+// The document "status" as text for terminals: after the verdict, miners and earnings come first.
 #include <inttypes.h>
 #include <math.h>
 #include <stdio.h>
@@ -7,55 +7,6 @@
 #include "node/cli/show/show_parts.h"
 #include "node/base/text/calendar.h"
 #include "node/base/text/units.h"
-
-// The most important problem of the node.
-static void show_banner(struct json_value document, struct show_out *out)
-{
-    struct json_value banner = json_get(document, "banner");
-    struct show_text level = show_get_text(banner, "level");
-    show_problem_of(out, level.value, "", banner, "text");
-    show_problem_of(out, "", "", banner, "advice");
-}
-
-// No other problem may hide these. The banner may have shown one of them.
-static void show_problems(struct json_value document, const char *list, struct show_out *out)
-{
-    struct show_text shown = show_get_text(json_get(document, "banner"), "code");
-    struct json_value problem = json_first(json_get(document, list));
-    for (; json_exists(problem); problem = json_next(problem)) {
-        if (json_text_equals(json_get(problem, "code"), shown.value))
-            continue;
-        show_problem_of(out, show_get_text(problem, "level").value, "", problem, "text");
-        show_problem_of(out, "", "", problem, "advice");
-    }
-}
-
-// No other problem may hide that the node borrows, or finds no lender. The member's name is also
-// the code of the first of these problems.
-static void show_borrowing(struct json_value document, const char *name, const char *seeking_code,
-                           struct show_out *out)
-{
-    struct json_value borrowing = json_get(document, name);
-    struct json_value shown = json_get(json_get(document, "banner"), "code");
-    if (json_text_equals(shown, name) || json_text_equals(shown, seeking_code))
-        return;
-    show_problem_of(out, "warning", "", borrowing, "text");
-    show_problem_of(out, "", "", borrowing, "advice");
-}
-
-// The banner shows the first failing receiver, unless the node has a worse problem.
-static void show_receivers(struct json_value document, struct show_out *out)
-{
-    struct json_value failure =
-        json_first(json_get(json_get(document, "notifications"), "failures"));
-    if (json_exists(failure) &&
-        json_text_equals(json_get(json_get(document, "banner"), "code"), "notify"))
-        failure = json_next(failure);
-    for (; json_exists(failure); failure = json_next(failure)) {
-        show_problem_of(out, "warning", "", failure, "text");
-        show_problem_of(out, "", "", failure, "advice");
-    }
-}
 
 // A small miner may take days to meet a pool's difficulty. Earlier releases do not report that.
 static void show_unanswered_pool(struct json_value pool, struct show_out *out)
@@ -126,8 +77,10 @@ static double hashrate_here(struct json_value stratum)
 static void show_miners_summary(struct json_value document, struct show_out *out)
 {
     struct json_value stratum = json_get(document, "stratum");
-    if (show_get_bool(stratum, "is_paused") &&
-        !show_get_bool(json_get(document, "banner"), "is_pause_cause"))
+    // The line "work" has the reason, except in earlier releases.
+    bool is_explained = json_is_text(json_get(json_get(document, "choice"), "reason")) ||
+                        show_get_bool(json_get(document, "banner"), "is_pause_cause");
+    if (show_get_bool(stratum, "is_paused") && !is_explained)
         show_problem_of(out, "miners", "not served: ", stratum, "pause_reason");
     show_fall_back(json_get(document, "upstream"), out);
     int64_t connected = show_get_number(stratum, "sessions"),
@@ -244,7 +197,7 @@ static void show_blocks_summary(struct json_value document, struct show_out *out
         if (!show_if_stale(job, "mining", out))
             show_line(out, "mining", "block %" PRId64 ", %s, %s for the next link",
                       show_get_number(job, "height"), show_get_amount(job, "value_sats", out).value,
-                      show_get_count(job, "grains", "grain").value);
+                      show_get_count(job, "grains", "share").value);
         show_line(out, "", "%s", show_get_text(job, "explanation").value);
         show_aux_job(document, out);
     } else {
@@ -302,12 +255,11 @@ static void show_daemons_summary(struct json_value document, struct show_out *ou
     snprintf(before, sizeof(before), "%s: ", out->aux_name);
     if (json_is_object(aux))
         show_daemon_in_use(aux, "", before, out);
-    struct json_value banner = json_get(json_get(document, "banner"), "code");
-    if (!json_text_equals(banner, "daemon_version"))
+    if (!show_has_alert(document, "daemon_version"))
         show_problem_of(out, "", "", own, "warning");
-    if (!json_text_equals(banner, "template_size"))
+    if (!show_has_alert(document, "template_size"))
         show_problem_of(out, "", "", own, "template_size");
-    if (!json_text_equals(banner, "daemon_warning"))
+    if (!show_has_alert(document, "daemon_warning"))
         show_problem_of(out, "", "", own, "notice");
 }
 
@@ -316,7 +268,8 @@ static void show_self_check(struct json_value document, const char *name, const 
                             struct show_out *out)
 {
     struct json_value check = json_get(document, name), state = json_get(check, "state");
-    struct show_text program = show_get_text(check, "program");
+    struct show_text program =
+        show_get_text(check, json_is_text(json_get(check, "product")) ? "product" : "program");
     struct show_text reason = show_get_text(check, "reason");
     struct show_text ago = show_get_ago(check, "checked_at", show_get_number(document, "now"));
     if (json_text_equals(state, "not_yet") && json_is_text(json_get(check, "reason")))
@@ -357,8 +310,8 @@ static void show_nodes(struct json_value document, struct show_out *out)
               : strcmp(sync.value, "done") == 0    ? "synced with the pool"
                                                    : sync.value);
     if (!is_explained)
-        show_problem_of(out, "", "", network, "problem");
-    if (!json_text_equals(code, "rule_change"))
+        show_text_of(out, "", SHOW_PLAIN, network, "problem");
+    if (!show_has_alert(document, "rule_change"))
         show_problem_of(out, "", "", network, "rule_change");
 }
 
@@ -390,33 +343,27 @@ static void show_program(struct json_value document, struct show_out *out)
 static void show_pool(struct json_value document, struct show_out *out)
 {
     struct json_value pool = json_get(document, "pool"), tip = json_get(document, "tip");
+    int64_t shares = show_get_number(tip, "grains") + 1; // a link is a share itself
     bool has_rate = show_get_double(document, "pool_hashrate") > 0;
     show_line(out, "pool", "%s on %s (%s), hashrate %s", show_get_text(pool, "name").value,
               show_get_text(pool, "chain").value, show_get_text(pool, "algorithm").value,
               has_rate ? show_get_hashrate(document, "pool_hashrate").value : "not known yet");
-    show_line(out, "share-chain", "link %" PRId64 ", %s, with %s; after block %" PRId64,
+    show_line(out, "share-chain",
+              "link %" PRId64 ", %s, with %" PRId64 " share%s; after block %" PRId64,
               show_get_number(tip, "height"),
-              show_get_link_age(tip, show_get_number(document, "now")).value,
-              show_get_count(tip, "grains", "grain").value, show_get_number(tip, "block_height"));
-    show_program(document, out);
+              show_get_link_age(tip, show_get_number(document, "now")).value, shares,
+              shares == 1 ? "" : "s", show_get_number(tip, "block_height"));
 }
 
 void show_overview(struct json_value document, struct show_out *out)
 {
-    show_banner(document, out);
-    show_problems(document, "block_problems", out);
-    show_problems(document, "device_problems", out);
-    show_borrowing(document, "borrowing", "no_lender", out);
-    show_borrowing(document, "aux_borrowing", "aux_no_lender", out);
-    show_receivers(document, out);
     show_miners_summary(document, out);
     show_earnings(document, out);
     show_blocks_summary(document, out);
-    show_problem_of(out, "work", "", json_get(document, "choice"), "reason");
+    show_text_of(out, "work", SHOW_PLAIN, json_get(document, "choice"), "reason");
     show_daemons_summary(document, out);
     show_lender(json_get(document, "borrowing"), "templates", out);
     show_lender(json_get(document, "aux_borrowing"), out->aux_name, out);
-    show_lending(json_get(document, "lending"), out);
     if (!json_is_text(json_get(json_get(document, "borrowing"), "text")))
         show_self_check(document, "self_check", "self-check", out);
     show_self_check(document, "aux_self_check", "", out);
@@ -479,7 +426,11 @@ static void show_storage(struct json_value document, struct show_out *out)
 
 void show_status(struct json_value document, struct show_out *out)
 {
+    show_verdict(document, out);
+    write_text(out->text, "\n");
     show_overview(document, out);
+    show_lending(json_get(document, "lending"), out);
+    show_program(document, out);
     if (json_is_text(json_get(document, "dashboard_url")))
         show_line(out, "dashboard", "%s", show_get_text(document, "dashboard_url").value);
     show_urls(document, out);

@@ -9,11 +9,12 @@
 #include "node/base/text/text.h"
 #include "node/base/text/units.h"
 
-#define ROWS_MAX     400
-#define COLUMNS_MAX  500
-#define FRAME_MAX    (8u << 20)
-#define DOCUMENT_MAX (32u << 20)
-#define TOKENS_MAX   4000000
+#define ROWS_MAX       400
+#define COLUMNS_MAX    500
+#define FRAME_MAX      (8u << 20)
+#define DOCUMENT_MAX   (32u << 20)
+#define TOKENS_MAX     4000000
+#define MINER_ROWS_MIN 3 // an empty line, the headings and one miner
 
 static const char *const document_names[DOCUMENTS_COUNT] = {
     [STATUS] = "status", [MINERS] = "miners",   [PEERS] = "peers",
@@ -247,10 +248,18 @@ static void add_overview(struct drawing *drawing)
     struct show_out out = {
         .text = &text, .width = drawing->top->columns, .has_colours = drawing->top->has_colours};
     buffer_init(&text, FRAME_MAX);
+    if (json_is_object(root_of(drawing->top, STATUS)) && !error_is_set(&drawing->top->problem))
+        show_verdict(root_of(drawing->top, STATUS), &out); // an old one could say that all is well
+    add_lines(drawing, &text, 0);
+    buffer_reset(&text);
+    // The details yield to the first rows of the miners' table; the verdict does not.
+    size_t reserved = drawing->rows_left < MINER_ROWS_MIN ? 0 : MINER_ROWS_MIN;
+    drawing->rows_left -= reserved;
     add_rates(drawing);
     if (json_is_object(root_of(drawing->top, STATUS)))
         show_document("overview", root_of(drawing->top, STATUS), &out);
     add_lines(drawing, &text, 0);
+    drawing->rows_left += reserved;
     buffer_clear(&text);
 }
 

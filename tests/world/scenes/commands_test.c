@@ -159,6 +159,7 @@ WORLD_TEST(ambiguous_name_is_refused_with_the_choices)
     assert_contains(shoal_run(scene.node, "workers axe"), "\nAxe ");
     assert_disconnects(scene.node, "Axe", capital);
     assert_refused(shoal_try(scene.node, "disconnect Axe"), "is not connected");
+    assert_refused(shoal_try(scene.node, "miners Axe"), "is not connected");
     assert_disconnects(scene.node, rig_user(ben), ben);
     assert_disconnects(scene.node, "axe", eve); // the only one that is left
     assert_refused(shoal_try(scene.node, "forget axe"), "several workers");

@@ -27,7 +27,7 @@ static void question_without_a_node_says_where_it_was_asked(void **state)
         assert_fails(&what, EXIT_UNREACHED, "check that \"shoal node\" runs");
         what.argv = ARGV("--dat", "/x");
         assert_fails(&what, EXIT_MISUSED, "did you mean --data?");
-        what.argv = ARGV("all");
+        what.argv = strcmp(names[i], "miners") == 0 ? ARGV("rig1", "all") : ARGV("all");
         assert_fails(&what, EXIT_MISUSED, "unexpected argument \"all\"");
     }
     struct run block = {"block", ARGV("--json")};

@@ -144,9 +144,9 @@ static void status_is_said_in_words(void **state)
     (void)state;
     // The time of a link is its miner's, whose clock may be ahead.
     assert_shows("status", "{\"now\":100,\"tip\":{\"height\":7,\"time\":102,\"grains\":1}}",
-                 "share-chain  link 7, 0 s ago, with 1 grain;");
+                 "share-chain  link 7, 0 s ago, with 2 shares;");
     assert_shows("status", "{\"job\":{\"height\":7,\"value_sats\":\"1\",\"grains\":2}}",
-                 "2 grains for the next link");
+                 "2 shares for the next link");
     assert_shows("status", "{\"stratum\":{\"ports\":[3333,3334],\"authority_key\":\"9a\"}}",
                  "stratum2+tcp://HOST:3333/9a\n");
     assert_shows("status", "{\"stratum\":{\"ports\":[3333],\"host\":\"2001:db8::1\",\"port\":7}}",
@@ -182,7 +182,8 @@ static void status_begins_with_problems_miners_and_earnings(void **state)
         "\"stratum\":{\"sessions\":2,\"sessions_authorized\":2,\"hashrate_1m\":3e12,"
         "\"hashrate_10m\":2e12},"
         "\"job\":{\"expected_s\":86400},\"income\":{\"hashrate\":1e12,\"sats_per_day\":45.5}}";
-    static const char begin[] = "error        No full node is ready.\n"
+    static const char begin[] = "Problem: The node needs attention.\n"
+                                "error        No full node is ready.\n\n"
                                 "miners       2 connected, 2 mining, 3.00 TH/s (10 min 2.00 TH/s)\n"
                                 "earnings     0.00000091 BTC a day for 2.00 TH/s, on average\n";
     struct shown shown;
@@ -494,9 +495,10 @@ static void what_is_wrong_comes_first_and_in_red(void **state)
                                    "full.\",\"advice\":\"Make room.\"}}";
     struct shown shown;
     assert_true(show("status", document, 80, true, &shown));
-    assert_memory_equal(shown.text, "\x1b[1merror       \x1b[m \x1b[31mThe disk is full.\x1b[m\n",
-                        strlen("\x1b[1merror       \x1b[m \x1b[31mThe disk is full.\x1b[m\n"));
-    assert_non_null(strstr(shown.text, "\x1b[31mMake room.\x1b[m"));
+    static const char begin[] = "\x1b[1m\x1b[31mProblem: The node needs attention.\x1b[m\n"
+                                "\x1b[1merror       \x1b[m \x1b[31mThe disk is full.\x1b[m\n"
+                                "             Make room.\n";
+    assert_memory_equal(shown.text, begin, strlen(begin));
     assert_shows("status", document, "error        The disk is full.\n             Make room.\n");
 }
 
@@ -504,15 +506,46 @@ static void what_is_wrong_comes_first_and_in_red(void **state)
 static void long_advice_is_shown_whole(void **state)
 {
     (void)state;
-    char document[512];
-    snprintf(document, sizeof(document), "{\"banner\":{\"text\":\"No.\",\"advice\":\"%0380d!\"}}",
+    char document[2048];
+    snprintf(document, sizeof(document), "{\"banner\":{\"text\":\"No.\",\"advice\":\"%01500d!\"}}",
              0);
     assert_shows("status", document, "0!\n");
+}
+
+static void status_begins_with_a_verdict_and_only_a_loss_is_red(void **state)
+{
+    (void)state;
+    static const char *const cases[][2] = {
+        {"{\"alerts\":[],\"stratum\":{\"sessions_authorized\":2}}",
+         "Working: 2 miners are mining.\n\n"},
+        {"{\"alerts\":[]}", "Ready: Connect your miner.\n"},
+        {"{\"alerts\":[],\"stratum\":{\"sessions_authorized\":1,\"workers_silent\":1}}",
+         "Warning: 1 worker is not mining"},
+        {"{\"alerts\":[{\"code\":\"starting\",\"severity\":\"info\"}]}", "Starting: "},
+        {"{\"alerts\":[{\"severity\":\"loss\",\"title\":\"A\",\"text\":\"B.\",\"advice\":\"C.\"},"
+         "{\"severity\":\"warning\",\"text\":\"D.\"}]}",
+         "Problem: A.\nerror        B.\n             C.\nwarning      D.\n\n"},
+        {"{\"alerts\":[],\"banner\":{\"level\":\"error\",\"text\":\"Alone.\"},\"checklist\":["
+         "{\"state\":\"done\",\"title\":\"A\"},{\"state\":\"active\",\"title\":\"B\",\"percent\":"
+         "40}]}",
+         "Getting started: A.\nsteps    [x] A\n         [>] B: 40 %\n\n"},
+        {"{\"banner\":{\"level\":\"error\",\"text\":\"Old.\"}}",
+         "Problem: The node needs attention.\nerror        Old.\n"},
+    };
+    struct shown shown;
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        assert_true(show("status", cases[i][0], 80, false, &shown));
+        assert_memory_equal(shown.text, cases[i][1], strlen(cases[i][1]));
+        assert_true(show("status", cases[i][0], 80, true, &shown));
+        assert_int_equal(strstr(shown.text, "\x1b[31m") != NULL,
+                         strstr(cases[i][1], "Problem") != NULL);
+    }
 }
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(status_begins_with_a_verdict_and_only_a_loss_is_red),
         cmocka_unit_test(documents_for_programs_are_not_shown),
         cmocka_unit_test(long_advice_is_shown_whole),
         cmocka_unit_test(whatever_a_document_holds_it_can_be_shown),

@@ -85,6 +85,20 @@ static void overview_leaves_room_for_miners_on_a_small_terminal(void **state)
     assert_order(drawn(top), (const char *const[4]){"ben", "dee", "ana", "c?y"});
 }
 
+static void verdict_and_a_miner_stay_visible_and_an_old_verdict_is_hidden(void **state)
+{
+    struct top *top = *state;
+    static const char status[] = "{\"alerts\":[],\"stratum\":{\"sessions_authorized\":4}}";
+    top_set_document(top, "status", status, strlen(status));
+    top_resize(top, 80, 9);
+    const char *text = drawn(top);
+    assert_non_null(strstr(text, "Working: 4 miners"));
+    assert_non_null(strstr(text, "ben"));
+    top_set_problem(top, "no node answers");
+    top_resize(top, 80, 24);
+    assert_null(strstr(drawn(top), "Working"));
+}
+
 static void line_with_a_long_label_fits_into_80_columns(void **state)
 {
     struct top *top = *state;
@@ -342,6 +356,8 @@ static void any_size_and_any_document_can_be_drawn(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test_setup_teardown(
+            verdict_and_a_miner_stay_visible_and_an_old_verdict_is_hidden, set_up, tear_down),
         cmocka_unit_test_setup_teardown(overview_shows_pool_and_miners, set_up, tear_down),
         cmocka_unit_test_setup_teardown(overview_leaves_room_for_miners_on_a_small_terminal, set_up,
                                         tear_down),
