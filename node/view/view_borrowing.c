@@ -139,7 +139,7 @@ static void advise_loan(const struct view *view, const struct borrow_status *sta
     const struct config *config = view->config;
     if (status->lack == BORROW_LACKS_CONNECTION)
         error_append(advice, " To borrow, check that your lender runs and can be reached, and "
-                             "compare its node id.");
+                             "compare the node id that you entered (lender).");
     else if (status->lack == BORROW_LACKS_NEW_BLOCK)
         error_append(advice,
                      " If the coin has newer blocks, a lender's full node is behind; tell its "

@@ -11,10 +11,10 @@ static bool has_reached(const struct view *view, enum first first)
     return firsts_has(&view->mining->firsts, first);
 }
 
-enum search { SEARCH_RUNS, SEARCH_POOL_IS_EMPTY, SEARCH_FOUND, SEARCH_FAILS };
+enum peer_search { SEARCH_RUNS, SEARCH_POOL_IS_EMPTY, SEARCH_FOUND, SEARCH_FAILS };
 
 // Only a built-in pool can be empty: any other one has its founder.
-static enum search search_of(const struct view *view)
+static enum peer_search search_of(const struct view *view)
 {
     struct view_network network;
     struct view_discovery discovery;
@@ -63,14 +63,14 @@ bool view_checklist_explains(const struct view *view, const struct view_problem 
     return kind == PROBLEM_HEADERS || kind == PROBLEM_UPSTREAM || kind == PROBLEM_SOLO;
 }
 
-static void set(struct view_step *step, const char *state, const char *title, const char *text)
+static void set(struct checklist_step *step, const char *state, const char *title, const char *text)
 {
     step->state = state;
     error_set(&step->title, "%s", title);
     error_set(&step->text, "%s", text);
 }
 
-static void describe_miner(const struct view *view, struct view_step *step)
+static void describe_miner(const struct view *view, struct checklist_step *step)
 {
     struct stratum_totals totals = view_stratum_totals(view);
     const struct node_work *work = &view->mining->work;
@@ -96,7 +96,7 @@ static void describe_miner(const struct view *view, struct view_step *step)
 }
 
 static void describe_install(const struct view *view, const struct view_borrowing *borrowing,
-                             struct view_step *step)
+                             struct checklist_step *step)
 {
     const char *product = view->pool->chain->daemon_product;
     if (borrowing->own >= OWN_DAEMON_SYNCING || has_reached(view, FIRST_DAEMON)) {
@@ -110,7 +110,7 @@ static void describe_install(const struct view *view, const struct view_borrowin
     error_set(&step->text, "This full node builds your blocks.");
 }
 
-static void describe_sync(const struct view_borrowing *borrowing, struct view_step *step)
+static void describe_sync(const struct view_borrowing *borrowing, struct checklist_step *step)
 {
     if (borrowing->own == OWN_DAEMON_READY) {
         set(step, "done", "Your full node is synced", "");
@@ -127,9 +127,9 @@ static void describe_sync(const struct view_borrowing *borrowing, struct view_st
 }
 
 static void describe_peers(const struct view *view, const struct view_network *network,
-                           struct view_step *step)
+                           struct checklist_step *step)
 {
-    enum search search = search_of(view);
+    enum peer_search search = search_of(view);
     if (search == SEARCH_FOUND)
         set(step, "done", network->peers == 1 ? "Another node found" : "Other nodes found", "");
     else if (network->is_first)
@@ -142,7 +142,7 @@ static void describe_peers(const struct view *view, const struct view_network *n
 }
 
 static void describe_pool(const struct view *view, const struct view_network *network,
-                          const struct view_borrowing *borrowing, struct view_step *step)
+                          const struct view_borrowing *borrowing, struct checklist_step *step)
 {
     char host[VIEW_HOST_SIZE];
     bool has_jobs = view->mining->work.plan.jobs == WORK_JOBS_POOL;
@@ -160,7 +160,7 @@ static void describe_pool(const struct view *view, const struct view_network *ne
     }
 }
 
-bool view_checklist(const struct view *view, struct view_step steps[VIEW_STEPS_COUNT])
+bool view_checklist(const struct view *view, struct checklist_step steps[VIEW_STEPS_COUNT])
 {
     static const char *const codes[VIEW_STEPS_COUNT] = {"miner", "install", "sync", "peers",
                                                         "pool"};
@@ -171,7 +171,7 @@ bool view_checklist(const struct view *view, struct view_step steps[VIEW_STEPS_C
     view_borrowing(view, COIN_OWN, &borrowing);
     view_network(view, &network);
     for (size_t i = 0; i < VIEW_STEPS_COUNT; i++)
-        steps[i] = (struct view_step){.code = codes[i], .percent = -1};
+        steps[i] = (struct checklist_step){.code = codes[i], .percent = -1};
     describe_miner(view, &steps[0]);
     describe_install(view, &borrowing, &steps[1]);
     describe_sync(&borrowing, &steps[2]);

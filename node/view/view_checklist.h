@@ -10,14 +10,14 @@
 #define VIEW_STEP_CODES  "miner install sync peers pool"
 #define VIEW_STEP_STATES "done active waiting"
 
-struct view_step {
+struct checklist_step {
     const char *code, *state;
     struct error title; // one line
     struct error text;  // sentences; may be empty
     int64_t percent;    // -1: none
 };
 // False, for good, once the node has had a full node and has mined in its pool.
-bool view_checklist(const struct view *view, struct view_step steps[VIEW_STEPS_COUNT]);
+bool view_checklist(const struct view *view, struct checklist_step steps[VIEW_STEPS_COUNT]);
 // True if the problem only says that a step is still open.
 bool view_checklist_explains(const struct view *view, const struct view_problem *problem);
 

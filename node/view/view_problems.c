@@ -596,7 +596,7 @@ static void find_v2_keys(struct problem_search *search)
                 .text = "An authority key of Stratum V2 is still on this node.",
                 .advice =
                     "The node uses a certificate instead. If the key that has signed "
-                    "it is safe offline, delete its file in the data directory (authority.key). "
+                    "it is safe offline, remove it from the data directory (delete authority.key). "
                     "Reload the configuration (\"shoal reload\") afterwards."});
 }
 

@@ -69,7 +69,7 @@ function alertsOf({ alerts, banner }) {
 /** @param {Api['Status']} status @returns {Banner[]} */
 function bannersOf(status) {
     return alertsOf(status).map((alert) => ({
-        tone: TONES[alert.severity], title: alert.title, text: `${alert.text} ${alert.advice}`,
+        tone: TONES[alert.severity], title: alert.title, text: `${alert.text}\n${alert.advice}`,
         link: actionOf(alert, status), isAside: alert.code === 'notify' }));
 }
 

@@ -89,13 +89,13 @@ function borrowedRow(label, { source, lender, template_age_ms: ageMs }) {
 /** @param {Api['Status']} status @param {Daemon[]} all @param {Fact | null} behind @returns {Fact} */
 function templateRow({ borrowing, daemons, job }, all, behind) {
     if (borrowing.text !== null)
-        return borrowedRow(borrowing.source === 'none' ? 'Work of this pool' : 'Work for miners', borrowing);
+        return borrowedRow('Work of this pool', borrowing);
     if (!daemons.has_work && job === null && all.some(({ state }) => state === 'checking'))
-        return { label: 'Work for miners', tone: 'idle', words: 'none yet' };
+        return { label: 'Work of this pool', tone: 'idle', words: 'none yet' };
     if (!daemons.has_work)
-        return { label: 'Work for miners', tone: 'bad', words: 'none that is current' };
+        return { label: 'Work of this pool', tone: 'bad', words: 'none that is current' };
     const block = `${OWN_MONEY.chain()} block ${count(daemons.template_height)}`;
-    return { label: 'Work for miners', tone: daemons.is_failing ? 'bad' : behind?.tone ?? 'ok',
+    return { label: 'Work of this pool', tone: daemons.is_failing ? 'bad' : behind?.tone ?? 'ok',
              words: daemons.is_failing || behind ? `outdated, ${block}` : block,
              note: `received ${since(daemons.template_age_ms)}, checked ` +
                    `${since(daemons.confirmed_ms_ago)}` };

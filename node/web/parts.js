@@ -82,8 +82,9 @@ export function troubleOf({ status }) {
     const alarm = alarmsOf({ isLost: false, status }).find((each) => !each.isAside);
     if (alarm === undefined)
         return null;
-    if (status.stratum.is_paused)
-        return { tone: alarm.tone, text: 'Problem: Miners get no work.' };
+    // The banner has the cause, so this line says what has become of the miners.
+    if (!['daemon', 'borrowing'].includes(status.choice.code))
+        return { tone: alarm.tone, text: status.choice.reason };
     // The title keeps its capital letter, as it may begin with a name or an abbreviation.
     return { tone: alarm.tone, text: `Problem: ${alarm.title}.` };
 }

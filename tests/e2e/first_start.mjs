@@ -402,15 +402,14 @@ async function judgeInviting(watched) {
 // While the node says that it has lost its daemon, the last step shows the dashboard's banner.
 async function judgeCause(watched) {
     const { page } = watched;
-    await page.route('**/api/v1/{status,daemons}', async (route) => {
+    await page.route('**/api/v1/status', async (route) => {
         const response = await route.fetch().catch(() => null);
         if (!response?.ok())
             return route.abort();
         const json = await response.json();
-        if (json.stratum === undefined)
-            Object.assign(json.daemons[0], { state: 'down', error: 'it has no peers' });
-        else
-            Object.assign(json.stratum, { is_paused: true, pause_reason: 'no work' });
+        Object.assign(json.stratum, { is_paused: true, pause_reason: 'no work' });
+        json.alerts = [{ code: 'daemon', severity: 'warning', title: 'It has no peers', text: '',
+                         advice: '' }];
         return route.fulfill({ response, json });
     });
     await finish(watched);
@@ -556,14 +555,9 @@ function startUsualDogecoind(home) {
     }).listen(DOGECOIN_REGTEST_PORT, '127.0.0.1').unref();
 }
 
-// No peer of this test knows new rules, so the warning is added to the node's status.
 async function judgeLoneDashboard(browser, node) {
-    const watched = await WatchedPage.openChanged(browser, node.url, (document) => {
-        if (document.network?.rule_change === null)
-            document.network.rule_change = 'the rules of the pool change: update before block 900';
-    });
-    await watched.waitForText('.banner', 'Solo mining');
-    await watched.waitForText('.banner', 'update before block 900');
+    const watched = await WatchedPage.open(browser, node.url);
+    await watched.waitForText('#checklist [data-step="pool"][data-state="waiting"]', 'this pool');
     await watched.waitForText('#health', 'empty until another node is found');
     await watched.resize(PHONE.viewport.width);
     await watched.goTo('peers');
@@ -655,13 +649,14 @@ async function judgeBorrower(browser, lender) {
     await page.check('#trust');
     await judgeScreen(watched, 'trust');
     await startNode(watched);
-    await watched.waitForText('#banners', 'This node borrows its litecoin-regtest templates');
+    await page.click('#dashboard');
+    await watched.waitForText('#checklist', 'This node borrows its litecoin-regtest templates');
     await checkReached('the lender counts it', WAIT_S, async () =>
         (await lender.report('status')).lending.borrowers === 1);
-    await page.click('#banners a[href="#/settings/daemon"]');
+    await page.click('#checklist a[href="#/settings/daemon"]');
     await watched.waitForText('details:has(#set-daemon)', 'the node mines through its peers');
     await watched.waitForText('#set-templates-fold', 'may borrow');
-    await watched.waitForText('#alarms', 'no dogecoin-regtest work');
+    await watched.waitForDetails('#alarms', 'no dogecoin-regtest work');
     await watched.unfold('set-templates');
     await watched.waitForText('details:has(#set-templates)', 'lends to 0');
     checkEqual('Settings lists the trusted maker', await page.inputValue('#set-templates-lenders'),

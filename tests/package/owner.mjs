@@ -92,8 +92,8 @@ export class Owner {
     }
 
     async repair(watched) {
-        await watched.waitForText('.banner', 'password');
-        await watched.page.click('.banner >> text=Change the full node');
+        await watched.waitForDetails('#alarms', 'password');
+        await watched.page.click('.banner >> text=Check the full node');
         const result = await submitCard(watched, 'daemon', { password: this.password }, 'Save');
         if (!result.startsWith('Saved.'))
             throw new Error(result);

@@ -160,21 +160,21 @@ void report_put_alerts_for(struct sink *sink, enum api_role role)
 }
 
 static const struct column step_columns[] = {
-    COLUMN("code", view_step, code, TEXT, "Which step it is.", .words = VIEW_STEP_CODES),
-    COLUMN("state", view_step, state, TEXT, "\"waiting\": it needs another step first.",
+    COLUMN("code", checklist_step, code, TEXT, "Which step it is.", .words = VIEW_STEP_CODES),
+    COLUMN("state", checklist_step, state, TEXT, "\"waiting\": it needs another step first.",
            .words = VIEW_STEP_STATES),
-    COLUMN("title", view_step, title.text, TEXT, "The step, in one line."),
-    COLUMN("text", view_step, text.text, TEXT, "More about it; may be empty."),
-    COLUMN("percent", view_step, percent, COUNT, "Progress of a sync; null: none.",
+    COLUMN("title", checklist_step, title.text, TEXT, "The step, in one line."),
+    COLUMN("text", checklist_step, text.text, TEXT, "More about it; may be empty."),
+    COLUMN("percent", checklist_step, percent, COUNT, "Progress of a sync; null: none.",
            .null = IF_NEGATIVE),
 };
 const struct schema report_step_schema =
-    SCHEMA(view_step, step_columns, .name = "ChecklistStep", .doc = "A step of a new node.");
+    SCHEMA(checklist_step, step_columns, .name = "ChecklistStep", .doc = "A step of a new node.");
 
 void report_put_checklist(struct sink *sink, const void *parent)
 {
     const struct report_sources *sources = sink->context;
-    struct view_step steps[VIEW_STEPS_COUNT];
+    struct checklist_step steps[VIEW_STEPS_COUNT];
     (void)parent;
     if (!view_checklist(sources->view, steps))
         return;

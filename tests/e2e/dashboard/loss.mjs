@@ -63,7 +63,7 @@ async function loseNode({ node, port }, watched) {
     });
     await watched.waitForText('#live', 'Live');
     await watched.waitForDetails('#alarms', 'Miners get no work');
-    checkEqual('one cause has one banner', await watched.page.locator('#alarms .banner').count(), 1);
+    checkEqual('a cause has one banner', await watched.page.locator('#alarms .banner').count(), 1);
     // The node chooses the sentence; with a fall-back pool, it says that miners wait for that.
     const { pause_effect: effect } = (await node.ask('status')).stratum;
     await watched.checkText('the alarm says what miners do meanwhile', '#alarms',

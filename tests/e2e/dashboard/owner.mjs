@@ -282,7 +282,8 @@ async function judgeAdvice(watched) {
     const { page } = watched;
     const alert = { code: 'network', severity: 'warning', is_about_seeds: true, title: 'One. Two',
                     text: 'It reports "<b>low</b>".', advice: 'See upstream-url.' };
-    await watched.whileChanged(byName({ status: (status) => { status.alerts = [alert]; } }), async () => {
+    const change = byName({ status: (status) => { status.alerts = [alert]; } });
+    await watched.whileChanged(change, async () => {
         await watched.goTo('');
         await watched.waitForText('#alarms a[href="#/settings/seeds"]', 'seeds');
         checkEqual('a banner is one line and one action', await watched.text('#alarms'),
@@ -290,7 +291,7 @@ async function judgeAdvice(watched) {
         check('a warning leaves the title of the tab alone', !(await page.title()).includes('One'));
         await page.click('#alarms summary');
         Object.assign(alert, { severity: 'loss', text: `${alert.text} Again.` });
-        await watched.waitForText('#alarms', `${alert.text} ${alert.advice}`);
+        await watched.waitForText('#alarms', `${alert.text}\n${alert.advice}`);
         checkEqual('its details stay open, and add no action',
                    await page.locator('#alarms [data-tone="bad"] a').count(), 1);
         check('a loss is in the title of the tab', (await page.title()).startsWith('One. Two'));

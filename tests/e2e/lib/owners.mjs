@@ -126,8 +126,10 @@ class Owner {
             return;
         status.network.problem = 'no other node found';
         status.checklist = [
-            ['miner', 'done', 'Your miner works solo'], ['install', 'done', 'Bitcoin Core is installed'],
-            ['sync', 'done', 'Your full node is synced'], ['peers', 'active', 'You are first in this pool'],
+            ['miner', 'done', 'Your miner works solo'],
+            ['install', 'done', 'Bitcoin Core is installed'],
+            ['sync', 'done', 'Your full node is synced'],
+            ['peers', 'active', 'You are first in this pool'],
             ['pool', 'waiting', 'Mine in this pool'],
         ].map(([code, state, title]) => ({ code, state, title, text: '', percent: null }));
     }

@@ -48,9 +48,10 @@ class SyncingRelay extends DaemonRelay {
         const reply = await send(call);
         const body = JSON.parse(reply.body);
         if (call.includes('getblockchaininfo'))
-            Object.assign(body.result, { blocks: 371204, headers: 921530, initialblockdownload: true });
+            Object.assign(body.result,
+                          { blocks: 371204, headers: 921530, initialblockdownload: true });
         if (call.includes('getblocktemplate'))
-            Object.assign(body, { result: null, error: { code: -10, message: 'downloading blocks' } });
+            Object.assign(body, { result: null, error: { code: -10, message: 'downloading' } });
         return { ...reply, body: JSON.stringify(body) };
     }
 }
@@ -152,7 +153,7 @@ async function judgeOwners(browser, scene, names) {
 async function judgeProblem(browser, url, name, expected) {
     const watched = await WatchedPage.open(browser, url);
     const banners = () => watched.page.locator('#alarms .banner').evaluateAll((all) =>
-        all.map((one) => `${one.dataset.tone}: ${one.querySelector('summary').textContent}`).join());
+        all.map((one) => `${one.dataset.tone}: ${one.querySelector('summary').innerText}`).join());
     await watched.waitUntilAt('');
     await watched.until(name, async () => await banners() === expected).catch(() => {});
     checkEqual(`the banners of ${name}`, await banners(), expected);
@@ -167,7 +168,8 @@ async function judgeProblem(browser, url, name, expected) {
 // Each state is that of a real node.
 async function judgeProblems(browser) {
     const scene = await Scene.begin('troubled');
-    const [relay, old] = [await SyncingRelay.open(scene.daemon.port), await new MockPool().listen()];
+    const relay = await SyncingRelay.open(scene.daemon.port);
+    const old = await new MockPool().listen();
     const running = [scene.node];
     const start = async (name, daemon, flags) => {
         const address = `127.0.0.1:${await freePort()}`;
@@ -175,10 +177,11 @@ async function judgeProblems(browser) {
             'http-listen': address, 'peer-listen': `127.0.0.1:${await freePort()}`, ...flags });
         node.launch();
         await waitFor(name, WAIT_S, () => node.ask('status'));
-        running.push(node, new CpuMiner(`${name}-miner`, node.port, [`${scene.address('p2wpkh')}.bitaxe`], 1));
+        running.push(node, new CpuMiner(`${name}-miner`, node.port,
+                                        [`${scene.address('p2wpkh')}.bitaxe`], 1));
         return `http://${address}/`;
     };
-    const fallBack = { 'upstream-url': old.url };
+    const fallBack = { 'upstream-url': old.url, 'upstream-after': 5 };
     const silent = `127.0.0.1:${await freePort()}`;
     const cases = [
         ['none', await start('new', relay.url, fallBack), ''],
@@ -187,9 +190,9 @@ async function judgeProblems(browser) {
         ['no-work', await start('idle', relay.url, {}), 'bad: Miners get no work'],
         ['seed', await start('lone', scene.daemon.url, { ...fallBack, found: 0, seed: silent }),
          'warn: The seed does not answer'],
-        ['lender', await start('borrower', relay.url, { ...fallBack, found: 0, 'borrow-templates': 1,
-            seed: (await scene.node.ask('dht')).own.seed, lender: 'ab'.repeat(32) }),
-         'warn: No peer lends work']];
+        ['proxy', await start('hidden', scene.daemon.url,
+            { ...fallBack, found: 0, seed: silent, proxy: silent, 'peer-listen': '' }),
+         'warn: The proxy is down']];
     for (const [name, url, expected] of cases)
         await judgeProblem(browser, url, name, expected);
     await (await scene.connect('bitaxe', 'p2wpkh')).link();

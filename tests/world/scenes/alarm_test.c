@@ -86,11 +86,11 @@ WORLD_TEST(rejected_solo_blocks_of_both_coins_have_a_message_each)
     rig_submit(rig_start_with(scene.node, "ben", RIG_ANY, "solo"), SHARE_BLOCK);
     world_advance(world, 5 * SECOND);
     assert_contains(text_at(only_message(hook, "\"aux_block_rejected\""), "title"),
-                    "The devchain-aux daemon rejected solo block 1");
+                    "The devchain-aux full node rejected solo block 1");
     assert_contains(text_at(only_message(hook, "\"block_rejected\""), "title"), "solo block 1");
     struct command_output status = shoal_try(scene.node, "status --check");
     assert_int_equal(status.status, 1);
-    assert_contains(status.out, "The devchain-aux daemon rejected");
+    assert_contains(status.out, "The devchain-aux full node rejected");
     assert_contains(status.out, "1 block by solo miners (1 rejected)");
 }
 

@@ -123,7 +123,8 @@ WORLD_TEST(lost_full_node_is_no_step_although_the_node_is_still_first)
     struct scene scene = prepare_empty_pool(world);
     scene_start(&scene);
     stay_calm(scene.node, MINUTE);
-    rig_submit(scene.rig, SHARE_BLOCK);
+    struct rig_share share = rig_find_difficulty(scene.rig, rig_difficulty(scene.rig));
+    assert_string_equal(rig_send(scene.rig, &share), "accepted");
     coin_daemon_set_headers(scene.daemon, 100);
     assert_lasts(scene.node, "daemon:loss ");
     // Like a full node that was found without a URL, and no longer answers.
