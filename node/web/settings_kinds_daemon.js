@@ -110,7 +110,7 @@ function firstFields(offer, { place, url: typedUrl }, program) {
 }
 
 /** @param {Start} start @returns {string | undefined} The chain of the chosen pool. */
-function chainOf({ publicName, pool, invited }) {
+export function chainOf({ publicName, pool, invited }) {
     return publicName ?? (pool ?? invited)?.chain;
 }
 

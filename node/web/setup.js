@@ -3,7 +3,7 @@
 import { BASE_HEADER, byId, make, partOf, setText } from './dom.js';
 import { makeRestore } from './restore.js';
 import { KINDS, movedPage } from './settings_kinds.js';
-import { auxCoinOf, describeDaemon, offeredAuxDaemons, offeredDaemons }
+import { auxCoinOf, chainOf, describeDaemon, offeredAuxDaemons, offeredDaemons }
     from './settings_kinds_daemon.js';
 import { followLinks } from './setup_links.js';
 import { showOdds } from './setup_odds.js';
@@ -226,13 +226,24 @@ function forgetDaemon() {
         start.known = null;
 }
 
+/** @param {Daemon | undefined} daemon - It has answered the test. */
+function showTested(daemon) {
+    const wanted = chainOf(start);
+    const isOther = daemon !== undefined && wanted !== undefined && daemon.chain !== wanted;
+    if (isOther)
+        showOutcome(daemonStep.outcome, `This is ${daemon.product} on ${daemon.chain}, but your pool ` +
+            `is on ${wanted}. Choose another full node or none, or go back and change the pool`);
+    else
+        showOutcome(daemonStep.outcome, daemon ? describeDaemon(daemon) : '', 'ok');
+}
+
 async function runTest() {
     // Without a first daemon, the pool decides which second one is right.
     const tested = [proxyStep, daemonStep, auxStep, ...(start.hasNoDaemon ? [poolStep] : [])];
     tested.forEach((step) => step.clearProblems());
     showOutcome(daemonStep.outcome, 'Connecting …', 'idle');
     const { document, problems } = await request('test', await requestOf(tested));
-    showOutcome(daemonStep.outcome, document?.daemon ? describeDaemon(document.daemon) : '', 'ok');
+    showTested(document?.daemon);
     showOutcome(auxStep.outcome, document?.aux_daemon ? describeDaemon(document.aux_daemon) : '', 'ok');
     start.known = document?.daemon ?? start.known;
     start.knownAux = document?.aux_daemon ?? null;
@@ -351,12 +362,27 @@ async function goOn(event) {
         await finish();
 }
 
+/** @returns {Promise<boolean>} True if a test shows only now that the full node still syncs. */
+async function bringsQuestion() {
+    const { card } = /** @type {Step} */ (stepOf('fall-back'));
+    const wasAsked = !card.hidden;
+    await reading;
+    if (ifUsable(start.known) === null && 'password' in daemonStep.form.typed())
+        test();
+    await testing;
+    return !wasAsked && !card.hidden;
+}
+
 async function finish() {
     finishButton.disabled = true;
     showOutcome(byId('outcome'), 'Checking your answers …', 'idle');
     clearTimeout(hashrateTimer);
-    await reading;
-    await testing;
+    if (await bringsQuestion()) {
+        finishButton.disabled = false;
+        showOutcome(byId('outcome'), 'Your full node still syncs, so there is one more question', 'idle');
+        byId('has_pool').scrollIntoView({ block: 'center' });
+        return;
+    }
     steps.forEach((step) => step.clearProblems());
     const { problems } = await request('finish', await requestOf(steps));
     finishButton.disabled = false;
@@ -386,6 +412,8 @@ function followInput({ target }) {
         stepOf('templates')?.clearProblems();
     if (step === daemonStep) // the pool may have had another coin
         poolStep.clearProblems();
+    if (input.name === 'kind' && knownPlace !== undefined)
+        daemonStep.clearProblems();
     if (step === proxyStep)
         showOutcome(proxyStep.outcome, '');
     if (step === daemonStep)

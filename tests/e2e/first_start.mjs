@@ -169,6 +169,7 @@ async function judgeNewcomer(browser) {
     await waitFor('a share', WAIT_S, async () => await miner.find() && old.shares.length > 0);
     checkEqual('the old pool pays its own user, on its own coin', old.shares[0].user, user);
     await waitForMiner(watched, 'The first share is accepted');
+    await watched.waitForText('#steps', 'Install Bitcoin Cash Node');
     await judgeScreen(watched, 'connected');
     miner.connection.close();
     await watched.close();
@@ -190,10 +191,13 @@ function startSyncingBitcoind(port) {
 async function judgeOdds(watched) {
     const { page } = watched;
     const bitcoind = startSyncingBitcoind(8555);
-    await choosePool(watched, 'pool bitcoin');
     await enterDaemon(watched, { url: '127.0.0.1:8555', ...RPC });
     await page.click('#test');
-    await outcome(watched, 'daemon', 'still downloads');
+    await outcome(watched, 'daemon', 'Bitcoin Core on bitcoin, but your pool is on bitcoincash');
+    await choosePool(watched, 'pool bitcoin');
+    await enterDaemon(watched, { url: '127.0.0.1:8555', ...RPC });
+    await page.click('#finish');
+    await watched.waitForText('#outcome', 'still syncs, so there is one more question');
     await judgeHeight(watched, 'a full node that syncs');
     await watched.unfold('chances');
     await page.fill('#hashrate', '5 TH/s');
@@ -594,7 +598,7 @@ async function judgeLitecoinValues(watched) {
     check('while dogecoind has no work, the page leads to a share without it', true);
     await watched.checkText('and says that miners mine solo without a peer', '#steps',
                             (text) => text.includes('mine solo'));
-    await judgeLook(watched, 'litecoin', ['dark']);
+    await judgeScreen(watched, 'litecoin', ['dark']);
     miner.connection.close();
 }
 
@@ -610,7 +614,7 @@ async function judgeUnconfirmed(watched, node) {
         return (await node.report('blocks')).total > 0;
     });
     await watched.goTo(`payments/${address}`);
-    await watched.waitForText('#unconfirmed', 'confirmed or disappears once your full node works');
+    await watched.waitForText('#unconfirmed', 'no full node of this node confirms it');
     await watched.waitForText('#sums', 'No payment is confirmed yet');
     await watched.waitForText('#news', 'Unconfirmed: ');
     check('its block and its payment are shown as unconfirmed', true);

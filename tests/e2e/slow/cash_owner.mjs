@@ -108,6 +108,8 @@ async function judgePayment(watched) {
         await judgeLook(watched, `cash-${name}`);
     }
     await watched.goTo('blocks');
+    await watched.unfold('template');
+    await watched.waitForText('#template', 'in all');
     const text = await watched.text('main');
     check('a block has a size here, and no weight', /\d\sk?B in all/.test(text) &&
           !/weight|signature/.test(text), text);
