@@ -182,7 +182,8 @@ class Borrowing {
         const [user, password] = cookie === undefined ? ['', ''] :
             readFileSync(cookie, 'utf8').split(':');
         await this.watched.goTo(`settings/${card}`);
-        const result = await submitCard(this.watched, card, { url, user, password }, 'Save');
+        const result = await submitCard(this.watched, card,
+                                        { place: 'url', url, user, password }, 'Save');
         check(`Settings saves the card ${card}`, result.startsWith('Saved.'), result);
     }
 
