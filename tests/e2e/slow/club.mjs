@@ -1,132 +1,133 @@
-// A club by browser alone, on phones. Its founder is behind a router, on a machine whose ports 8080
-// and 3333 are taken. The founder creates a private pool, and a guest behind another router joins
-// with the invitation. The only command is "shoal status". Nodes behind routers meet in their
-// second look-up in the DHT, so the script takes more than a minute.
-//
-// With MACHINES, the folder of tests/package/release, the nodes are those of its packages.
+// A club by browser alone, on phones, with the defaults of the setup. Its founder is behind a
+// router, on a machine whose ports 8080 and 3333 are taken. A friend behind another router, without
+// a daemon, pastes the invitation and mines. The only command is "shoal status".
 import { createHmac } from 'node:crypto';
-import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Chroot } from '../../package/chroot.mjs';
 import { addressOf } from '../lib/addresses.mjs';
-import { WatchedPage, withBrowser } from '../lib/browser.mjs';
+import { withBrowser } from '../lib/browser.mjs';
+import { judgeStep, openPhone } from '../lib/calm_phone.mjs';
 import { WAIT_S, check, checkEqual, checkReached, script, skip, waitFor } from '../lib/checks.mjs';
+import { fillConnect, waitForMiner } from '../lib/connect.mjs';
 import { Litecoind } from '../lib/daemons.mjs';
-import { startMainline } from '../lib/mainline.mjs';
-import { BIN, Process, TOP, folder, runCommand } from '../lib/processes.mjs';
-import { Home, enterInternet } from '../lib/routers.mjs';
-import { PHONE, enterCode, judgeLook, startNode } from '../lib/setup.mjs';
+import { MEET_S, Member, startDht } from '../lib/member.mjs';
+import { folder } from '../lib/processes.mjs';
+import { enterInternet } from '../lib/routers.mjs';
+import { choosePool, enterCode, finish, judgeLook, startNode, toScreen } from '../lib/setup.mjs';
+import { StratumMiner } from '../lib/stratum.mjs';
 
-const DHT_ADDRESS = '198.18.0.2'; // has only a route, as in strangers.mjs
 const RPC = { port: 19443, user: 'club', password: 'the password of the daemon' };
-const MEET_S = 180;
+const { address } = addressOf('litecoin-regtest', 'p2wpkh', 'friend');
 
 const reason = await enterInternet(import.meta.url);
 
-// Both return the words that run "shoal ARGUMENTS" with the package's configuration file.
-function builtProgram(name, settings) {
-    const config = join(folder(name), 'shoal.conf');
-    writeFileSync(config, readFileSync(join(TOP, 'node/packaging/shoal.conf.in'), 'utf8')
-        .replace('@data@', join(folder(name), 'data')));
-    return (...args) => ['env', ...settings, join(BIN, 'shoal'), ...args, '--config', config];
+async function begin(browser, member, choice) {
+    member.start();
+    const { url, code } = await member.setupPage();
+    member.watched = await openPhone(browser, url, member);
+    await enterCode(member.watched, code);
+    await choosePool(member.watched, choice, 'antminer-l');
 }
 
-async function installedProgram(suite, settings) {
-    const machine = new Chroot(`${suite}-package`);
-    const data = '/var/lib/shoal-club';
-    await machine.must('install', '-d', '-o', 'shoal', '-g', 'shoal', '-m', '700', data);
-    machine.environment.push(...settings, `SHOAL_DATA=${data}`);
-    return (...args) => ['env', ...machine.words(args[0] === 'node' ? 'shoal:shoal' : 'root',
-        ['shoal', ...args, '--config', '/etc/shoal/shoal.conf'])];
-}
-
-class Member {
-    // taken: ports of other programs on the machine.
-    static async start({ name, suite, taken }, dht) {
-        const member = new Member();
-        const settings = ['SHOAL_UPNP=0', `SHOAL_RENDEZVOUS_NODE=${dht}`];
-        member.words = process.env.MACHINES === undefined ? builtProgram(name, settings) :
-            await installedProgram(suite, settings);
-        member.home = await Home.make(name);
-        await member.home.lend(RPC.port);
-        for (const port of taken)
-            await member.home.startRelay(port, join(folder(name), 'nowhere'));
-        const [command, ...args] = [...member.home.through, ...member.words('node')];
-        member.process = new Process(name, command, args, { isTested: true });
-        return member;
-    }
-
-    async status(...flags) {
-        const [command, ...args] = this.words('status', ...flags);
-        const { out, error } = await runCommand(command, args);
-        return out + error;
-    }
-
-    // Opens the page that "shoal status" shows, and answers up to the pool.
-    async open(browser) {
-        const { port, code } = await waitFor('the setup page', WAIT_S, async () =>
-            /^Waiting for setup at http:\S+:(?<port>\d+)\/\nCode: (?<code>\S+)$/m
-                .exec(await this.status())?.groups);
-        this.port = Number(port);
-        await this.home.borrow(this.port);
-        const watched = await WatchedPage.open(browser, `http://127.0.0.1:${port}/`, PHONE);
-        await enterCode(watched, code);
-        await watched.page.fill('#user', RPC.user);
-        await watched.page.fill('#password', RPC.password);
-        return watched;
-    }
-}
-
-async function found(founder, watched) {
-    const { page } = watched;
-    checkEqual('the setup takes the next free port', founder.port, 8081);
-    await watched.waitForText('#ports', 'Port 3333 is in use. Port 3334 is free.');
-    await watched.waitForText('#aux-daemon-lead', 'The same work earns');
-    await page.check('[value="new"]');
+async function found(founder) {
+    const { watched, watched: { page } } = founder;
+    checkEqual('the setup takes the next free port', new URL(page.url()).port, '8081');
     await page.fill('#pool_name', 'Garden club');
+    await judgeStep(watched, 'club-01-name');
+    await toScreen(watched, 'work');
+    await watched.waitForText('#ports', 'Port 3333 is in use. Port 3334 is free.');
+    await page.fill('#user', RPC.user);
+    await page.fill('#password', RPC.password);
+    await watched.waitForText('#aux-daemon-lead', 'The same work earns');
     await page.fill('#hashrate', '1 kH/s');
-    await page.check('#private');
-    await page.check('#rendezvous');
     await watched.waitForText('#odds', 'This pool finds one block');
-    await judgeLook(watched, 'founding', ['light', 'dark']);
+    await judgeStep(watched, 'club-02-full-node');
     await startNode(watched);
     await watched.waitForText('#invitation', 'send it like a password');
-    await judgeLook(watched, 'founded', ['light', 'dark']);
+    await judgeStep(watched, 'club-03-invitation');
     const status = await founder.status();
     check('the node keeps both ports, and “shoal status” shows them',
           status.includes(':8081') && status.includes(':3334'), status);
     return watched.text('#invitation-text');
 }
 
-async function joinClub(watched, invitation) {
-    await watched.page.check('[value="invitation"]');
+async function joinClub({ watched }, invitation) {
     await watched.page.fill('#invitation', invitation);
     await watched.waitForText('#pool .outcome', 'Invitation to the private pool “garden-club”');
-    await watched.page.fill('#new-password', 'the password of the guest');
-    await watched.page.click('#finish');
+    await judgeStep(watched, 'club-04-pasted');
+    await toScreen(watched, 'work');
+    await judgeStep(watched, 'club-05-no-full-node');
+    await finish(watched);
     await watched.waitForText('#steps', 'The node runs');
+    await judgeStep(watched, 'club-06-searching');
+    await checkReached('the friend joins the private pool, and miners can connect', MEET_S,
+                       async () => (await watched.text('#steps')).includes('Miners can connect'));
+}
+
+// On regtest, each share is a block.
+async function mine({ watched, home }, daemon) {
+    await fillConnect(watched, { address, no_aux: true });
+    await home.borrow(3333);
+    const miner = new StratumMiner(3333, { user: address, algorithm: 'scrypt' });
+    await miner.connect();
+    await waitFor('a job', WAIT_S, () => miner.job !== null);
+    const { id } = await miner.find();
+    await waitForMiner(watched, 'The first share is accepted');
+    await judgeStep(watched, 'club-07-first-share');
+    await checkReached('the founder’s daemon has the block, which pays the friend', WAIT_S,
+        async () => (await daemon.rpc.call('getblock', id, 2)).tx[0].vout.some(
+            ({ value, scriptPubKey }) => value > 0 && scriptPubKey.addresses[0] === address));
+    await watched.page.click('#dashboard');
+    await watched.waitForText('#checklist', 'Mining in this pool');
+    await judgeStep(watched, 'club-08-friend');
+}
+
+async function setLending({ watched }, isOn) {
+    await watched.page.setChecked('#set-templates [name="lend"]', isOn);
+    await watched.page.locator('#set-templates').getByRole('button', { name: 'Save' }).click();
+    await watched.waitForText('#set-templates', isOn ? 'The node lends' : 'does not lend');
+}
+
+async function judgeSwitch(founder, friend) {
+    await founder.watched.goTo('settings/templates');
+    await setLending(founder, false);
+    await founder.watched.goTo('');
+    await founder.watched.waitForText('#alarms', 'A member needs your templates');
+    await judgeStep(founder.watched, 'club-10-founder-is-told');
+    await checkReached('the friend’s message names the switch', 2 * WAIT_S, async () =>
+        (await friend.watched.page.textContent('#alarms')).includes('“Lend templates”'));
+    await friend.watched.page.locator('#alarms summary').first().click();
+    await judgeLook(friend.watched, 'club-11-friend-is-told', ['dark', 'light']);
+    await founder.watched.page.click('text=Turn on lending');
+    await setLending(founder, true);
+    await checkReached('the friend has work again', WAIT_S, async () =>
+        (await friend.ask('status')).borrowing.source === 'trusted');
 }
 
 await script('club', async () => {
     if (reason !== '')
         return skip('a club behind routers', reason);
-    await runCommand('ip', ['route', 'add', 'local', DHT_ADDRESS, 'dev', 'lo']);
     const hash = createHmac('sha256', 'salt').update(RPC.password).digest('hex');
     const daemon =
         await Litecoind.make('litecoind', [`-rpcauth=${RPC.user}:salt$${hash}`], RPC.port);
-    const [dht] = await Promise.all([startMainline('mainline', DHT_ADDRESS), daemon.start()]);
+    const [dht] = await Promise.all([startDht(), daemon.start()]);
     await daemon.rpc.call('generatetoaddress', 1,
                           addressOf('litecoin-regtest', 'p2wpkh', 'x').address);
-    const founder =
-        await Member.start({ name: 'founder', suite: 'bookworm', taken: [8080, 3333] }, dht);
-    const guest = await Member.start({ name: 'guest', suite: 'trixie', taken: [] }, dht);
+    const founder = await Member.install({ name: 'founder', suite: 'bookworm', dht });
+    const friend = await Member.install({ name: 'friend', suite: 'trixie', dht });
+    await founder.home.lend(RPC.port);
+    for (const taken of [8080, 3333])
+        await founder.home.startRelay(taken, join(folder('founder'), 'nowhere'));
     return withBrowser(async (browser) => {
-        const invitation = await found(founder, await founder.open(browser));
-        const watched = await guest.open(browser);
-        await joinClub(watched, invitation);
-        await checkReached('the guest joins the private pool, and its miners can connect', MEET_S,
-            async () => (await watched.text('#steps')).includes('Miners can connect'));
-        checkEqual('the founder has the guest as a peer',
-                   JSON.parse(await founder.status('--json')).network.peers, 1);
+        await begin(browser, founder, 'new');
+        const invitation = await found(founder);
+        await begin(browser, friend, 'invitation');
+        await joinClub(friend, invitation);
+        await mine(friend, daemon);
+        checkEqual('the founder has the friend as a peer',
+                   (await founder.ask('status')).network.peers, 1);
+        await founder.watched.page.click('#dashboard');
+        await founder.watched.waitUntilAt('');
+        await judgeStep(founder.watched, 'club-09-founder');
+        await judgeSwitch(founder, friend);
     });
 });
