@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
+#include "node/config/config_setup.h"
 #include "node/mining/clock.h"
 #include "node/mining/work/coin_mining.h"
 #include "node/base/log_limit.h"
@@ -357,6 +358,14 @@ static void serve(struct node_work *work, struct node_workbase *base)
     address_parts_update(&work->parts, work->core->env, work->core->sharechain, mint);
 }
 
+// Such a node must first find a lender, which takes minutes, and the pool may have none.
+static bool begins_with_nothing(const struct node_work *work)
+{
+    const struct config *config = work->core->config;
+    return work->block_template == NULL && config->daemon.urls.count == 0 &&
+           config_setup_needs_no_daemon(config) && swarm_is_stranger(work->swarm);
+}
+
 // These facts take longer to find than those of the sources, so they are renewed only with the
 // work.
 static void look_at_node(struct node_work *work)
@@ -371,7 +380,8 @@ static void look_at_node(struct node_work *work)
     facts->is_built_in = work->core->is_built_in;
     facts->wrong_clock = clock_refuses_work(work->clock, work->block_template);
     facts->not_synced = swarm_refuses_work(work->swarm);
-    facts->is_sync_long = facts->not_synced != NULL && swarm_lacks_many_links(work->swarm);
+    facts->is_sync_long = facts->not_synced != NULL &&
+                          (swarm_lacks_many_links(work->swarm) || begins_with_nothing(work));
 }
 
 // The work of the plan that holds if jobs can be made; NULL if there is none. Only an attempt shows

@@ -34,14 +34,18 @@ async function found(founder) {
     await page.fill('#pool_name', 'Garden club');
     await judgeStep(watched, 'club-01-name');
     await toScreen(watched, 'work');
+    await watched.unfold('ports');
     await watched.waitForText('#ports', 'Port 3333 is in use. Port 3334 is free.');
     await page.fill('#user', RPC.user);
     await page.fill('#password', RPC.password);
+    await watched.unfold('aux-daemon');
     await watched.waitForText('#aux-daemon-lead', 'The same work earns');
     await page.fill('#hashrate', '1 kH/s');
     await watched.waitForText('#odds', 'This pool finds one block');
     await judgeStep(watched, 'club-02-full-node');
     await startNode(watched);
+    await page.locator('#invitation-title').waitFor();
+    await watched.unfold('invitation');
     await watched.waitForText('#invitation', 'send it like a password');
     await judgeStep(watched, 'club-03-invitation');
     const status = await founder.status();

@@ -12,7 +12,7 @@
 #define FAST_SUBSIDY (SLOW_SUBSIDY / 10)
 #define FEES_MAX     1000000
 #define OTHER_BITS   0x2000ffffu
-#define DISAGREE     "daemon and this release disagree about the upgrade: update both"
+#define DISAGREE     "full node and this release disagree about the upgrade: update both"
 #define PROVISIONAL  "empty block until the daemon's template"
 #define OTHER_CHAIN  "violates the pool's rules"
 #define VALID        "block checked by the coin daemon: valid"

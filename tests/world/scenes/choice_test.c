@@ -355,3 +355,15 @@ WORLD_TEST(last_template_of_a_syncing_daemon_is_a_problem_also_for_a_borrower)
     assert_string_equal(text_at(status, "choice.aux_source"), "daemon");
     assert_string_equal(text_at(status, "banner.code"), "aux_daemon");
 }
+
+WORLD_TEST(new_node_without_daemon_and_seed_uses_the_fall_back_pool_at_once)
+{
+    struct foreign_pool *other = foreign_pool_new(world, "other");
+    struct scene scene = scene_prepare(world);
+    shoal_configure(scene.node, "daemon =\nfirst-node =\nborrow-templates = 1\nrendezvous = 1\n"
+                                "rendezvous-node = 127.0.0.1:6881\nupstream-url = other:3333");
+    shoal_start(scene.node);
+    int64_t begun_ms = world_elapsed(world);
+    assert_true(rig_works_on(rig_start(scene.node, "ann"), foreign_pool_tip(other)));
+    assert_true(world_elapsed(world) - begun_ms < 3 * SECOND);
+}

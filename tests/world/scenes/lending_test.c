@@ -1,4 +1,5 @@
 // Honest lenders and borrowers: blocks on their way to the daemons, and the lent templates.
+#include <string.h>
 #include "sharechain/pool/pool_built_in.h"
 #include "tests/world/scenes/loans.h"
 
@@ -103,7 +104,8 @@ static void assert_no_work(struct shoal *borrower)
 
 static bool is_asked_to_lend(struct shoal *node)
 {
-    return json_text_equals(value_at(shoal_ask(node, "status"), "banner.code"), "lending_off");
+    struct json_value alerts = value_at(shoal_ask(node, "status"), "alerts");
+    return strstr(json_as_text(shoal_world(node), alerts), "lending_off") != NULL;
 }
 
 WORLD_TEST(club_lends_by_default_and_both_sides_learn_of_the_switch)
