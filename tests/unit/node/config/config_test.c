@@ -132,7 +132,7 @@ static const char *const other_values[][2] = {
     {"aux-required", "0"},
     {"borrow-templates", "1"},
     {"lender", "abcdef0123456789abcdef0123456789abcdef0123456789abcdef0123456789"},
-    {"lend-templates", "1"},
+    {"lend-templates", "0"},
     {"peer-listen", "127.0.0.1:8401"},
     {"peer-public", "203.0.113.5"},
     {"peer-entry", "1"},
