@@ -4,6 +4,7 @@
 #include <string.h>
 #include "node/base/memory.h"
 #include "node/io/pool/pool_coins.h"
+#include "node/view/view_hashrate.h"
 #include "node/view/view_state.h"
 
 #define SPACING_BLOCKS 100 // over which the pace of a chain for development is measured
@@ -63,7 +64,12 @@ double view_forecast_hashrate(const struct view *view)
     struct stratum_totals totals;
     sharechain_tip(view->core->sharechain, &tip);
     stratum_totals(view->mining->miners.stratum, view_now(view), &totals);
-    return fmax(view_pool_hashrate(view, &tip), totals.pool_hashrate_10m);
+    double measured = fmax(view_pool_hashrate(view, &tip), totals.pool_hashrate_10m);
+    const struct mint *mint = view->mining->work.mint;
+    if (mint == NULL || mint->is_alone)
+        return measured;
+    // Both averages lag behind miners that have just come from a fall-back pool.
+    return fmax(measured, totals.hashrate_10m * view_parts(view, NULL, RATE_10M).pool);
 }
 
 static struct view_maturity mature(int64_t confirmations)
