@@ -38,8 +38,6 @@ async function found(founder) {
     await watched.waitForText('#ports', 'Port 3333 is in use. Port 3334 is free.');
     await page.fill('#user', RPC.user);
     await page.fill('#password', RPC.password);
-    await watched.unfold('aux-daemon');
-    await watched.waitForText('#aux-daemon-lead', 'The same work earns');
     await page.fill('#hashrate', '1 kH/s');
     await watched.waitForText('#odds', 'This pool finds one block');
     await judgeStep(watched, 'club-02-full-node');
@@ -69,7 +67,7 @@ async function joinClub({ watched }, invitation) {
 
 // On regtest, each share is a block.
 async function mine({ watched, home }, daemon) {
-    await fillConnect(watched, { address, no_aux: true });
+    await fillConnect(watched, { address });
     await home.borrow(3333);
     const miner = new StratumMiner(3333, { user: address, algorithm: 'scrypt' });
     await miner.connect();

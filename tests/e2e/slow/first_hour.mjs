@@ -70,6 +70,7 @@ async function setUp({ watched, owner, oldPool }, code) {
     const settings = await readSettings(watched);
     await owner.home.borrow(Number(settings['Stratum Port']));
     const miner = await SteadyMiner.start(settings);
+    await checkReached('the miner gets work at once', 5, () => miner.job !== null);
     await waitForMiner(watched, 'The first share is accepted');
     await judgeScreen(watched, 'hour-04-first-share');
     checkEqual('the first share is accepted on the fourth screen', watched.screens.size, 4);
@@ -114,7 +115,7 @@ async function judgeAtOldPool({ watched, miner, oldPool }, what, states) {
     await checkReached(`${what}: the old pool has every share`, WAIT_S, () =>
         oldPool.accepted().length === miner.shares.length);
     await watched.waitForText('#own', 'Your fall-back pool gets all your work');
-    checkEqual(`${what}: there is no banner`, await watched.page.locator('.banner').count(), 0);
+    checkEqual(`${what}: there is no warning`, await watched.text('#alarms'), '');
     await judgeStep(watched, what);
 }
 
@@ -143,7 +144,7 @@ async function poolFigures({ miner, coin }) {
     const blocks = await coin.rpc.call('getblockcount') - BLOCKS;
     const coins = (await coin.rpc.call('getblocktemplate', {})).coinbasevalue / 1e8;
     return { ...minerFigures(miner), Miners: [1], Nodes: [2], 'Your place': [1],
-             'Pool hashrate': about(miner.hashrate(), 0.5),
+             'Pool hashrate': about(miner.hashrate(), 0.2),
              'Per day': about(miner.hashrate() * 86400 / HASHES_PER_BLOCK * coins),
              'Next payment': about(coins, 0.01), 'Paid this month': about(blocks * coins, 0.01) };
 }
@@ -155,6 +156,7 @@ async function meetSecondNode(story, dht) {
     second.start(`--pool=${CHAIN}`, `--daemon=${coin.url}`);
     await waitFor('the nodes to meet', MEET_S, async () =>
         (await owner.ask('status')).network.peers === 1);
+    await watched.waitForText('#checklist', 'Moving to this pool');
     await judgeAtOldPool(story, 'hour-09-second-node', 'done done done done active');
     await checkReached('the second node records work of the miner', WAIT_S, async () =>
         (await second.ask('standings')).count === 1);
