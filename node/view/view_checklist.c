@@ -6,12 +6,15 @@
 #include "node/view/view_stratum.h"
 #include "node/view/view_upstream.h"
 
+// A node behind a router lets another one in only after its next look-up in the DHT.
+#define MEETING_MS (17 * INT64_C(60000))
+
 static bool has_reached(const struct view *view, enum first first)
 {
     return firsts_has(&view->mining->firsts, first);
 }
 
-enum peer_search { SEARCH_RUNS, SEARCH_POOL_IS_EMPTY, SEARCH_FOUND, SEARCH_FAILS };
+enum peer_search { SEARCH_RUNS, SEARCH_KNOCKS, SEARCH_POOL_IS_EMPTY, SEARCH_FOUND, SEARCH_FAILS };
 
 // Only a built-in pool can be empty: any other one has its founder.
 static enum peer_search search_of(const struct view *view)
@@ -26,6 +29,10 @@ static enum peer_search search_of(const struct view *view)
         return SEARCH_FAILS;
     if (!discovery.has_identity || discovery.rendezvous.state == RENDEZVOUS_LOOKING)
         return SEARCH_RUNS;
+    if (discovery.rendezvous.state == RENDEZVOUS_NONE_REACHABLE &&
+        !mono_is_due(mono_after(discovery.rendezvous.stats.found_since, MEETING_MS),
+                     view_now(view)))
+        return SEARCH_KNOCKS;
     return view->core->is_built_in && discovery.rendezvous.state == RENDEZVOUS_NONE_FOUND
                ? SEARCH_POOL_IS_EMPTY
                : SEARCH_FAILS;
@@ -134,6 +141,9 @@ static void describe_peers(const struct view *view, const struct view_network *n
         set(step, "done", network->peers == 1 ? "Another node found" : "Other nodes found", "");
     else if (network->is_first)
         set(step, "done", "You have started this pool", "");
+    else if (search == SEARCH_KNOCKS)
+        set(step, "active", "Connecting to another node",
+            "This takes up to 15 minutes if both are behind routers.");
     else if (search == SEARCH_POOL_IS_EMPTY)
         set(step, "active", "You are first in this pool", "The next node will find yours.");
     else

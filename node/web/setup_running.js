@@ -39,7 +39,11 @@ function stepsOf(status, isLate) {
         .map(({ title }) => ['idle', `Next, in the dashboard: ${title}`]);
     if (status.job?.is_alone)
         next.push(['idle', 'They mine solo until the node has synced with another one']);
-    return [['ok', 'The node runs'],
+    /** @type {[Tone, string][]} */
+    const awaited = status.checklist
+        .filter(({ code, state }) => status.stratum.is_paused && code === 'peers' && state === 'active')
+        .map(({ title, text }) => ['idle', `${title}. ${text}`]);
+    return [['ok', 'The node runs'], ...awaited,
             status.stratum.is_paused ? ['idle', 'Miners cannot connect yet'] : ['ok', 'Miners can connect'],
             ...next];
 }

@@ -5,6 +5,7 @@ import { createHmac } from 'node:crypto';
 import { join } from 'node:path';
 import { addressOf } from '../lib/addresses.mjs';
 import { withBrowser } from '../lib/browser.mjs';
+import { reversed } from '../lib/bytes.mjs';
 import { judgeStep, openPhone } from '../lib/calm_phone.mjs';
 import { WAIT_S, check, checkEqual, checkReached, script, skip, waitFor } from '../lib/checks.mjs';
 import { fillConnect, waitForMiner } from '../lib/connect.mjs';
@@ -12,6 +13,7 @@ import { Litecoind } from '../lib/daemons.mjs';
 import { MEET_S, Member, startDht } from '../lib/member.mjs';
 import { folder } from '../lib/processes.mjs';
 import { enterInternet } from '../lib/routers.mjs';
+import { submitCard } from '../lib/settings_steps.mjs';
 import { choosePool, enterCode, finish, judgeLook, startNode, toScreen } from '../lib/setup.mjs';
 import { StratumMiner } from '../lib/stratum.mjs';
 
@@ -59,7 +61,7 @@ async function joinClub({ watched }, invitation) {
     await toScreen(watched, 'work');
     await judgeStep(watched, 'club-05-no-full-node');
     await finish(watched);
-    await watched.waitForText('#steps', 'The node runs');
+    await watched.waitForText('#steps', 'This takes up to');
     await judgeStep(watched, 'club-06-searching');
     await checkReached('the friend joins the private pool, and miners can connect', MEET_S,
                        async () => (await watched.text('#steps')).includes('Miners can connect'));
@@ -76,7 +78,7 @@ async function mine({ watched, home }, daemon) {
     await waitForMiner(watched, 'The first share is accepted');
     await judgeStep(watched, 'club-07-first-share');
     await checkReached('the founder’s daemon has the block, which pays the friend', WAIT_S,
-        async () => (await daemon.rpc.call('getblock', id, 2)).tx[0].vout.some(
+        async () => (await daemon.rpc.call('getblock', reversed(id), 2)).tx[0].vout.some(
             ({ value, scriptPubKey }) => value > 0 && scriptPubKey.addresses[0] === address));
     await watched.page.click('#dashboard');
     await watched.waitForText('#checklist', 'Mining in this pool');
@@ -84,8 +86,7 @@ async function mine({ watched, home }, daemon) {
 }
 
 async function setLending({ watched }, isOn) {
-    await watched.page.setChecked('#set-templates [name="lend"]', isOn);
-    await watched.page.locator('#set-templates').getByRole('button', { name: 'Save' }).click();
+    await submitCard(watched, 'templates', { lend: isOn ? '1' : '0' }, 'Save');
     await watched.waitForText('#set-templates', isOn ? 'The node lends' : 'does not lend');
 }
 
@@ -96,10 +97,10 @@ async function judgeSwitch(founder, friend) {
     await founder.watched.waitForText('#alarms', 'A member needs your templates');
     await judgeStep(founder.watched, 'club-10-founder-is-told');
     await checkReached('the friend’s message names the switch', 2 * WAIT_S, async () =>
-        (await friend.watched.page.textContent('#alarms')).includes('“Lend templates”'));
+        (await friend.watched.page.textContent('#alarms')).includes('turn on lending'));
     await friend.watched.page.locator('#alarms summary').first().click();
     await judgeLook(friend.watched, 'club-11-friend-is-told', ['dark', 'light']);
-    await founder.watched.page.click('text=Turn on lending');
+    await founder.watched.page.getByRole('link', { name: 'Turn on lending' }).click();
     await setLending(founder, true);
     await checkReached('the friend has work again', WAIT_S, async () =>
         (await friend.ask('status')).borrowing.source === 'trusted');

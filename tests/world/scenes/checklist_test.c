@@ -196,3 +196,27 @@ WORLD_TEST(node_of_an_earlier_release_is_not_new)
     assert_lasts(scene.node, "daemon:loss ");
     assert_string_equal(steps(scene.node), "");
 }
+
+WORLD_TEST(friend_behind_a_router_waits_calmly_until_a_meeting_is_overdue)
+{
+    for (int can_meet = 0; can_meet < 2; can_meet++) {
+        struct scene club = scene_prepare(world);
+        struct shoal *friend = scene_add_node(&club, "friend");
+        mainline_dht_new(world);
+        host_add_router(shoal_host(club.node), true);
+        host_add_router(shoal_host(friend), can_meet);
+        shoal_configure(club.node, "rendezvous = 1\nrendezvous-node = " MAINLINE_DHT_NODE);
+        shoal_configure(friend, "first-node =\ndaemon =\nborrow-templates = 1\nrendezvous = 1\n"
+                                "rendezvous-node = " MAINLINE_DHT_NODE);
+        shoal_start(club.node);
+        world_advance(world, 9 * MINUTE); // its look-ups have become rare
+        shoal_start(friend);
+        world_advance(world, 10 * MINUTE);
+        assert_string_equal(alerts(friend), "");
+        assert_contains(steps(friend), "peers:Connecting to another node");
+        world_advance(world, 8 * MINUTE);
+        assert_string_equal(alerts(friend), can_meet ? "" : "network:warning ");
+        assert_int_equal(truth_at(shoal_ask(friend, "status"), "stratum.is_paused"), !can_meet);
+        world = world_begin_again(world);
+    }
+}
