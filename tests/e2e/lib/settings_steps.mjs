@@ -37,7 +37,7 @@ export async function submitCard(watched, name, values, button) {
     await card.getByRole('button', { name: button, exact: true }).click();
     if ((name === 'pool' || values.http_port !== undefined) && button === 'Save')
         await watched.page.locator('dialog').getByRole('button', { name: 'Save' }).click();
-    const outcome = card.locator('.outcome:not([data-tone="none"])');
+    const outcome = card.locator('.outcome[data-tone]:not([data-tone="none"])');
     await outcome.waitFor();
     return (await card.locator('.field-problem, .outcome').allInnerTexts()).join(' ').trim();
 }
