@@ -41,7 +41,7 @@ static void find_own_daemon(const struct view *view, enum coin coin,
     backend_get_view(daemons->backend != NULL ? daemons->backend : daemons->sought, &seen);
     for (size_t i = 0; i < seen.daemons_count; i++) {
         const struct daemon_view *daemon = &seen.daemons[i];
-        if (configured->urls.count == 0 && daemon->answered_ms_ago < 0)
+        if (configured->urls.count == 0 && !view_daemon_has_appeared(daemon))
             continue; // the node only looks for it
         enum own_daemon own = daemon->state == DAEMON_READY     ? OWN_DAEMON_READY
                               : daemon->state == DAEMON_SYNCING ? OWN_DAEMON_SYNCING

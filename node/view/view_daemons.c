@@ -4,6 +4,11 @@
 #include "node/io/pool/pool_coins.h"
 #include "node/view/view_state.h"
 
+bool view_daemon_has_appeared(const struct daemon_view *daemon)
+{
+    return daemon->answered_ms_ago >= 0 || daemon->error.code == ERROR_LOGIN;
+}
+
 // Without a URL, the node looks for a daemon on its machine. A borrower need not have one, so that
 // daemon counts from its first answer on, and is no failure before.
 static struct backend *backend_of(const struct view *view, enum coin coin)
@@ -16,7 +21,7 @@ static struct backend *backend_of(const struct view *view, enum coin coin)
     struct backend *local = daemons->backend != NULL ? daemons->backend : daemons->sought;
     struct backend_view seen;
     backend_get_view(local, &seen);
-    return seen.daemons_count > 0 && seen.daemons[0].answered_ms_ago >= 0 ? local : NULL;
+    return seen.daemons_count > 0 && view_daemon_has_appeared(&seen.daemons[0]) ? local : NULL;
 }
 
 bool view_has_daemon(const struct view *view, enum coin coin)

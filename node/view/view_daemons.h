@@ -7,6 +7,8 @@
 
 // False while the node has no daemon of the coin. Only a borrower can lack that of its own coin.
 bool view_has_daemon(const struct view *view, enum coin coin);
+// True if it has ever answered a call, or now rejects the login.
+bool view_daemon_has_appeared(const struct daemon_view *daemon);
 
 // The texts point into the struct.
 struct view_daemons {

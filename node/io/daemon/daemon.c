@@ -317,6 +317,8 @@ static void on_cookie(void *context, void *data)
         describe_blocked(client, &error);
     } else {
         error = cookie->error;
+        if (client->searches_cookie && error_is_set(&error)) // only a refusal starts a search
+            error.code = ERROR_LOGIN;
         bool is_new = client->cookies_count == 0 || strcmp(cookie->user, client->url.user) != 0 ||
                       strcmp(cookie->password, client->url.password) != 0;
         if (!error_is_set(&error) && is_new) {

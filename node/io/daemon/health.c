@@ -127,6 +127,7 @@ void coin_daemon_unanswered(struct coin_daemon *daemon, const struct daemon_answ
     if (answer->has_timed_out)
         templates_blame_longpoll(daemon);
     coin_daemon_fail(daemon, DAEMON_DOWN, answer->error->text, is_template_fault);
+    daemon->error.code = answer->error->code;
 }
 
 void coin_daemon_sent_template(struct coin_daemon *daemon)

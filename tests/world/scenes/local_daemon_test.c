@@ -4,6 +4,7 @@
 #include <string.h>
 #include <sys/stat.h>
 #include "node/io/daemon/cookie.h"
+#include "node/io/daemon/own_login.h"
 #include "sharechain/pool/pool_built_in.h"
 #include "tests/world/actors/scene.h"
 #include "tests/world/client.h"
@@ -142,6 +143,23 @@ WORLD_TEST(daemon_with_the_offered_login_is_found_and_is_saved_when_borrowing_en
     assert_string_equal(text_at(card_of(scene.node), "configuration"), offered);
 }
 
+WORLD_TEST(borrower_is_told_that_its_new_daemon_rejects_the_login)
+{
+    struct scene scene = start_without_daemon(world);
+    save_card(world, client_with_role(scene.node, "admin"), "templates", "'borrow':'1'");
+    card_of(scene.node); // creates the node's own login
+    coin_daemon_require(scene.daemon, "ana:secret");
+    world_until(world, has_daemon_state(scene.node, "failing"), 10 * SECOND);
+    for (int i = 0; i < 20; i++) {
+        world_advance(world, SECOND);
+        assert_true(has_daemon_state(scene.node, "failing"));
+    }
+    assert_true(advises(scene.node, "needs a password"));
+    assert_contains(shoal_run(scene.node, "daemons"), "127.0.0.1:18443");
+    coin_daemon_stop(scene.daemon);
+    world_until(world, has_daemon_state(scene.node, "none"), 10 * SECOND);
+}
+
 WORLD_TEST(replaced_search_gets_no_blocks)
 {
     struct scene scene = scene_prepare(world);
@@ -190,6 +208,23 @@ WORLD_TEST(miners_earn_one_coin_until_the_auxiliary_daemon_is_found)
     rig_submit(scene.rig, SHARE_AUX_BLOCK);
     assert_true(coin_daemon_paid(aux, 1, rig_aux_address(scene.rig)) > 0);
     assert_contains(shoal_run(scene.node, "daemons"), "127.0.0.1:20643");
+}
+
+WORLD_TEST(one_click_adds_an_auxiliary_daemon_that_has_the_offered_login)
+{
+    world_use_own_home(world);
+    struct scene scene = prepare_merged(world);
+    struct coin_daemon *aux = add_local_daemon(world, "devchain-aux");
+    scene_start(&scene);
+    struct own_login login;
+    struct cookie own = {.params = scene.pool.chain};
+    assert_true(own_login_open(shoal_data(scene.node), &login, &own.error));
+    snprintf(own.path, sizeof(own.path), "%s/daemon.cookie", shoal_data(scene.node));
+    cookie_read(&own);
+    coin_daemon_require(aux, world_text(world, "shoal:%s", own.password));
+    save_card(world, client_with_role(scene.node, "admin"), "aux-daemon", "'place':'local'");
+    world_until(world, mines_aux(scene.node), 10 * SECOND);
+    assert_string_equal(text_at(shoal_ask(scene.node, "settings"), "daemons.1.cookie"), own.path);
 }
 
 WORLD_TEST(node_with_a_configured_daemon_looks_for_no_other)
