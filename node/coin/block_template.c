@@ -24,8 +24,7 @@ const char *template_result_text(enum template_result result)
         return "it is larger than a block can be, or leaves no room for the coinbase";
     case TEMPLATE_RULES_UNKNOWN:
         return "it requires an unsupported consensus rule: the full node is on another chain than "
-               "the "
-               "pool, or shoal must be updated";
+               "the pool, or shoal must be updated";
     case TEMPLATE_COINBASE_LOW:
         return "it pays less than the subsidy at its height: check that the full node is on the "
                "pool's chain";

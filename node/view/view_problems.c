@@ -154,8 +154,8 @@ static void find_daemon_behind(struct problem_search *search, enum coin coin)
     const struct chain_lag *lag = &search->mining->coins[coin].daemons.lag;
     if (work->facts.coins[coin].daemon != DAEMON_OFFER_BEHIND)
         return;
-    write_format(&search->text, "The %s full node does not get new blocks. ",
-                 problem_coin_title(search, coin));
+    write_format(&search->text, "%s does not get new blocks. ",
+                 problem_daemon_product(search, coin));
     if (coin == COIN_AUX)
         write_format(&search->text,
                      "It is at block %" PRId64 ", and has received none for over 20 minutes.",
@@ -181,9 +181,8 @@ static void find_daemon_still(struct problem_search *search)
     if (!lag->is_still || lag->is_on_fork || lag->state == LAG_BEHIND || own->sources.own == NULL)
         return;
     write_format(&search->text,
-                 "The %s full node has had no new block for three hours. It is at block %" PRId64
-                 ".",
-                 problem_coin_title(search, COIN_OWN), lag->height);
+                 "%s has had no new block for three hours. It is at block %" PRId64 ".",
+                 problem_daemon_product(search, COIN_OWN), lag->height);
     write_text(
         &search->advice,
         "Compare that height with a block explorer. If the full node is behind, a block that "
@@ -198,9 +197,9 @@ static void find_daemon_fork(struct problem_search *search)
     if (!own->daemons.lag.is_on_fork || own->sources.own == NULL)
         return;
     write_format(&search->text,
-                 "The %s full node refuses the chain that the pool follows. It is at block %" PRId64
+                 "%s refuses the chain that the pool follows. It is at block %" PRId64
                  ", and the pool is at block %" PRId64 ".",
-                 problem_coin_title(search, COIN_OWN), own->daemons.lag.height,
+                 problem_daemon_product(search, COIN_OWN), own->daemons.lag.height,
                  own->daemons.lag.pool_height);
     write_text(
         &search->advice,
@@ -474,10 +473,9 @@ static void find_refused_work(struct problem_search *search, enum coin coin)
     char host[VIEW_HOST_SIZE];
     if (check->state != SELF_CHECK_STOPPED)
         return;
-    write_format(
-        &search->text,
-        "The %s full node refuses the blocks of this node. Own work for this coin has stopped. ",
-        problem_coin_title(search, coin));
+    write_format(&search->text,
+                 "%s refuses the blocks of this node. Own work for this coin has stopped. ",
+                 problem_daemon_product(search, coin));
     bool names_upstream = coin == COIN_OWN && view_upstream_host(search->view, host);
     if (coin == COIN_AUX)
         write_text(&search->text, aux_loss_effect(search->view));
@@ -501,9 +499,8 @@ static void find_refusing_daemon(struct problem_search *search, enum coin coin)
     const struct self_check_result *check = &search->mining->coins[coin].self_check;
     if (check->state != SELF_CHECK_REFUSED || check->user[0] != '\0')
         return;
-    write_format(&search->text,
-                 "One %s full node refused a test block of this node. Its address is %s.",
-                 problem_coin_title(search, coin), check->daemon);
+    write_format(&search->text, "One %s refused a test block of this node. Its address is %s.",
+                 problem_daemon_product(search, coin), check->daemon);
     write_format(
         &search->advice,
         "Reason: %s. Mining continues with another full node. Update this one, or remove it "
@@ -525,9 +522,9 @@ static void find_refused_share(struct problem_search *search, enum coin coin)
     const struct self_check_result *check = &search->mining->coins[coin].self_check;
     if (check->state != SELF_CHECK_REFUSED || check->user[0] == '\0')
         return;
-    write_format(&search->text,
-                 "The %s full node refused the test block of a miner. The worker is \"%s\".",
-                 problem_coin_title(search, coin), view_quote(worker_or_address(check->user)).text);
+    write_format(&search->text, "%s refused the test block of a miner. The worker is \"%s\".",
+                 problem_daemon_product(search, coin),
+                 view_quote(worker_or_address(check->user)).text);
     write_format(&search->advice,
                  "Reason: %s. The node's own test block was not refused, so the miner is the "
                  "likely cause, and a block that it finds would be lost. Check its firmware and "

@@ -49,3 +49,8 @@ const char *problem_coin_title(const struct problem_search *search, enum coin co
 {
     return chain_title(pool_coins_chain(search->view->pool, coin));
 }
+
+const char *problem_daemon_product(const struct problem_search *search, enum coin coin)
+{
+    return pool_coins_chain(search->view->pool, coin)->daemon_product;
+}

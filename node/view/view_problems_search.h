@@ -25,6 +25,7 @@ void problem_end_sentence(struct buffer *text);
 // Terminates the text, and returns it.
 const char *problem_finish(struct buffer *text);
 const char *problem_coin_title(const struct problem_search *search, enum coin coin);
+const char *problem_daemon_product(const struct problem_search *search, enum coin coin);
 
 // view_problems.c
 void problem_find_all(const struct view *view, bool names_seeds, view_problem_visit *visit,
