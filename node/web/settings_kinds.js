@@ -116,8 +116,7 @@ const account = {
                label: 'Password, at least 10 characters' }],
     first: () => ({
         title: 'Choose a password',
-        lead: 'It protects the settings; anyone in your network can read the statistics. If the ' +
-            'node has an account already, leave it empty.',
+        lead: 'It protects the settings; anyone in your network can read the statistics.',
         values: { account: 'admin', account_password: '' },
         hints: { account_password: !isReadable() ? '' :
             'This connection is not encrypted, so use a password that you use nowhere else.' } }),
@@ -143,7 +142,7 @@ function oldPoolState(start, { has_pool: hasPool }) {
         labels: { urls: 'Pool host or URL', user: 'User', password: 'Password (optional)' },
         hints: { has_pool: hasPool === '0' ? without :
                      'Copy these from your miner’s settings, even if they are for another coin.',
-                 user: 'That pool pays it for all your miners.' } };
+                 user: 'The pool credits this user with the work of all your miners.' } };
 }
 
 /** @type {CardKind} */

@@ -54,6 +54,7 @@ const TYPING_MS = 200; // without input before the node checks a field
 /**
  * The answer of setup/find, and from `device` on what the page has learned since.
  * @typedef {object} Start
+ * @property {boolean} has_account
  * @property {Pool} [pool] - The configured one.
  * @property {{ chains: string[], aux: Record<string, AuxCoin | null>, needs_lender: string[],
  *     coins: Record<string, Coin>, becomes_public: string }} public - The built-in pools.
@@ -458,11 +459,17 @@ async function enter(event) {
     const isRestore = event.submitter === byId('to-restore');
     code = /** @type {HTMLInputElement} */ (byId('code')).value.replace(/[^0-9a-z]/gi, '');
     showOutcome(byId('code-outcome'), 'Checking …', 'idle');
+    const isFirstAnswer = start === undefined;
     const problems = await checkCode(isRestore);
     showOutcome(byId('code-outcome'), problems.find(({ field }) => !field)?.detail ?? '');
     problems.filter(({ field }) => field).forEach(showFault);
     if (problems.length > 0)
         return;
+    if (isFirstAnswer && !isRestore && start.has_account && accountStep.form.typed().account_password) {
+        showOutcome(byId('code-outcome'), 'This node has an account already. Empty the password to ' +
+            'keep the old one, or continue to set this one', 'idle');
+        return;
+    }
     showScreen(isRestore ? 'restore' : 'pool');
     links.follow();
 }
