@@ -8,7 +8,8 @@ const ALERTS_MS = 200;
 // Runs in the page. It compares colours, so that it needs no list of the rules that use them.
 function observeRed() {
     const properties = ['color', 'backgroundColor', 'borderLeftColor', 'fill', 'stroke'];
-    const rgbOf = (hex) => `rgb(${hex.match(/\w\w/g).map((byte) => parseInt(byte, 16)).join(', ')})`;
+    const rgbOf = (hex) =>
+        `rgb(${hex.match(/\w\w/g).map((byte) => parseInt(byte, 16)).join(', ')})`;
     new MutationObserver(() => {
         const theme = getComputedStyle(document.documentElement);
         const reds = ['--bad', '--bad-ground']

@@ -25,7 +25,8 @@ export class SteadyMiner extends StratumMiner {
 
     /** Hashes a second, by the targets of the accepted shares. */
     hashrate() {
-        const work = this.accepted().reduce((sum, { target }) => sum + 2 ** 256 / Number(target), 0);
+        const work =
+            this.accepted().reduce((sum, { target }) => sum + 2 ** 256 / Number(target), 0);
         return 1000 * work / (Date.now() - this.begunAt);
     }
 }

@@ -164,7 +164,8 @@ async function meetSecondNode(story, dht) {
     await judgeFigures(watched, 'in the pool', () => poolFigures(story));
     await judgeStep(watched, 'hour-10-in-the-pool');
     await watched.goTo('payments');
-    await watched.waitForText('main', '50.00');
+    const { coinbasevalue: sats } = await coin.rpc.call('getblocktemplate', {});
+    await watched.waitForText('main', (sats / 1e8).toFixed(2));
     await judgeStep(watched, 'hour-11-payments');
 }
 
@@ -179,7 +180,8 @@ async function judgeWork({ miner, oldPool, coin }) {
 await script('first_hour', async () => {
     if (reason !== '')
         return skip('the first hour', reason);
-    setClock(USUAL_DAY_S); // before the fast blocks
+    if (process.env.MACHINES === undefined) // a node in a chroot would keep the real time
+        setClock(USUAL_DAY_S); // before the fast blocks
     const dht = await startDht();
     const oldPool =
         await new MockPool({ difficulty: HASHES_PER_BLOCK / 2 ** 32, jobSeconds: 20 }).listen();
