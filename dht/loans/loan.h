@@ -180,7 +180,7 @@ struct loan_stats {
     struct mono_time barred_until;
     enum loan_end barred_for;
     bool lacks_header; // headers are being fetched for a template
-    bool has_refused;  // a peer has asked for a template in vain within LOAN_EXPIRY_MS
+    bool has_refused;  // a peer has asked for a template in vain within the last hour
 };
 
 #endif
