@@ -72,7 +72,8 @@ async function judgeTabs(watched) {
     for (const width of [320, 360, 1280]) {
         await watched.resize(width);
         checkEqual(`${width} pixels: the tabs are in one row`, await watched.page
-            .locator('#pages a').evaluateAll((all) => new Set(all.map((a) => a.offsetTop)).size), 1);
+            .locator('#pages a')
+            .evaluateAll((all) => new Set(all.map((a) => a.offsetTop)).size), 1);
     }
 }
 
