@@ -148,6 +148,8 @@ static struct alert *find_cause(struct alerts *alerts, const struct view_problem
                        problem->kind == PROBLEM_NO_LENDER;
     if (subject == SUBJECT_OWN || view_problem_is_verdict(problem->kind))
         return NULL;
+    if (problem->kind == PROBLEM_PAUSED && find_stop(alerts) == NULL) // of a new node
+        return find(alerts, SUBJECT_FALL_BACK, COIN_OWN);
     if (subject == SUBJECT_EFFECT ||
         (needs_clock && alerts->view->mining->work.plan.reason == REASON_CLOCK))
         return find_stop(alerts);

@@ -86,7 +86,9 @@ static void describe_miner(const struct view *view, struct checklist_step *step)
     step->state = "done";
     if (work->plan.supply[STRATUM_ONE_COIN] == SUPPLY_NONE) {
         set(step, "waiting", "No work for your miner yet",
-            "With a fall-back pool, it can mine there meanwhile.");
+            view->config->upstream_url.count > 0
+                ? "Your fall-back pool gives it none either."
+                : "With a fall-back pool, it can mine there meanwhile.");
     } else if (totals.sessions_authorized == 0) {
         set(step, "active", "Connect your miner", "");
     } else if (totals.is_paused) {

@@ -4,6 +4,7 @@
 #include <string.h>
 #include "node/base/text/calendar.h"
 #include "node/base/text/units.h"
+#include "node/io/daemon/stall.h"
 #include "node/mining/upstream/feeds.h"
 #include "node/view/view_problems_search.h"
 #include "node/view/view_borrowing.h"
@@ -190,6 +191,18 @@ static void find_daemon_still(struct problem_search *search)
     problem_add(search, (struct view_problem){.kind = PROBLEM_DAEMON_BEHIND});
 }
 
+// The first sync is a step of the checklist, so nothing else would tell that it never ends.
+static void find_stalled_sync(struct problem_search *search)
+{
+    if (firsts_has(&search->mining->firsts, FIRST_DAEMON) ||
+        !stall_is_found(search->mining->coins[COIN_OWN].daemons.backend))
+        return;
+    write_format(&search->text, "The sync of %s has made no progress for %d hours.",
+                 problem_daemon_product(search, COIN_OWN), STALL_HOURS);
+    write_text(&search->advice, "Check its log, its free disk space and its network connection.");
+    problem_add(search, (struct view_problem){.kind = PROBLEM_DAEMON_BEHIND});
+}
+
 // Only the owner can tell which side has the coin's true rules, so the miners stay.
 static void find_daemon_fork(struct problem_search *search)
 {
@@ -338,12 +351,28 @@ static void find_rule_change(struct problem_search *search)
                                                          .advice = rules.advice});
 }
 
-static void find_refused_name(struct problem_search *search)
+// A pool that drops each connection after a job still counts as usable, so the checklist of a new
+// node would say for ever that it connects. Other nodes report that they need a fall-back pool.
+static void find_failing_old_pool(struct problem_search *search)
+{
+    struct view_upstream upstream;
+    if (firsts_has(&search->mining->firsts, FIRST_POOL) || search->has_fault ||
+        search->mining->work.plan.supply[STRATUM_ONE_COIN] != SUPPLY_FALL_BACK ||
+        !view_upstream(search->view, &upstream) || upstream.miners == 0 ||
+        !error_is_set(&upstream.problem))
+        return;
+    write_format(&search->text, "The fall-back pool fails: %s", upstream.problem.text);
+    write_text(&search->advice, "If it lasts, check the pool's URL, or replace it (upstream-url).");
+    problem_add(search,
+                (struct view_problem){.kind = PROBLEM_UPSTREAM_REJECTS, .idles_miner = true});
+}
+
+static bool find_refused_name(struct problem_search *search)
 {
     struct feeds_view feeds;
     feeds_view(search->mining->miners.feeds, &feeds);
     if (!feeds.is_name_refused)
-        return;
+        return false;
     write_text(&search->text, "A fall-back pool refuses the user name of a miner.");
     write_text(&search->advice,
                "That miner earns nothing there. The log has the pool's reason. If "
@@ -351,6 +380,7 @@ static void find_refused_name(struct problem_search *search)
     problem_add(search, (struct view_problem){.kind = PROBLEM_UPSTREAM_REJECTS,
                                               .idles_miner = search->mining->work.plan.jobs ==
                                                              WORK_JOBS_NONE});
+    return true;
 }
 
 static void find_rejecting_upstream(struct problem_search *search)
@@ -358,7 +388,8 @@ static void find_rejecting_upstream(struct problem_search *search)
     char host[VIEW_HOST_SIZE];
     const char *words;
     if (!view_upstream_rejecting(search->view, host, &words)) {
-        find_refused_name(search);
+        if (!find_refused_name(search))
+            find_failing_old_pool(search);
         return;
     }
     write_format(&search->text, "Fall-back to %s failed: %s", host, words);
@@ -459,12 +490,20 @@ static void find_pause(struct problem_search *search)
         return;
     bool is_intended =
         work_drain_reason(&search->mining->work) != NULL || search->view->core->is_stopping;
-    problem_add_worded(search, (struct view_problem){.kind = PROBLEM_PAUSED,
-                                                     .is_pause_cause = true,
-                                                     .is_error = true,
-                                                     .is_intended = is_intended,
-                                                     .text = readiness.reason,
-                                                     .advice = view_pause_effect(search->view)});
+    struct view_upstream upstream;
+    problem_begin_sentence(&search->text, readiness.reason);
+    bool is_given_up = search->mining->work.plan.supply[STRATUM_ONE_COIN] == SUPPLY_NONE;
+    if (!is_intended && is_given_up && view_upstream(search->view, &upstream) &&
+        error_is_set(&upstream.problem)) {
+        write_format(&search->advice, "The fall-back pool fails, too: %s", upstream.problem.text);
+        problem_end_sentence(&search->advice);
+        write_text(&search->advice, " ");
+    }
+    write_text(&search->advice, view_pause_effect(search->view));
+    problem_add(search, (struct view_problem){.kind = PROBLEM_PAUSED,
+                                              .is_pause_cause = true,
+                                              .is_error = true,
+                                              .is_intended = is_intended});
 }
 
 static void find_refused_work(struct problem_search *search, enum coin coin)
@@ -638,6 +677,7 @@ static void find_all(struct problem_search *search)
     for_each_coin(search, find_daemon_behind);
     find_daemon_fork(search);
     find_daemon_still(search);
+    find_stalled_sync(search);
     find_headers(search, &daemons);
     bool is_slow = find_slow_daemon(search, COIN_OWN);
     if (has_begun)

@@ -2,7 +2,7 @@
 #include <math.h>
 #include "node/api/documents/report_parts.h"
 
-#define STRETCH_MIN_S 60 // in shorter periods one lucky share would dominate the chart
+#define STRETCH_MIN_S 5 // as in stratum/rate.c, so that a new chart agrees with the hashrate
 
 struct verdict_counts {
     uint64_t of[STRATUM_VERDICTS_COUNT];

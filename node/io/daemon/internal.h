@@ -85,7 +85,8 @@ struct coin_daemon {
     struct daemon_activation activation;
     bool excludes_early_upgrade; // by its "upgrade_status"
     int64_t height;
-    int64_t headers_height; // 0 if it does not report it
+    int64_t headers_height;    // 0 if it does not report it
+    struct mono_time moved_at; // the last progress of its chain (stall.h)
     struct hash256 tip;
     char chainwork[65]; // hex; empty if the daemon does not report it
     int64_t latency_ms;

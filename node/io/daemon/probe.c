@@ -17,8 +17,12 @@ static bool read_info(struct coin_daemon *daemon, struct json_value info, char c
         return false;
     if (!json_to_text(json_get(info, "chainwork"), daemon->chainwork, sizeof(daemon->chainwork)))
         daemon->chainwork[0] = '\0';
-    daemon->height = (int64_t)height;
     json_to_u64(json_get(info, "headers"), &headers);
+    // Headers come before the first block. Later they also reach a daemon that is stuck.
+    if (daemon->height != (int64_t)height ||
+        (height == 0 && daemon->headers_height != (int64_t)headers))
+        daemon->moved_at = net_loop_now(daemon->backend->loop).mono;
+    daemon->height = (int64_t)height;
     daemon->headers_height = headers <= UINT32_MAX ? (int64_t)headers : 0;
     json_to_bool(json_get(info, "initialblockdownload"), &is_syncing);
     if (is_syncing && !daemon->is_syncing)

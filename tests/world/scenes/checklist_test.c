@@ -5,6 +5,7 @@
 #include "tests/world/actors/foreign_pool.h"
 #include "tests/world/actors/inbox.h"
 #include "tests/world/actors/mainline_dht.h"
+#include "tests/world/client.h"
 #include "tests/world/scenes/cluster.h"
 
 // "daemon:loss network:warning "
@@ -219,4 +220,76 @@ WORLD_TEST(friend_behind_a_router_waits_calmly_until_a_meeting_is_overdue)
         assert_int_equal(truth_at(shoal_ask(friend, "status"), "stratum.is_paused"), !can_meet);
         world = world_begin_again(world);
     }
+}
+
+WORLD_TEST(new_node_names_the_failure_of_its_old_pool_in_one_alert)
+{
+    static const struct {
+        enum foreign_fault fault;
+        const char *alert, *cause;
+    } faults[] = {{FOREIGN_HANGS, "paused:loss ", "does not answer the login"},
+                  {FOREIGN_REFUSES, "upstream_rejects:loss ", "refuses the user name"},
+                  {FOREIGN_CLOSES, "upstream_rejects:loss ", "closed by the peer"}};
+    for (size_t i = 0; i < sizeof(faults) / sizeof(faults[0]); i++) {
+        struct shoal *node = prepare_empty_pool(world).node;
+        struct inbox *hook = inbox_new(world, "hook");
+        struct foreign_pool *old = foreign_pool_new(world, "old");
+        shoal_configure(node, "daemon =\nnotify = http://hook/\nupstream-url = %s",
+                        foreign_pool_url(old));
+        foreign_pool_settings(old)->fault = faults[i].fault;
+        shoal_start(node);
+        struct rig *rig = rig_new(node, &(struct rig_options){.name = "ana.rig"});
+        for (int turn = 0; turn < 25; turn++) {
+            if (!rig_is_connected(rig))
+                rig_dial(rig);
+            world_advance(world, 11 * SECOND);
+        }
+        assert_string_equal(alerts(node), faults[i].alert);
+        assert_contains(json_as_text(world, value_at(shoal_ask(node, "status"), "alerts")),
+                        faults[i].cause);
+        assert_int_equal(inbox_count(hook, "\"event\":\"problem\""), 1);
+        world = world_begin_again(world);
+    }
+}
+
+WORLD_TEST(wrong_password_of_a_first_full_node_is_no_step)
+{
+    struct scene scene = prepare_empty_pool(world);
+    coin_daemon_require(scene.daemon, "ana:another");
+    shoal_start(scene.node);
+    assert_lasts(scene.node, "daemon:warning ");
+    assert_contains(listed(scene.node, "alerts", "advice"), "password");
+}
+
+WORLD_TEST(first_sync_is_a_step_only_while_it_makes_progress)
+{
+    struct scene scene = prepare_empty_pool(world);
+    struct inbox *hook = inbox_new(world, "hook");
+    coin_daemon_set_headers(scene.daemon, 100);
+    shoal_configure(scene.node, "notify = http://hook/");
+    shoal_start(scene.node);
+    world_advance(world, 175 * MINUTE);
+    assert_string_equal(alerts(scene.node), "");
+    coin_daemon_set_headers(scene.daemon, 101);
+    world_advance(world, 10 * MINUTE);
+    assert_string_equal(alerts(scene.node), "daemon_behind:warning ");
+    assert_int_equal(inbox_count(hook, "no progress for 3 hours"), 1);
+    coin_daemon_mine(scene.daemon, 1);
+    coin_daemon_set_headers(scene.daemon, 101);
+    world_advance(world, MINUTE);
+    assert_string_equal(alerts(scene.node), "");
+}
+
+WORLD_TEST(chart_of_a_new_worker_agrees_with_its_hashrate)
+{
+    struct scene scene = scene_begin(world);
+    double shown, charted;
+    world_advance(world, 12 * SECOND);
+    rig_submit(scene.rig, SHARE_LINK);
+    struct json_value page =
+        client_read(client_new(scene.node, "visitor"), "workers/%s?name=rig",
+                    text_at(shoal_ask(scene.node, "miners"), "miners.0.address"));
+    assert_true(json_to_double(value_at(page, "worker.hashrate_10m"), &shown));
+    assert_true(json_to_double(value_at(page, "history.day.143.1"), &charted));
+    assert_in_range((uint64_t)(100 * charted / shown), 85, 115);
 }
