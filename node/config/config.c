@@ -14,6 +14,7 @@
 #include "node/config/config_topic.h"
 #include "node/config/daemon_setting.h"
 #include "node/config/invitation_text.h"
+#include "node/base/text/currency.h"
 #include "node/base/text/text.h"
 #include "node/base/text/typed_price.h"
 
@@ -56,15 +57,35 @@ void config_reader_warn(struct config_reader *reader, const char *format, ...)
     warnings->count++;
 }
 
-// The currency of a price, as in $85, is the default of the key currency.
-static void take_currency(struct config *config, const char *price)
+// The keys that can name a currency. The first that does decides how amounts are labelled.
+static const char *const currency_keys[] = {"currency", "coin-price", "aux-coin-price",
+                                            "power-price", NULL};
+
+// "" if the key names none.
+static const char *currency_of(const struct config_reader *reader, const char *key)
 {
-    char currency[TYPED_CURRENCY_SIZE];
-    if (config->given[config_row_index(config_row_find("currency"))] != CONFIG_LAYER_DEFAULT ||
-        !typed_price_currency(text_span_of(price), currency))
+    const struct config_row *row = config_row_find(key);
+    size_t index = config_row_index(row);
+    if (row->is_price)
+        return reader->currencies[index];
+    return reader->config->given[index] == CONFIG_LAYER_DEFAULT ? "" : reader->config->currency;
+}
+
+// The currency of a price, as in $85, is the default of the key currency.
+static void take_currency(struct config_reader *reader, const struct config_row *row,
+                          const char *price)
+{
+    struct config *config = reader->config;
+    char *named = reader->currencies[config_row_index(row)];
+    if (!typed_price_currency(text_span_of(price), named))
+        named[0] = '\0';
+    if (config->given[config_row_index(config_row_find("currency"))] != CONFIG_LAYER_DEFAULT)
         return;
+    const char *first = "";
+    for (const char *const *key = currency_keys; *key != NULL && first[0] == '\0'; key++)
+        first = currency_of(reader, *key);
     memset(config->currency, 0, sizeof(config->currency)); // values are compared as bytes
-    snprintf(config->currency, sizeof(config->currency), "%s", currency);
+    memcpy(config->currency, first, strlen(first) + 1);
 }
 
 static bool set_row(struct config_reader *reader, const struct config_row *row, const char *value,
@@ -83,7 +104,7 @@ static bool set_row(struct config_reader *reader, const struct config_row *row, 
     }
     if (config_row_set(row, value, reader->config, &wrong)) {
         if (row->is_price)
-            take_currency(reader->config, value);
+            take_currency(reader, row, value);
         return true;
     }
     if (config_row_is_ambiguous(row, value)) {
@@ -467,6 +488,24 @@ static bool check_program(struct config_reader *reader)
     return true;
 }
 
+// Only a warning: earlier releases start with mixed currencies.
+static bool check_currencies(struct config_reader *reader)
+{
+    for (const char *const *a = currency_keys; *a != NULL; a++) {
+        for (const char *const *b = a + 1; *b != NULL; b++) {
+            if (!currency_differs(currency_of(reader, *a), currency_of(reader, *b)))
+                continue;
+            config_reader_warn(reader,
+                               "%s: the price is in %s, but %s is %s%s. Prices are not converted, "
+                               "so amounts of money will be wrong; use one currency for all prices",
+                               *b, currency_of(reader, *b), *a, a == currency_keys ? "" : "in ",
+                               currency_of(reader, *a));
+            return true;
+        }
+    }
+    return true;
+}
+
 static bool read_layers(struct config_reader *reader, int argc, const char *const *argv)
 {
     memset(reader->config, 0, sizeof(*reader->config));
@@ -490,7 +529,7 @@ bool config_read_with_setup(int argc, const char *const *argv, const char *path,
     return read_layers(&reader, argc, argv) && check_required(&reader) &&
            config_apply_proxy(&reader) && check_http(&reader) && check_public(&reader) &&
            check_upstream(&reader) && check_numbers(&reader) && check_receivers(&reader) &&
-           check_program(&reader);
+           check_program(&reader) && check_currencies(&reader);
 }
 
 bool config_read(int argc, const char *const *argv, struct config *config, struct error *error)

@@ -6,6 +6,7 @@
 
 #include "node/base/error.h"
 #include "node/base/plain_text.h"
+#include "node/base/text/typed_price.h"
 #include "node/config/config_table.h"
 
 struct config_reader {
@@ -14,6 +15,8 @@ struct config_reader {
     enum config_layer layer;
     const char *setup_path; // NULL: CONFIG_SETUP_FILE in the data directory
     struct error ambiguous; // the message about the first such number
+    // For each row, the currency that its price names; "": none.
+    char currencies[CONFIG_ROWS_MAX][TYPED_CURRENCY_SIZE];
 };
 
 // Sets *error and returns false.

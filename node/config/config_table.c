@@ -30,7 +30,7 @@ _Static_assert(PROXY_URL_SIZE == CONFIG_TEXT_SIZE, "proxy_url_read rewrites a va
 // parentheses would prevent. NOLINTBEGIN(bugprone-macro-parentheses)
 #define DAEMON_ROWS(key, section, field, part)                                                  \
     {key "-user", section, CONFIG_TEXT, FIELD(field.user), "", NO_RANGE, .value_name = "NAME",  \
-     .range = "at most 255 characters", .help = "RPC user of full nodes whose URL has none",       \
+     .range = "at most 255 characters", .help = "RPC user of full nodes whose URL has none",    \
      .reload = part},                                                                           \
     {key "-password", section, CONFIG_SECRET, FIELD(field.password), "", NO_RANGE,              \
      .value_name = "TEXT", .range = "at most 255 characters",                                   \
@@ -38,13 +38,13 @@ _Static_assert(PROXY_URL_SIZE == CONFIG_TEXT_SIZE, "proxy_url_read rewrites a va
              "set it in the file",                                                              \
      .reload = part},                                                                           \
     {key "-cookie", section, CONFIG_PATH, FIELD(field.cookie), "", NO_RANGE,                    \
-     .value_name = "FILE", .range = "the path of the full node's .cookie file",                    \
-     .help = "Cookie file of the full node, instead of user and password. It is read again "       \
-             "whenever the full node renews it",                                                   \
+     .value_name = "FILE", .range = "the path of the full node's .cookie file",                 \
+     .help = "Cookie file of the full node, instead of user and password. It is read again "    \
+             "whenever the full node renews it",                                                \
      .reload = part},                                                                           \
     {key "-poll", section, CONFIG_COUNT, FIELD(field.poll_s), "5", .min = 1, .max = 30,         \
      .value_name = "SECONDS", .range = "1 to 30",                                               \
-     .help = "Interval for polling the full node for a new block, in addition to long polling",    \
+     .help = "Interval for polling the full node for a new block, in addition to long polling", \
      .reload = part}
 // NOLINTEND(bugprone-macro-parentheses)
 // clang-format on

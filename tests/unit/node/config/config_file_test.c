@@ -105,6 +105,24 @@ static void written_file_has_no_empty_section_and_reads_back(void **state)
     assert_int_equal(fixture->config.log_level, LOG_WARN);
 }
 
+static void mixed_currencies_start_with_a_warning(void **state)
+{
+    struct fixture *fixture = *state;
+    const struct config *config = &fixture->config;
+    const char *warning = config->warnings.items[0].text;
+    assert_true(READ(fixture, REQUIRED, "--coin-price", "$85", "--power-price", "0.3 EUR"));
+    assert_non_null(strstr(warning, "power-price: the price is in EUR, but coin-price is in $."));
+    assert_string_equal(config->currency, "$");
+    assert_true(READ(fixture, REQUIRED, "--coin-price", "$85", "--currency", "EUR"));
+    assert_non_null(strstr(warning, "coin-price: the price is in $, but currency is EUR."));
+    assert_true(READ(fixture, REQUIRED, "--coin-price", "$85", "--power-price", "0.3 CAD"));
+    assert_int_equal(config->warnings.count, 0);
+    write_file(fixture, "coin-price = $85\npower-price = 0.3 EUR\n");
+    assert_true(READ(fixture, REQUIRED, "--config", fixture->path, "--coin-price", "80"));
+    assert_int_equal(config->warnings.count, 0); // an overridden price does not count
+    assert_string_equal(config->currency, "EUR");
+}
+
 static void number_with_three_decimals_is_refused_unless_the_node_has_run_before(void **state)
 {
     struct fixture *fixture = *state;
@@ -394,6 +412,7 @@ int main(void)
                                         tear_down),
         cmocka_unit_test_setup_teardown(written_file_has_no_empty_section_and_reads_back, set_up,
                                         tear_down),
+        cmocka_unit_test_setup_teardown(mixed_currencies_start_with_a_warning, set_up, tear_down),
         cmocka_unit_test_setup_teardown(
             number_with_three_decimals_is_refused_unless_the_node_has_run_before, set_up,
             tear_down),
