@@ -32,15 +32,20 @@ static size_t close_worker(struct node_client *client, struct command_worker *wo
     return closed;
 }
 
-// Scripts pass session numbers, so a number is first tried as one. A name such as 007 is not: no
-// list shows a session in this form.
+// A number is always a session: a script whose session has just ended must not close a worker that
+// has this number as its name.
 static size_t close_named(struct node_client *client, const char *typed, struct error *error)
 {
     struct command_worker worker;
     bool is_worker = command_worker_read(client, typed, &worker, error);
     bool is_number = typed[0] != '\0' && typed[strspn(typed, "0123456789")] == '\0';
-    if (!is_number || (is_worker && typed[0] == '0') || !close_session(client, typed, error))
+    if (!is_number)
         return is_worker ? close_worker(client, &worker, error) : 0;
+    if (!close_session(client, typed, error)) {
+        if (is_worker)
+            error_append(error, "; for the worker with this name, write ADDRESS.%s", typed);
+        return 0;
+    }
     if (is_worker)
         command_fail(
             EXIT_OK,

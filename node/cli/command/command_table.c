@@ -294,7 +294,7 @@ const struct command command_table[] = {
      .description =
          "Closes all connections of the worker. It may reconnect at once.\n\n" WORKER_HELP
          "\n\nTo close a single connection, give its session number from \"shoal miners\" instead. "
-         "If 7 is both a session and a name, it means the session; write ADDRESS.7 for the worker.",
+         "A number always means a session; for a worker named 7, write ADDRESS.7.",
      .examples = "# Make a worker reconnect\n"
                  "shoal disconnect rig1\n",
      .keys = COMMAND_KEYS_DATA, .run = command_disconnect},

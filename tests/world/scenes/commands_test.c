@@ -169,17 +169,21 @@ WORLD_TEST(ambiguous_name_is_refused_with_the_choices)
     assert_refused(shoal_try(scene.node, "workers axe"), "no worker is named");
 }
 
-WORLD_TEST(number_is_a_session_before_it_is_a_name)
+WORLD_TEST(disconnect_takes_a_number_only_as_a_session)
 {
     struct scene scene = scene_begin(world);
     long long session = integer_at(shoal_ask(scene.node, "miners"), "miners.0.session");
     const char *number = world_text(world, "%lld", session);
     struct rig *named = start_worker(scene.node, world_text(world, "ben.%s", number), NULL);
     struct rig *padded = start_worker(scene.node, world_text(world, "ben.0%s", number), NULL);
-    assert_disconnects(scene.node, world_text(world, "0%s", number), padded);
     assert_contains(shoal_try(scene.node, "disconnect %s", number).error, "as a session number");
     world_until(world, !rig_is_connected(scene.rig), SECOND);
-    assert_disconnects(scene.node, number, named);
+    assert_refused(shoal_try(scene.node, "disconnect %s", number),
+                   world_text(world, "write ADDRESS.%s", number));
+    assert_refused(shoal_try(scene.node, "disconnect 0%s", number), "write ADDRESS.0");
+    world_advance(world, SECOND);
+    assert_disconnects(scene.node, rig_user(named), named);
+    assert_disconnects(scene.node, rig_user(padded), padded);
     assert_refused(shoal_try(scene.node, "disconnect 999"), "no connected miner has this number");
 }
 
