@@ -121,7 +121,7 @@ const char *view_loss_sentence(enum block_loss loss)
         [LOSS_FALSE_CLAIM] = "It lacks the work that the chain requires.",
         [LOSS_UNKNOWN] = "The chain has another block in its place.",
         [LOSS_RACE] = "It lost the race against another block, which happens now and then.",
-        [LOSS_REJECTED] = "The full node of this node rejected it.",
+        [LOSS_REJECTED] = "The full node rejected it.",
         [LOSS_UNDELIVERED] = "It was withheld, invalid or not submitted in time.",
         [LOSS_STALE] = "It was mined on an outdated block."};
     return sentences[loss];

@@ -69,7 +69,7 @@ struct daemon_row {
 
 static const struct column daemon_columns[] = {
     COLUMN("url", daemon_row, view.url, TEXT,
-           "Address of the RPC server, without user and password.", .head = "daemon"),
+           "Address of the RPC server, without user and password.", .head = "full node"),
     COLUMN("state", daemon_row, state, TEXT, "One of: checking, ready, syncing, wrong chain, down.",
            .head = "state"),
     COLUMN("is_active", daemon_row, view.is_active, BOOL,

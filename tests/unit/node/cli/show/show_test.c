@@ -421,6 +421,7 @@ static void reasons_are_never_cut(void **state)
     assert_non_null(strstr(shown.text, "Use other firmware\n"));
     assert_true(show("daemons", daemons, 80, false, &shown));
     assert_non_null(strstr(shown.text, "correct the path\n"));
+    assert_shows("daemons", daemons, "full node  ");
 }
 
 static void amounts_are_in_the_coin_of_the_pool(void **state)
