@@ -44,16 +44,18 @@ const char *currency_code(const char *text)
     return code != NULL ? code : currency_of_sign(text);
 }
 
-static bool is_wrong_dollar(const char *sign, const char *code)
+// The codes of the currencies that share a sign; NULL for any other text.
+static const char *codes_sharing(const char *sign)
 {
-    return strcmp(sign, "$") == 0 && code != NULL &&
-           strstr("ARS AUD BRL CAD CLP COP HKD MXN NZD SGD TWD USD", code) == NULL;
+    if (strcmp(sign, "$") == 0)
+        return "ARS AUD BRL CAD CLP COP HKD MXN NZD SGD TWD USD";
+    return strcmp(sign, "¥") == 0 ? "CNY JPY" : NULL;
 }
 
 bool currency_differs(const char *a, const char *b)
 {
-    const char *code_a = currency_code(a), *code_b = currency_code(b);
-    if (code_a != NULL && code_b != NULL)
-        return strcmp(code_a, code_b) != 0;
-    return is_wrong_dollar(a, code_b) || is_wrong_dollar(b, code_a);
+    const char *codes_a = currency_code(a) != NULL ? currency_code(a) : codes_sharing(a);
+    const char *codes_b = currency_code(b) != NULL ? currency_code(b) : codes_sharing(b);
+    return codes_a != NULL && codes_b != NULL && strstr(codes_a, codes_b) == NULL &&
+           strstr(codes_b, codes_a) == NULL;
 }

@@ -115,6 +115,8 @@ static void mixed_currencies_start_with_a_warning(void **state)
     assert_string_equal(config->currency, "$");
     assert_true(READ(fixture, REQUIRED, "--coin-price", "$85", "--currency", "EUR"));
     assert_non_null(strstr(warning, "coin-price: the price is in $, but currency is EUR."));
+    assert_true(READ(fixture, REQUIRED, "--coin-price", "¥85", "--power-price", "0.3 EUR"));
+    assert_int_equal(config->warnings.count, 1);
     assert_true(READ(fixture, REQUIRED, "--coin-price", "$85", "--power-price", "0.3 CAD"));
     assert_int_equal(config->warnings.count, 0);
     write_file(fixture, "coin-price = $85\npower-price = 0.3 EUR\n");
