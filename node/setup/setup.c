@@ -100,7 +100,8 @@ static void answer_task(struct setup *setup, enum setup_task_kind kind,
                         const struct http_request *request, struct http_reply *reply)
 {
     struct setup_task *task =
-        setup_task_new(kind, &setup->start, (struct text_span){request->body, request->body_size});
+        setup_task_new(kind, &setup->start, (struct text_span){request->body, request->body_size},
+                       net_loop_now(setup->loop).wall);
     if (task == NULL) {
         setup_task_refuse("The request is not valid JSON.", reply);
         return;

@@ -129,19 +129,31 @@ void setup_survey_write_pool(struct json_writer *writer, const struct pool *pool
     json_end_object(writer);
 }
 
+// The hashes for a block of today, at the coin's hashrate of the anchor's time.
+static double estimate_block_work(const struct pool *pool, struct wall_time now)
+{
+    struct header anchor;
+    header_decode(pool->anchor_header, &anchor);
+    uint32_t fast_time = pool->chain->fast_time;
+    double work = anchor_difficulty(pool) * HASHES_PER_DIFFICULTY;
+    bool has_become_fast = anchor.time < fast_time && wall_seconds(now) >= fast_time;
+    return has_become_fast ? work / FAST_BLOCKS_PER_LEVEL : work;
+}
+
 // The facts by which the page recommends a coin. A test chain has no title.
-static void write_public_coin(struct json_writer *writer, const struct pool *pool)
+static void write_public_coin(struct json_writer *writer, const struct pool *pool,
+                              struct wall_time now)
 {
     json_begin_object(writer, pool->name);
     json_write_text(writer, "title", pool->chain->title);
     json_write_text(writer, "algorithm", pow_algorithm(pool->chain->pow)->name);
-    json_write_double(writer, "block_work", anchor_difficulty(pool) * HASHES_PER_DIFFICULTY);
+    json_write_double(writer, "block_work", estimate_block_work(pool, now));
     json_write_u64(writer, "port", pool->chain->rpc_port);
     write_product(writer, pool->chain);
     json_end_object(writer);
 }
 
-static void write_public(struct json_writer *writer)
+static void write_public(struct json_writer *writer, struct wall_time now)
 {
     struct pool pool;
     json_begin_object(writer, "public");
@@ -159,7 +171,7 @@ static void write_public(struct json_writer *writer)
     json_begin_object(writer, "coins");
     for (size_t i = 0; pool_built_in_name(i) != NULL; i++) {
         if (pool_built_in_find(pool_built_in_name(i), &pool))
-            write_public_coin(writer, &pool);
+            write_public_coin(writer, &pool, now);
     }
     json_end_object(writer);
     json_begin_array(writer, "needs_lender");
@@ -301,7 +313,7 @@ static bool has_maker(const struct config *config)
 }
 
 void setup_survey_write(struct json_writer *writer, const struct config *config,
-                        const struct pool *pool)
+                        const struct pool *pool, struct wall_time now)
 {
     if (pool != NULL)
         setup_survey_write_pool(writer, pool, config->rendezvous == CONFIG_ON);
@@ -311,7 +323,7 @@ void setup_survey_write(struct json_writer *writer, const struct config *config,
     json_write_bool(writer, "has_secret", config->secret[0] != '\0');
     json_write_bool(writer, "has_rendezvous", config->rendezvous == CONFIG_ON);
     json_write_bool(writer, "has_maker", has_maker(config));
-    write_public(writer);
+    write_public(writer, now);
     write_merged(writer);
     if (config->daemon.urls.count > 0)
         write_configured(writer, config);

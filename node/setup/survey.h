@@ -11,7 +11,7 @@
 // Writes members of the answer of /setup/find. `config` has the address of the page as http_listen.
 // `pool` is the configured one, or NULL.
 void setup_survey_write(struct json_writer *writer, const struct config *config,
-                        const struct pool *pool);
+                        const struct pool *pool, struct wall_time now);
 // Members that the other answers have, too.
 void setup_survey_write_daemon(struct json_writer *writer, const char *name,
                                const struct trial_daemon *found);

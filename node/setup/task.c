@@ -30,6 +30,7 @@ static const struct settings_card *const pool_cards[] = {&settings_pool};
 
 struct setup_task {
     enum setup_task_kind kind;
+    struct wall_time asked_at;
     struct buffer body_text;
     struct json *body;
     struct settings_change *change; // has the problems of every kind of task
@@ -55,11 +56,12 @@ static struct settings_change *make_change(const struct setup_task *task, struct
 }
 
 struct setup_task *setup_task_new(enum setup_task_kind kind, const struct setup_start *start,
-                                  struct text_span body)
+                                  struct text_span body, struct wall_time now)
 {
     struct buffer cards;
     struct setup_task *task = memory_new(1, sizeof(*task));
     task->kind = kind;
+    task->asked_at = now;
     buffer_init(&task->document, DOCUMENT_SIZE_MAX);
     buffer_init(&task->body_text, body.size + 1);
     write_bytes(&task->body_text, body.at, body.size);
@@ -104,7 +106,7 @@ static const struct pool *read_configured_pool(struct settings_change *change)
     return &change->pool;
 }
 
-static void find(struct settings_change *change, struct json_writer *writer)
+static void find(struct settings_change *change, struct wall_time now, struct json_writer *writer)
 {
     bool has_account;
     struct error error;
@@ -114,7 +116,7 @@ static void find(struct settings_change *change, struct json_writer *writer)
         return;
     }
     json_write_bool(writer, "has_account", has_account);
-    setup_survey_write(writer, &change->running, read_configured_pool(change));
+    setup_survey_write(writer, &change->running, read_configured_pool(change), now);
 }
 
 static void test(struct settings_change *change, struct json_writer *writer)
@@ -188,7 +190,7 @@ void setup_task_run(struct setup_task *task)
     json_begin_object(&writer, NULL);
     switch (task->kind) {
     case SETUP_FIND:
-        find(task->change, &writer);
+        find(task->change, task->asked_at, &writer);
         break;
     case SETUP_ACCOUNT:
         (void)settings_change_edit(task->change);
