@@ -68,8 +68,7 @@ bool setup_account_set(const char *data, const char *name, const char *password,
     return answer != NULL;
 }
 
-// The page asks for an account unless there was one when it was opened. An account that exists
-// although the page sends a password is from an earlier attempt, which failed after creating it.
+// The page always asks for a password. If the node has an account, an empty one changes nothing.
 static bool edit(struct settings_change *change)
 {
     char name[SETTINGS_TEXT_SIZE], password[SETTINGS_TEXT_SIZE];

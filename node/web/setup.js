@@ -100,6 +100,7 @@ const becomesPublic = make('p', { class: 'field-hint', id: 'becomes-public', rol
 const odds = make('div', { id: 'odds', role: 'status' });
 const links = followLinks(steps);
 let code = '';
+let knowsOfAccount = false; // the owner was told that the node has one
 /** @type {Start} */
 let start;
 let describedInvitation = ''; // the text whose pool the page shows
@@ -459,13 +460,13 @@ async function enter(event) {
     const isRestore = event.submitter === byId('to-restore');
     code = /** @type {HTMLInputElement} */ (byId('code')).value.replace(/[^0-9a-z]/gi, '');
     showOutcome(byId('code-outcome'), 'Checking …', 'idle');
-    const isFirstAnswer = start === undefined;
     const problems = await checkCode(isRestore);
     showOutcome(byId('code-outcome'), problems.find(({ field }) => !field)?.detail ?? '');
     problems.filter(({ field }) => field).forEach(showFault);
     if (problems.length > 0)
         return;
-    if (isFirstAnswer && !isRestore && start.has_account && accountStep.form.typed().account_password) {
+    if (!knowsOfAccount && !isRestore && start.has_account && accountStep.form.typed().account_password) {
+        knowsOfAccount = true;
         showOutcome(byId('code-outcome'), 'This node has an account already. Empty the password to ' +
             'keep the old one, or continue to set this one', 'idle');
         return;
