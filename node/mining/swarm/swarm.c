@@ -305,10 +305,9 @@ static bool needs_seed(const struct swarm *swarm)
     return !swarm->has_saved && !swarm->has_rendezvous && !swarm->core->config->is_first_node;
 }
 
-bool swarm_is_stranger(const struct swarm *swarm)
+bool swarm_is_newcomer(const struct swarm *swarm)
 {
-    const struct config *config = swarm->core->config;
-    return !swarm->has_saved && config->seed.count == 0 && !config->is_first_node;
+    return !swarm->has_saved && !swarm->core->config->is_first_node;
 }
 
 void swarm_begin_if_ready(struct swarm *swarm)

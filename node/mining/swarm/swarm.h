@@ -93,8 +93,8 @@ struct swarm_problem swarm_rules_problem(const struct swarm *swarm);
 const char *swarm_refuses_work(const struct swarm *swarm);
 // True while a sync lacks so many links that mining starts later than after an ordinary outage.
 bool swarm_lacks_many_links(const struct swarm *swarm);
-// True if the node has started without the address of any other, so that it depends on the DHT.
-bool swarm_is_stranger(const struct swarm *swarm);
+// True if the node joins the pool, and knows no peers from an earlier run.
+bool swarm_is_newcomer(const struct swarm *swarm);
 
 // Catching up, as every report shows it.
 struct swarm_progress {

@@ -358,12 +358,13 @@ static void serve(struct node_work *work, struct node_workbase *base)
     address_parts_update(&work->parts, work->core->env, work->core->sharechain, mint);
 }
 
-// Such a node must first find a lender, which takes minutes, and the pool may have none.
+// Such a node may not borrow, or must search the DHT for a lender, which takes minutes.
 static bool begins_with_nothing(const struct node_work *work)
 {
     const struct config *config = work->core->config;
-    return work->block_template == NULL && config->daemon.urls.count == 0 &&
-           config_setup_needs_no_daemon(config) && swarm_is_stranger(work->swarm);
+    bool may_borrow_soon = config->borrow_templates && config->seed.count > 0;
+    return work->block_template == NULL && config->daemon.urls.count == 0 && !may_borrow_soon &&
+           config_setup_needs_no_daemon(config) && swarm_is_newcomer(work->swarm);
 }
 
 // These facts take longer to find than those of the sources, so they are renewed only with the
