@@ -9,6 +9,7 @@ import { createServer, get } from 'node:http';
 import { join } from 'node:path';
 import { addressOf } from './lib/addresses.mjs';
 import { WatchedPage, withBrowser } from './lib/browser.mjs';
+import { CASH_ACTIVATION_S, USUAL_DAY_S, clockVariables } from './lib/clock.mjs';
 import { copySetting, fillConnect, readSettings, waitForMiner } from './lib/connect.mjs';
 import { Litecoind } from './lib/daemons.mjs';
 import { MockPool } from './lib/mock_pool.mjs';
@@ -30,6 +31,7 @@ const CODE = 'SHOWNBYTHEHOMESERVER';
 const SECRET = '5ec2e7'.repeat(10) + '5ec2';
 const DAEMON = { SHOAL_DAEMON: 'http://127.0.0.1:18643', SHOAL_DAEMON_USER: RPC.user,
                  SHOAL_DAEMON_PASSWORD: RPC.password };
+const AT_ONCE_S = 10; // half of upstream-after
 const LITECOIN_REGTEST_PORT = 19443;
 const DOGECOIN_REGTEST_PORT = 18332;
 // To a pool on regtest, with rendezvous.
@@ -144,7 +146,7 @@ async function judgeRecommendation(watched) {
 async function judgeNewcomer(browser) {
     const old = await new MockPool({ difficulty: 1e-9 }).listen();
     const user = `${addressOf('regtest', 'p2wpkh', 'old').address}.axe`;
-    const node = await startFurther('newcomer', 8, { SHOAL_UPSTREAM_AFTER: '1' });
+    const node = await startFurther('newcomer', 8, clockVariables(USUAL_DAY_S));
     const watched = await WatchedPage.open(browser, node.url, PHONE);
     const { page } = watched;
     await judgeWelcome(watched);
@@ -165,7 +167,7 @@ async function judgeNewcomer(browser) {
                       { address: addressOf('bitcoincash-regtest', 'p2pkh', 'new').address });
     const miner = new StratumMiner(3341, { user: (await readSettings(watched)).Username });
     await miner.connect();
-    await waitFor('a job', WAIT_S, () => miner.job !== null);
+    await checkReached('the miner gets work at once', AT_ONCE_S, () => miner.job !== null);
     await waitFor('a share', WAIT_S, async () => await miner.find() && old.shares.length > 0);
     checkEqual('the old pool pays its own user, on its own coin', old.shares[0].user, user);
     await waitForMiner(watched, 'The first share is accepted');
@@ -175,6 +177,31 @@ async function judgeNewcomer(browser) {
     await watched.close();
     await node.process.stop();
     await old.close();
+}
+
+// A node that has an account, on a day when Bitcoin Cash has ten times as many blocks.
+async function judgeLatecomer(browser) {
+    execFileSync(SHOAL, ['account', 'add', 'admin', '--role', 'admin', '--data',
+                         folder('latecomer-data')], { input: 'the earlier password\n' });
+    const node = await startFurther('latecomer', 9, clockVariables(CASH_ACTIVATION_S + 86400));
+    const watched = await WatchedPage.open(browser, node.url, PHONE);
+    const { page } = watched;
+    const enterPassword = async (password) => {
+        await page.fill('#new-password', password);
+        await page.press('#new-password', 'Enter');
+    };
+    await page.fill('#code', CODE);
+    await enterPassword('short');
+    await fault(watched, 'new-password', 'fewer than 10 characters');
+    await enterPassword(ADMIN_PASSWORD);
+    await watched.waitForText('#code-outcome', 'has an account already');
+    check('the page warns before it replaces a password', await page.isHidden('#answers'));
+    await enterPassword('');
+    await page.locator('#answers').waitFor();
+    await watched.checkText('the odds follow the fast blocks', '#kind .option:has(:checked)',
+                            (text) => /^Bitcoin Cash[^]*about \d(\.\d)?\syears/.test(text));
+    await watched.close();
+    await node.process.stop();
 }
 
 // A bitcoind at the beginning of its first sync, when blocks had difficulty 1.
@@ -675,7 +702,7 @@ async function judgeBorrower(browser, lender) {
 // The port for miners of another node stands for a foreign pool.
 async function judgeFallBackOnly(browser) {
     const { node, watched } = await openFurther(browser, 'cautious', 6, {
-        SHOAL_SEED: '127.0.0.1:8403', SHOAL_RENDEZVOUS: '0', SHOAL_UPSTREAM_AFTER: '1' });
+        SHOAL_SEED: '127.0.0.1:8403', SHOAL_RENDEZVOUS: '0' });
     await choosePool(watched, 'pool litecoin-regtest', 'antminer-l');
     await toScreen(watched, 'work');
     await watched.page.check('#found [value="none"]');
@@ -686,7 +713,7 @@ async function judgeFallBackOnly(browser) {
     const { address: user } = addressOf('litecoin-regtest', 'p2wpkh', 'cautious');
     const miner = new StratumMiner(3339, { user, password: 'x,doge=none', algorithm: 'scrypt' });
     await miner.connect();
-    await waitFor('a job of the fall-back pool', WAIT_S, () => miner.job !== null);
+    await checkReached('the fall-back pool gives work at once', AT_ONCE_S, () => miner.job !== null);
     miner.connection.close();
     checkEqual('with a fall-back pool instead of a lender, the node does not borrow',
                (await node.report('status')).borrowing.state, 'off');
@@ -788,6 +815,7 @@ await script('first_start', async () => {
         await part('joining', () => judgeJoining(node));
         await part('moving', () => judgeMoving(browser));
         await part('newcomer', () => judgeNewcomer(browser));
+        await part('latecomer', () => judgeLatecomer(browser));
         await publicPool;
         await part('restart', () => judgeRestart(node));
     }, { 'shoal.local': HOME_IP, 'evil.example': HOME_IP });

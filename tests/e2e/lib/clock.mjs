@@ -12,12 +12,17 @@ const VARIABLES = ['LD_LIBRARY_PATH', 'LD_PRELOAD', 'CLOCK_SHIFT_S'];
 const ownNow = Date.now;
 const ownShift = Number(process.env.CLOCK_SHIFT_S ?? 0); // the whole run may be shifted
 
+/** The environment of a process whose clock starts at these seconds since 1970. */
+export function clockVariables(seconds) {
+    const values = execFileSync(join(TOP, 'tests/support/at_date'),
+        [`@${seconds}`, 'printenv', ...VARIABLES], { encoding: 'utf8' }).split('\n');
+    return Object.fromEntries(VARIABLES.map((name, i) => [name, values[i]]));
+}
+
 /** Sets the clock of Date.now, and of all processes that start from now on. It keeps running.
  *  @param {number} seconds since 1970 */
 export function setClock(seconds) {
-    const values = execFileSync(join(TOP, 'tests/support/at_date'),
-        [`@${seconds}`, 'printenv', ...VARIABLES], { encoding: 'utf8' }).split('\n');
-    VARIABLES.forEach((name, i) => { process.env[name] = values[i]; });
+    Object.assign(process.env, clockVariables(seconds));
     const aheadMs = (Number(process.env.CLOCK_SHIFT_S) - ownShift) * 1000;
     Date.now = () => ownNow() + aheadMs;
 }
