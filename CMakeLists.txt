@@ -1,4 +1,5 @@
-# shoal: one library for each layer and engine (docs/architecture.md), linked into one program.
+# shoal: one library for each layer and engine (docs/development/architecture.md), linked into one
+# program.
 # Presets: dev, release, package, asan, tsan, fuzz, arm64 (CMakePresets.json).
 cmake_minimum_required(VERSION 3.25)
 project(shoal VERSION 0.3.0 LANGUAGES C)
@@ -15,7 +16,7 @@ set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
 if(NOT CMAKE_BUILD_TYPE)
   set(CMAKE_BUILD_TYPE RelWithDebInfo)
 endif()
-# Assertions guard against our own bugs and stay on in every build (docs/style.md).
+# Assertions guard against our own bugs and stay on in every build (docs/development/style.md).
 foreach(kind RELEASE RELWITHDEBINFO)
   string(REPLACE "-DNDEBUG" "" CMAKE_C_FLAGS_${kind} "${CMAKE_C_FLAGS_${kind}}")
 endforeach()

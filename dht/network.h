@@ -1,5 +1,5 @@
 // The node's network as one engine: joins DHT, connections, peers, gossip, sync and share-chain
-// (docs/p2p.md).
+// (docs/protocol/p2p.md).
 //
 // The caller passes in datagrams, stream data and the time. The engine returns, through callbacks,
 // what to send, which peers to connect to, and what happened. node/mining/swarm/swarm.c drives it
@@ -175,8 +175,8 @@ enum network_seed_state network_seed_state(const struct network *network,
                                            const struct network_seed *seed, struct now now);
 // Knocks at a seed to find out whether it has another key. A node with another key is not trusted.
 void network_check_seed(struct network *network, const struct endpoint *seed, struct now now);
-// The coin header that topic keys depend on (docs/wire.md). `before` is the one that preceded it in
-// this role, or NULL.
+// The coin header that topic keys depend on (docs/protocol/wire.md). `before` is the one that
+// preceded it in this role, or NULL.
 void network_set_topic_block(struct network *network, const struct hash256 *block,
                              const struct hash256 *before);
 // An address of a bootstrap host of the mainline DHT, see `bootstrap_wanted`. IPv6 is ignored.
@@ -215,7 +215,8 @@ struct loan_stats network_loans(const struct network *network, enum coin coin, s
 // closed. peers_unban lifts the ban.
 size_t network_ban(struct network *network, const struct ip *address, int64_t ms, struct now now);
 
-// Whether mining may start as far as peers are concerned (docs/protocol.md, section 9, Synced).
+// Whether mining may start as far as peers are concerned (docs/protocol/protocol.md, section 9,
+// Synced).
 bool network_is_synced(const struct network *network);
 // Whether a record has proven, within NETWORK_TWIN_MS, that another node runs with our identity.
 bool network_has_twin(const struct network *network, struct now now);

@@ -1,9 +1,9 @@
 // What this node learns about itself from others: its public address, and whether its clock is
 // wrong.
 //
-// Address (docs/p2p.md, Own address): nodes that we queried report the address they see, and
-// another node dials back. Only a reachable address enters the node record. An address set by the
-// operator or by port mapping needs no votes.
+// Address (docs/protocol/p2p.md, Own address): nodes that we queried report the address they see,
+// and another node dials back. Only a reachable address enters the node record. An address set by
+// the operator or by port mapping needs no votes.
 //
 // Clock: the time in the HELLO messages of peers is compared with ours, and a difference reported
 // to the operator. The clock is never corrected by peers: shares are minted and validated by local

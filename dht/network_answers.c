@@ -1,7 +1,7 @@
 // Requests of peers: their queues, and the answers.
 //
-// All answers share one upload rate, so that new shares do not wait behind them (docs/p2p.md, Room
-// on the up-link).
+// All answers share one upload rate, so that new shares do not wait behind them
+// (docs/protocol/p2p.md, Room on the up-link).
 //
 // A connection sends urgent messages first, but sent data can queue once more in the home router,
 // where a share cannot overtake answers to other peers. While answers are sent, the node therefore

@@ -1,5 +1,5 @@
 // Finds nodes without datagrams: knocks at the TCP ports of seeds, and answers such knocks
-// (docs/p2p.md, Without UDP).
+// (docs/protocol/p2p.md, Without UDP).
 //
 // The stream of a knock connects, sends the knock, and waits for the answer. Its records enter the
 // book. The stream then continues as a dial to the seed, unless that is connected or banned.

@@ -1,5 +1,5 @@
-// Hole punching: connects two nodes that are both behind routers (docs/wire.md, Two nodes behind
-// routers).
+// Hole punching: connects two nodes that are both behind routers (docs/protocol/wire.md, Two nodes
+// behind routers).
 //
 // A node that answered a knock and has no address in its record is dialled from our listening port,
 // again and again. It does the same. A router that keeps ports then takes the other node's SYN for

@@ -1,6 +1,6 @@
-// The warning before a change of the pool's rules (docs/protocol.md, Changes of rules). Each HELLO
-// names the coin level of the newest change that its sender knows. Claims cannot be checked, so
-// they have no effect except the warning.
+// The warning before a change of the pool's rules (docs/protocol/protocol.md, Changes of rules).
+// Each HELLO names the coin level of the newest change that its sender knows. Claims cannot be
+// checked, so they have no effect except the warning.
 //
 // The warning outlasts the peers that caused it: after the change, old and new nodes ban each
 // other. Only another majority ends it.

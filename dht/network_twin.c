@@ -1,4 +1,5 @@
-// Twins: two nodes with one identity, as after a disk was cloned (docs/p2p.md, Connections).
+// Twins: two nodes with one identity, as after a disk was cloned (docs/protocol/p2p.md,
+// Connections).
 //
 // Peers keep one connection for each identity, so twins displace each other. A peer cannot
 // distinguish that from a restart, so it only passes the record of the newer connection to the

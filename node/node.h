@@ -1,6 +1,6 @@
 // A whole node: makes the layers from the bottom up, passes the events of mining to their
-// subscribers, and owns the callbacks of the event loop. docs/architecture.md shows the layers.
-// Created and freed by command_node.c only.
+// subscribers, and owns the callbacks of the event loop. docs/development/architecture.md shows the
+// layers. Created and freed by command_node.c only.
 #ifndef SHOAL_NODE_NODE_H
 #define SHOAL_NODE_NODE_H
 

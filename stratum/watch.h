@@ -1,5 +1,6 @@
-// Finds devices that fail on long coinbases, by comparing them with short ones (docs/jobs.md, "The
-// watch"). device.c acts on the verdict, and suspects.h keeps the evidence between connections.
+// Finds devices that fail on long coinbases, by comparing them with short ones
+// (docs/development/jobs.md, "The watch"). device.c acts on the verdict, and suspects.h keeps the
+// evidence between connections.
 //
 // A job is *long* if its coinbase is longer than any that gave a valid share. A *control* is a solo
 // job. A test has five rounds, each with a turn of long jobs and a turn of controls:

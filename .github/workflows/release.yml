@@ -1,4 +1,4 @@
-# Publishes the release of a pushed tag (docs/releasing.md).
+# Publishes the release of a pushed tag (docs/development/releasing.md).
 name: Release
 
 on:

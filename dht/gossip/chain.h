@@ -3,7 +3,7 @@
 // verdicts.
 //
 // These functions must not call back into the network, except network_share_became_valid and
-// network_chain_moved. Ids are header ids (docs/protocol.md, section 2).
+// network_chain_moved. Ids are header ids (docs/protocol/protocol.md, section 2).
 //
 // After FOUND_LATER the network repeats the call, at the latest on network_disk_answered.
 #ifndef SHOAL_DHT_GOSSIP_CHAIN_H
@@ -30,7 +30,7 @@
 #define CHAIN_LACKING_MAX   128 // missing objects requested at once
 
 // A link and the work of the chain up to it: recent work in version 3, else cumulative work
-// (docs/protocol.md, section 9).
+// (docs/protocol/protocol.md, section 9).
 struct chain_tip {
     struct hash256 id;
     uint32_t height;
@@ -174,8 +174,8 @@ struct network_chain {
     enum chain_proof_result (*proof_step)(struct chain_proof *proof, const uint8_t *skeleton,
                                           size_t size, struct chain_proof_state *state);
     void (*proof_free)(struct chain_proof *proof);
-    // Accepts a proven chain as the one to follow, if the rules allow it (docs/protocol.md, section
-    // 9). FOUND_NO: do not follow it.
+    // Accepts a proven chain as the one to follow, if the rules allow it
+    // (docs/protocol/protocol.md, section 9). FOUND_NO: do not follow it.
     MUST_USE enum found (*proof_accept)(void *context, const struct chain_proof *proof,
                                         struct chain_plan *plan, struct now now);
     // The state of an accepted chain. One that is fetched beside the own chain replaces it in this
@@ -210,7 +210,7 @@ struct network_chain {
     bool (*is_ready)(void *context, uint64_t hashes);
 
     // Whether the share was credited recently and carries this node_tag, which proves that the node
-    // mines (docs/wire.md, Node record). NULL: never.
+    // mines (docs/protocol/wire.md, Node record). NULL: never.
     MUST_USE enum found (*proves_work)(void *context, const struct hash256 *id,
                                        const uint8_t node_tag[16]);
 

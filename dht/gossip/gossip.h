@@ -1,5 +1,5 @@
-// Gossip engine: spreads shares, links and blocks between connected peers (docs/p2p.md, Shares and
-// blocks).
+// Gossip engine: spreads shares, links and blocks between connected peers (docs/protocol/p2p.md,
+// Shares and blocks).
 //
 // A new share is pushed to the peers that have unchoked us and announced by id to the others, which
 // request it if they still need it. The chain validates every copy; an invalid copy does not block
@@ -9,7 +9,7 @@
 // The engine does no I/O. The caller decodes messages, sends what the engine returns, and owns
 // peers and connections. Peer numbers are never reused; they are the `source` of what a peer sends.
 // Of a share, the engine knows only the version byte and the 80-byte header that the id is the hash
-// of (docs/protocol.md, section 2).
+// of (docs/protocol/protocol.md, section 2).
 #ifndef SHOAL_DHT_GOSSIP_GOSSIP_H
 #define SHOAL_DHT_GOSSIP_GOSSIP_H
 
@@ -52,8 +52,8 @@ struct gossip_events {
     // This peer delivered a valid share first.
     void (*delivered)(void *context, uint32_t peer, const struct hash256 *id, struct now now);
     // A peer delivered a new copy of a block. Its share is valid, and chain->check_block accepted
-    // it. Submit it to the daemons without further checks (docs/protocol.md, section 9). On
-    // Litecoin, several different copies of one block may come.
+    // it. Submit it to the daemons without further checks (docs/protocol/protocol.md, section 9).
+    // On Litecoin, several different copies of one block may come.
     void (*block_arrived)(void *context, const struct hash256 *id, const struct chain_block *block);
 };
 

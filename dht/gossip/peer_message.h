@@ -1,8 +1,8 @@
-// Messages between peers (docs/wire.md, Messages). Each one is a frame of its type with a msgpack
-// array. Unknown trailing elements are skipped. Everything else that differs from the list below is
-// malformed, including bytes after the array, signed numbers, empty shares or items, and BODIES
-// whose numbers of bodies and ids differ. Pure functions; decoding returns pointers into the bytes
-// and allocates nothing.
+// Messages between peers (docs/protocol/wire.md, Messages). Each one is a frame of its type with a
+// msgpack array. Unknown trailing elements are skipped. Everything else that differs from the list
+// below is malformed, including bytes after the array, signed numbers, empty shares or items, and
+// BODIES whose numbers of bodies and ids differ. Pure functions; decoding returns pointers into the
+// bytes and allocates nothing.
 //
 //   HELLO       [version, height, bin(32) tip id, bin(32) work little-endian, capabilities, port,
 //                time, switch, oldest, blocks]
@@ -159,8 +159,8 @@ bool peer_item_next(const struct peer_message *message, size_t *offset, struct b
 size_t peer_items_count(const struct peer_message *message);
 // The block header in an item of HEADERS, LINKS or SHARES; NULL if the item is too short.
 const uint8_t *peer_item_header(enum peer_message_type type, const struct bytes_view *item);
-// The id of a share: the double SHA-256 of its header, on every chain (docs/protocol.md, section
-// 0). False if the share is too short to contain a header.
+// The id of a share: the double SHA-256 of its header, on every chain (docs/protocol/protocol.md,
+// section 0). False if the share is too short to contain a header.
 bool peer_share_id(const struct bytes_view *share, struct hash256 *id);
 // Whether LINKS, BODIES or SHARES may have been truncated: another item of the largest size would
 // not have fitted.

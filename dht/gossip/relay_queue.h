@@ -1,6 +1,7 @@
-// Shares and blocks that wait to be relayed (docs/p2p.md, Shares and blocks). A node can get valid
-// shares from many peers at once, but each peer accepts only so many from it. The queue lets them
-// out at a rate that leaves room for answers and requests; throttle.h enforces the limit itself.
+// Shares and blocks that wait to be relayed (docs/protocol/p2p.md, Shares and blocks). A node can
+// get valid shares from many peers at once, but each peer accepts only so many from it. The queue
+// lets them out at a rate that leaves room for answers and requests; throttle.h enforces the limit
+// itself.
 //
 // Items leave in the order in which they came, so parents leave before their children. Only when
 // the rate holds back the oldest item do blocks, own shares and links overtake it. Used by

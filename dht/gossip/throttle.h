@@ -1,5 +1,5 @@
-// Keeps what one connection sends below the limits of its receiver (docs/p2p.md, Limits). Earlier
-// releases give points for every message above them, and later ones drop it.
+// Keeps what one connection sends below the limits of its receiver (docs/protocol/p2p.md, Limits).
+// Earlier releases give points for every message above them, and later ones drop it.
 //
 // A rate alone is not enough: a connection can stall for a minute and then deliver everything at
 // once. So tokens come back only after the peer is known to have read their messages, which it

@@ -1,6 +1,6 @@
-// Encodes and decodes datagrams of the DHT (docs/wire.md, Datagrams): a clear head, which decides
-// whether a datagram is worth a key exchange, and a sealed message. At most 1,200 bytes. The
-// caller sends.
+// Encodes and decodes datagrams of the DHT (docs/protocol/wire.md, Datagrams): a clear head, which
+// decides whether a datagram is worth a key exchange, and a sealed message. At most 1,200 bytes.
+// The caller sends.
 //
 //   request = u8 1, u64 token or 0, bytes(24) nonce, bytes(32) sign key, u64 pow_nonce,
 //             bytes(32) dht key, sealed message
@@ -52,7 +52,7 @@ bool pair_key_derive(const struct identity *own, const struct membership *member
 bool pair_key_derive_poolless(const struct identity *own, const struct dht_key *peer,
                               struct pair_key *key);
 
-// The key that seals knocks and their answers (docs/wire.md, Knock).
+// The key that seals knocks and their answers (docs/protocol/wire.md, Knock).
 void knock_key_derive(const struct membership *membership, struct pair_key *key);
 
 struct pair_keys;

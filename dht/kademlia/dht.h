@@ -1,6 +1,6 @@
-// The DHT engine: finds nodes and their records (docs/p2p.md, Finding nodes). It joins through
-// seeds and saved nodes, maintains its routing tables, answers other nodes, publishes this node's
-// record, and searches on request. One per pool. It opens no socket; datagrams leave through
+// The DHT engine: finds nodes and their records (docs/protocol/p2p.md, Finding nodes). It joins
+// through seeds and saved nodes, maintains its routing tables, answers other nodes, publishes this
+// node's record, and searches on request. One per pool. It opens no socket; datagrams leave through
 // `send`.
 #ifndef SHOAL_DHT_KADEMLIA_DHT_H
 #define SHOAL_DHT_KADEMLIA_DHT_H
@@ -120,8 +120,8 @@ void dht_set_flag(struct dht *dht, enum record_flag flag, bool is_set, struct no
 // Adds a credited share of ours to the record as proof of work (record.h).
 void dht_set_work(struct dht *dht, const struct hash256 *share_id,
                   const uint8_t salt[RECORD_SALT_SIZE], struct now now);
-// The block that topic keys depend on (docs/p2p.md). Records under the keys of the last two blocks
-// stay stored.
+// The block that topic keys depend on (docs/protocol/p2p.md). Records under the keys of the last
+// two blocks stay stored.
 void dht_set_block(struct dht *dht, const struct hash256 *block);
 // Topic key i < DHT_TOPIC_KEYS, under which entry points publish their records.
 void dht_topic_key(const struct dht *dht, unsigned i, struct hash256 *key);
@@ -140,8 +140,8 @@ uint64_t dht_find(struct dht *dht, enum dht_search_kind kind, const struct hash2
 // Queries all seeds, even if the tables are full: without peers, the tables may hold only dead or
 // partitioned nodes.
 void dht_query_seeds(struct dht *dht, struct now now);
-// Knocks once at an address where a node of the pool may run (docs/wire.md, Knock). A node that
-// answers and proves its keys is treated like any other; it does not become a seed. False if
+// Knocks once at an address where a node of the pool may run (docs/protocol/wire.md, Knock). A node
+// that answers and proves its keys is treated like any other; it does not become a seed. False if
 // nothing was sent: a knock at this address or DHT_KNOCKS_MAX others are waiting, or the address is
 // private and the pool is not crowded.
 bool dht_knock(struct dht *dht, const struct endpoint *to, struct now now);

@@ -1,4 +1,5 @@
-// Knocks of this node: from an address to the keys of the node there (docs/wire.md, Knock).
+// Knocks of this node: from an address to the keys of the node there (docs/protocol/wire.md,
+// Knock).
 //
 // Any member of the pool can seal the answer to a knock, with the record of any node. So that
 // answer only names the key for a PING, and nothing is kept until the PING is answered.

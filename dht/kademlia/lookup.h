@@ -1,5 +1,5 @@
-// One look-up: chooses which nodes to query on the way to the nodes nearest to a key (docs/p2p.md,
-// Finding nodes).
+// One look-up: chooses which nodes to query on the way to the nodes nearest to a key
+// (docs/protocol/p2p.md, Finding nodes).
 //
 // It uses one path, or up to 8 disjoint ones, so that a malicious node can affect one path only.
 // Each path queries its three nearest nodes in parallel, or five once an answer is late or lost. A

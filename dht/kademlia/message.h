@@ -1,6 +1,6 @@
-// Messages of the DHT inside sealed datagrams (docs/wire.md, Requests and answers): msgpack arrays,
-// one layout for all requests and one for all answers. Unknown trailing elements are skipped. Zeros
-// may follow the array as padding. Pure functions.
+// Messages of the DHT inside sealed datagrams (docs/protocol/wire.md, Requests and answers):
+// msgpack arrays, one layout for all requests and one for all answers. Unknown trailing elements
+// are skipped. Zeros may follow the array as padding. Pure functions.
 //
 //   request = [method, flags, key bin(0|32), port, value bin]
 //   answer  = [status, token, asker bin(6|18), record bin, nodes4 bin(46 n), nodes6 bin(58 n),

@@ -1,5 +1,5 @@
-// Records that this node stores for others (docs/p2p.md, Finding nodes): node records under the
-// node's id or under topic keys, for 2 hours at most.
+// Records that this node stores for others (docs/protocol/p2p.md, Finding nodes): node records
+// under the node's id or under topic keys, for 2 hours at most.
 //
 // The size is fixed. Each network of requesters may fill only a part of it. When the store is full,
 // the record farthest from our id is replaced. The caller has verified the record and checked that

@@ -1,6 +1,6 @@
-// Kademlia routing table (docs/p2p.md, Finding nodes), one per address family. Buckets are numbered
-// by the leading bits that an id shares with ours. They hold 16 nodes; the first two, where
-// look-ups begin, 64 and 32.
+// Kademlia routing table (docs/protocol/p2p.md, Finding nodes), one per address family. Buckets are
+// numbered by the leading bits that an id shares with ours. They hold 16 nodes; the first two,
+// where look-ups begin, 64 and 32.
 //
 // A node enters only by answering a query of ours, and leaves only when our own pings fail. The
 // table sends nothing: the caller asks it which nodes to ping.

@@ -1,5 +1,5 @@
-// Tokens prove that a sender receives datagrams at its address (docs/wire.md, Datagrams): the node
-// gives an address 8 bytes, and the next request returns them.
+// Tokens prove that a sender receives datagrams at its address (docs/protocol/wire.md, Datagrams):
+// the node gives an address 8 bytes, and the next request returns them.
 //
 // No state per address is kept: a token is a keyed hash of the address. Keys rotate, so a token is
 // valid for 10 to 20 minutes. Plain data; the keys are secret.

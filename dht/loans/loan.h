@@ -1,5 +1,5 @@
-// Borrowed templates, as the network and the node see each other (docs/p2p.md, Borrowed templates).
-// A *loan* is the series of templates of one coin from one lender to one borrower.
+// Borrowed templates, as the network and the node see each other (docs/protocol/p2p.md, Borrowed
+// templates). A *loan* is the series of templates of one coin from one lender to one borrower.
 //
 // Templates and found blocks are bytes to dht/; the node encodes and judges them. The handlers
 // below may call the functions of network.h that allow it. They can run inside any call of the
@@ -104,7 +104,7 @@ static inline bool loan_end_is_fault(enum loan_end end)
     return end >= LOAN_END_SILENT;
 }
 
-// The lender's answer to a found block. The numbers are those of docs/wire.md.
+// The lender's answer to a found block. The numbers are those of docs/protocol/wire.md.
 enum loan_receipt {
     LOAN_RECEIPT_SUBMITTED,   // completed, and stored or answered by a daemon
     LOAN_RECEIPT_KNOWN,       // it was handed over before

@@ -1,5 +1,5 @@
 // Rendezvous engine: finds the nodes of a pool in BitTorrent's mainline DHT, and announces this one
-// (docs/wire.md, Rendezvous).
+// (docs/protocol/wire.md, Rendezvous).
 //
 // It is a read-only client (BEP 5, BEP 43): IPv4, no routing table, no answers. It works in rounds.
 // A round looks up all info hashes at once, announces, and reports the endpoints to knock at.

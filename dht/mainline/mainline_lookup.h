@@ -1,5 +1,6 @@
-// One look-up of an info hash in the mainline DHT (docs/wire.md, Rendezvous): decides which node to
-// query next, matches answers, and knows the nodes to announce to. mainline.c encodes and sends.
+// One look-up of an info hash in the mainline DHT (docs/protocol/wire.md, Rendezvous): decides
+// which node to query next, matches answers, and knows the nodes to announce to. mainline.c encodes
+// and sends.
 //
 // Spies choose ids next to any key, so only nodes with ids valid by BEP 42 end a look-up. Many
 // honest nodes have other ids; these are queried as well, within a part of the queries.

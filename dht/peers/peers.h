@@ -1,5 +1,6 @@
-// Peer manager: decides which nodes to connect to (docs/p2p.md, Connections). It keeps a book of
-// known nodes, chooses outbound peers, admits and evicts inbound ones, and counts faults and bans.
+// Peer manager: decides which nodes to connect to (docs/protocol/p2p.md, Connections). It keeps a
+// book of known nodes, chooses outbound peers, admits and evicts inbound ones, and counts faults
+// and bans.
 //
 // dht/network.c calls it. It opens and sends nothing. All its memory is bounded, and its decisions
 // depend on the calls and on env only.

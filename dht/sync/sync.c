@@ -193,7 +193,8 @@ static bool has_caught_up(struct sync *sync, struct now now)
            !sync_claim_has_candidate(sync, 0, now);
 }
 
-// Claims alone do not end the synced state (docs/protocol.md, section 9), only a proven chain does.
+// Claims alone do not end the synced state (docs/protocol/protocol.md, section 9), only a proven
+// chain does.
 static enum sync_phase phase_now(struct sync *sync, struct now now)
 {
     if (sync->peers_count == 0)

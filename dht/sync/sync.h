@@ -1,5 +1,5 @@
-// Sync engine: catches up with the share-chain of the other nodes (docs/p2p.md, Catching up;
-// docs/protocol.md, section 9).
+// Sync engine: catches up with the share-chain of the other nodes (docs/protocol/p2p.md, Catching
+// up; docs/protocol/protocol.md, section 9).
 //
 // It compares the tips of several peers and fetches headers and skeletons from one of them, then
 // bodies and shares of the proven chain from all peers in parallel, and at last shares that no link
@@ -83,8 +83,8 @@ struct mono_time sync_next_deadline(const struct sync *sync);
 // Whether objects that become valid now were fetched by a node that has just joined, or is far
 // behind. They are not relayed, as the other nodes have them.
 bool sync_is_catching_up(const struct sync *sync);
-// True while a proven chain stops minting (docs/protocol.md, section 9, Synced). Gossip is quiet
-// meanwhile.
+// True while a proven chain stops minting (docs/protocol/protocol.md, section 9, Synced). Gossip is
+// quiet meanwhile.
 bool sync_is_far_behind(const struct sync *sync);
 
 struct sync_stats {

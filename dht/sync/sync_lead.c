@@ -1,5 +1,5 @@
 // Compares claims and proofs with the own chain, and decides whether minting stops
-// (docs/protocol.md, section 9, Synced).
+// (docs/protocol/protocol.md, section 9, Synced).
 //
 // Minting stops while a proven chain leads by more than SYNC_BEHIND_LINKS links of work, and most
 // voters claim such a chain. The proof is remembered between attempts to fetch it. If no link of it

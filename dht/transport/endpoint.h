@@ -26,8 +26,8 @@ static inline bool endpoint_equal(const struct endpoint *a, const struct endpoin
 // The prefix of bits_ipv4 (0..32) or bits_ipv6 (0..56) bits, by the family of the address.
 struct address_group address_group(const struct ip *address, unsigned bits_ipv4,
                                    unsigned bits_ipv6);
-// The groups of docs/p2p.md: near is what a household or server rents (/24, /48), wide what a
-// provider announces (/16, /32).
+// The groups of docs/protocol/p2p.md: near is what a household or server rents (/24, /48), wide
+// what a provider announces (/16, /32).
 struct address_group address_group_near(const struct ip *address);
 struct address_group address_group_wide(const struct ip *address);
 // The addresses of one customer (/32, /56).

@@ -1,5 +1,6 @@
-// Checks and reads msgpack messages between nodes (docs/wire.md, Conventions). Allowed are nil,
-// booleans, integers, strings, bytes and arrays, nested 4 deep, with a limited number of elements.
+// Checks and reads msgpack messages between nodes (docs/protocol/wire.md, Conventions). Allowed are
+// nil, booleans, integers, strings, bytes and arrays, nested 4 deep, with a limited number of
+// elements.
 //
 // msgpack-c writes the messages. They are read by hand, because msgpack-c allocates memory for each
 // message, as much as an array announces.

@@ -1,5 +1,5 @@
-// Seals and opens the frames of one direction of a connection (docs/wire.md, Frames) after the
-// handshake. A frame is
+// Seals and opens the frames of one direction of a connection (docs/protocol/wire.md, Frames) after
+// the handshake. A frame is
 //
 //   bytes(3) length || AEAD(u8 type || payload), length = size of payload <= FRAME_PAYLOAD_MAX
 //

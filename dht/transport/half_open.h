@@ -1,6 +1,6 @@
-// Limits the number and rate of inbound connections before their handshake is done (docs/p2p.md,
-// Connections), so that strangers cannot use up all slots or the processor. Called at every accept,
-// before memory is allocated for the connection. Fixed size.
+// Limits the number and rate of inbound connections before their handshake is done
+// (docs/protocol/p2p.md, Connections), so that strangers cannot use up all slots or the processor.
+// Called at every accept, before memory is allocated for the connection. Fixed size.
 #ifndef SHOAL_DHT_TRANSPORT_HALF_OPEN_H
 #define SHOAL_DHT_TRANSPORT_HALF_OPEN_H
 

@@ -1,6 +1,6 @@
-// A node's identity (docs/wire.md, Node identity): an Ed25519 key pair whose public key, with a
-// nonce that proves work, gives the node id; and two X25519 key pairs, one for connections (Noise's
-// static key) and one for DHT datagrams.
+// A node's identity (docs/protocol/wire.md, Node identity): an Ed25519 key pair whose public key,
+// with a nonce that proves work, gives the node id; and two X25519 key pairs, one for connections
+// (Noise's static key) and one for DHT datagrams.
 //
 // Created once at the first start; the caller stores the encoded form in a file of mode 0600.
 // Contains secrets: call identity_clear. Call sodium_init before any function of dht/.
@@ -48,7 +48,7 @@ struct identity {
 };
 
 // The members of a pool: the pool id, the proof of work required of identities, and the secret of a
-// private pool (docs/p2p.md, Membership). Created once at the start from the pool file.
+// private pool (docs/protocol/p2p.md, Membership). Created once at the start from the pool file.
 struct membership {
     struct hash256 pool_id;
     unsigned puzzle_bits; // IDENTITY_PUZZLE_BITS, or _TEST on devchain and regtest

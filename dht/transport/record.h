@@ -1,6 +1,7 @@
-// The node record (docs/wire.md, Node record): the signed description that a node publishes about
-// itself, at most 256 bytes. It is sent in connections (message 3 of the handshake, PEERS) and in
-// the DHT, and stored as bytes. Decoding and verifying depend only on bytes, pool and time.
+// The node record (docs/protocol/wire.md, Node record): the signed description that a node
+// publishes about itself, at most 256 bytes. It is sent in connections (message 3 of the handshake,
+// PEERS) and in the DHT, and stored as bytes. Decoding and verifying depend only on bytes, pool and
+// time.
 //
 //   record = u8 version=1, bytes(8) first bytes of pool_id, u64 seq, bytes(32) sign key,
 //            u64 pow_nonce, bytes(32) transport key, bytes(32) dht key, u8 flags,
@@ -85,7 +86,7 @@ bool record_has_expired(const struct node_record *record, struct wall_time wall)
 void record_node_id(const struct node_record *record, struct node_id *id);
 
 // The node_tag that proves this identity's work in a share: the first 16 bytes of H("shoal/worker",
-// sign_key || salt), with H of docs/protocol.md, section 0.
+// sign_key || salt), with H of docs/protocol/protocol.md, section 0.
 void record_node_tag(const struct sign_key *key, const uint8_t salt[RECORD_SALT_SIZE],
                      uint8_t node_tag[16]);
 

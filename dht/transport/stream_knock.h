@@ -1,6 +1,6 @@
-// The knock over TCP (docs/wire.md, Knock over TCP): a node asks a seed for the record that the
-// handshake needs, where datagrams do not pass. This file makes and reads the two messages. The
-// caller sends them.
+// The knock over TCP (docs/protocol/wire.md, Knock over TCP): a node asks a seed for the record
+// that the handshake needs, where datagrams do not pass. This file makes and reads the two
+// messages. The caller sends them.
 //
 //   knock  = bytes(32) ephemeral key, bytes(16) tag
 //   answer = bytes(24) nonce, sealed(records, zeros, bytes(32) proof)

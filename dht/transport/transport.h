@@ -1,7 +1,7 @@
-// One encrypted connection between two nodes (docs/wire.md, Stream), as an engine: the caller
-// passes received bytes in and sends the bytes it returns. It does the Noise handshake, frames,
-// priorities, large messages, pings and time-outs. It opens no socket and does not interpret
-// messages.
+// One encrypted connection between two nodes (docs/protocol/wire.md, Stream), as an engine: the
+// caller passes received bytes in and sends the bytes it returns. It does the Noise handshake,
+// frames, priorities, large messages, pings and time-outs. It opens no socket and does not
+// interpret messages.
 //
 // Handshake: three messages of constant size, 48, 48 and TRANSPORT_HANDSHAKE_3 bytes. The payload
 // of the third is u8 size || the initiator's record || zeros up to 256 bytes. A peer that fails

@@ -1,5 +1,5 @@
 // Limits on external input. Limits on peer messages are in the engines that enforce them (dht/) and
-// in docs/p2p.md. Sizes are in bytes unless the name says otherwise.
+// in docs/protocol/p2p.md. Sizes are in bytes unless the name says otherwise.
 #ifndef SHOAL_NODE_BASE_LIMITS_H
 #define SHOAL_NODE_BASE_LIMITS_H
 

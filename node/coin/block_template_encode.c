@@ -1,4 +1,5 @@
-// The form in which a lender sends a template (docs/wire.md): all that a share needs of it.
+// The form in which a lender sends a template (docs/protocol/wire.md): all that a share needs of
+// it.
 #include "node/coin/block_template_parse.h"
 #include "node/coin/pow/target.h"
 

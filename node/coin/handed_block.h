@@ -1,5 +1,6 @@
-// A block as a borrower hands it over to its lender (docs/wire.md): the bytes before the number of
-// transactions, then the coinbase without a witness. The lender has the other transactions.
+// A block as a borrower hands it over to its lender (docs/protocol/wire.md): the bytes before the
+// number of transactions, then the coinbase without a witness. The lender has the other
+// transactions.
 #ifndef SHOAL_NODE_COIN_HANDED_BLOCK_H
 #define SHOAL_NODE_COIN_HANDED_BLOCK_H
 

@@ -12,7 +12,7 @@ struct mint;  // sharechain/sharechain.h
 struct share; // sharechain/share.h
 
 // The result of checking an object. Under the rules of consensus it depends only on the object and
-// what it refers to by hash (docs/protocol.md, section 5).
+// what it refers to by hash (docs/protocol/protocol.md, section 5).
 enum verdict {
     VERDICT_UNKNOWN, // something it refers to is missing; kept at the expense of its source
     VERDICT_VALID,   // stored; announced to other peers

@@ -151,7 +151,8 @@ bool config_is_complete(const struct config *config);
 // Whether visitors without a role, and owners of miners, may see the node's name. Operators often
 // choose a host name, so it is hidden if the node has guests or may hide its IP address.
 bool config_is_name_public(const struct config *config);
-// The reference of all keys, wrapped to `width` columns; docs/configuration.md contains it.
+// The reference of all keys, wrapped to `width` columns; docs/reference/configuration.md contains
+// it.
 void config_write_help(struct buffer *out, size_t width);
 // All values as an INI file, without secrets.
 void config_write_values(const struct config *config, struct buffer *out);

@@ -323,7 +323,7 @@ static const struct config_row rows[] = {
      .help =
          "Receiver of notifications: an ntfy topic, Telegram bot, webhook of Discord, Slack or "
          "Mattermost, Gotify or mail server, or any other URL, which gets JSON. "
-         "docs/notifications.md has an example of "
+         "docs/guides/notifications.md has an example of "
          "each. With a payout address and a space before the URL, it gets only messages about "
          "that address. Repeat for up to 100. Flags are visible to all users of the machine: set "
          "it in the file",

@@ -1,6 +1,6 @@
-// An invitation: all that a node needs to join a pool, as one word (docs/wire.md, Invitation).
-// This file has its format; invitation_text.h finds it in pasted text. The pool stays in its
-// canonical form, which sharechain/pool/pool_canonical.h reads. No I/O.
+// An invitation: all that a node needs to join a pool, as one word (docs/protocol/wire.md,
+// Invitation). This file has its format; invitation_text.h finds it in pasted text. The pool stays
+// in its canonical form, which sharechain/pool/pool_canonical.h reads. No I/O.
 #ifndef SHOAL_NODE_CONFIG_INVITATION_H
 #define SHOAL_NODE_CONFIG_INVITATION_H
 

@@ -1,6 +1,7 @@
 // The kinds of notifications. One row of the table in kinds.c describes a kind: its name, its text
 // and, for a trouble of workers, when it begins and ends. Events, webhooks, the log and the store
-// all use the name, so the order of the rows is free. docs/contributing.md has the recipe.
+// all use the name, so the order of the rows is free. docs/development/contributing.md has the
+// recipe.
 #ifndef SHOAL_NODE_NOTIFY_KINDS_H
 #define SHOAL_NODE_NOTIFY_KINDS_H
 

@@ -1,5 +1,5 @@
 // Notifications: tells operators and owners of miners what happened, on their phones or by mail.
-// docs/notifications.md is the manual.
+// docs/guides/notifications.md is the manual.
 //
 //   kinds           the table of what can be reported, with the texts
 //   watches         find events, in the answers of node/view

@@ -173,7 +173,7 @@ struct view_maturity view_maturity(const struct view *view, const struct ledger_
     return maturity;
 }
 
-// The last link with level(tip) <= level(prev) - 6 (docs/protocol.md, section 8).
+// The last link with level(tip) <= level(prev) - 6 (docs/protocol/protocol.md, section 8).
 struct hash256 view_epoch(const struct view *view)
 {
     const struct mint *mint = view->mining->work.mint;

@@ -34,7 +34,8 @@ bool view_is_mature(struct view_maturity maturity);
 // The cause of a loss as a sentence about the block; NULL for LOSS_NONE.
 const char *view_loss_sentence(enum block_loss loss);
 
-// The link whose window the next block pays (E in docs/protocol.md); the pool's id without work.
+// The link whose window the next block pays (E in docs/protocol/protocol.md); the pool's id without
+// work.
 struct hash256 view_epoch(const struct view *view);
 // Payees of the payout window that ends with this link, those with most work first. The caller
 // frees the items.

@@ -192,8 +192,8 @@ struct view_outlook view_outlook(const struct view *view, const struct script *p
     return outlook;
 }
 
-// The part of a block that a payout drawn by lot receives (docs/protocol.md, section 8). Every
-// block pays addresses with a larger part of the work.
+// The part of a block that a payout drawn by lot receives (docs/protocol/protocol.md, section 8).
+// Every block pays addresses with a larger part of the work.
 static double lot_part(const struct view *view, enum coin coin)
 {
     const struct mint *mint = view->mining->work.mint;

@@ -30,7 +30,7 @@ struct view_prices {
 };
 struct view_prices view_prices(const struct view *view);
 
-// How the next block pays an address: exactly, or by lot (docs/protocol.md, section 8).
+// How the next block pays an address: exactly, or by lot (docs/protocol/protocol.md, section 8).
 struct view_outlook {
     struct script_weights weights;
     double part;     // of the work in the paying window

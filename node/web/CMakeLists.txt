@@ -20,9 +20,11 @@ include(scripts.cmake)
 list(APPEND files ${script_modules})
 
 # The pages of the manual that an owner needs, in the order of their contents.
-set(manual_pages start install daemons joining tor bitcoin-cash dogecoin payments miners dashboard
-  notifications configuration operating choice-of-work fall-back pausing renting troubleshooting
-  commands large-sites authority-key notify-program databases glossary)
+set(manual_pages start/start start/install guides/daemons guides/joining guides/tor
+  start/bitcoin-cash start/dogecoin guides/payments guides/miners guides/dashboard
+  guides/notifications reference/configuration guides/operating reference/choice-of-work
+  guides/fall-back farms/pausing guides/renting help/troubleshooting reference/commands
+  farms/large-sites farms/authority-key farms/notify-program farms/databases help/glossary)
 list(TRANSFORM manual_pages REPLACE ".+" "${CMAKE_SOURCE_DIR}/docs/\\0.md")
 set(manual ${CMAKE_CURRENT_BINARY_DIR}/manual.md)
 add_custom_command(

@@ -1,5 +1,5 @@
 // The devices of "Connect your miner", and the values for the fields of their settings
-// (docs/miners.md). No access to the page.
+// (docs/guides/miners.md). No access to the page.
 
 /** @typedef {'v1' | 'tls' | 'v2'} Protocol */
 /**

@@ -1,5 +1,5 @@
 // What mining for an address earns: the state of its workers, figures and odds, for the overview,
-// the address's page and Payments. The node computes all numbers (docs/api-reference.md, Address).
+// the address's page and Payments. The node computes all numbers (docs/reference/api-reference.md, Address).
 //
 // An average per day suggests daily payments. While a payment is more than RARE_S away, the figures
 // are its chance and its size instead.

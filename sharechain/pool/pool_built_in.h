@@ -1,5 +1,5 @@
-// The public pools that every node has (docs/protocol.md, Built-in pools). Commands look them up by
-// name; the node asks whether their policy applies to its pool.
+// The public pools that every node has (docs/protocol/protocol.md, Built-in pools). Commands look
+// them up by name; the node asks whether their policy applies to its pool.
 #ifndef SHOAL_SHARECHAIN_POOL_POOL_BUILT_IN_H
 #define SHOAL_SHARECHAIN_POOL_POOL_BUILT_IN_H
 

@@ -1,6 +1,6 @@
 // chain_data FOLDER: checks the node's code against the real headers and blocks in a folder
-// (docs/testing.md). The form of a file's name selects its check. Exit status 1 if a check failed,
-// or if the folder has no known file.
+// (docs/development/testing.md). The form of a file's name selects its check. Exit status 1 if a
+// check failed, or if the folder has no known file.
 #include <dirent.h>
 #include <errno.h>
 #include <limits.h>
@@ -135,14 +135,16 @@ static struct totals check_folder(const struct env *env, const char *folder)
     check_files(env, folder, "", &totals);
     if (totals.passed + totals.failed > 0)
         return totals;
-    printf("FAILED %s: the folder has no known file; docs/testing.md lists the names\n", folder);
+    printf("FAILED %s: the folder has no known file; docs/development/testing.md lists the names\n",
+           folder);
     return (struct totals){.failed = 1};
 }
 
 int main(int argc, char **argv)
 {
     if (argc != 2) {
-        fputs("usage: chain_data FOLDER\ndocs/testing.md describes the files in it.\n", stderr);
+        fputs("usage: chain_data FOLDER\ndocs/development/testing.md describes the files in it.\n",
+              stderr);
         return 2;
     }
     const struct env env = {.random = constant_bytes, .log = log_new_silent()};

@@ -1,4 +1,5 @@
-// Prints a row of the table in docs/miners.md for each kind of miner. devices.py joins equal rows.
+// Prints a row of the table in docs/guides/miners.md for each kind of miner. devices.py joins equal
+// rows.
 #include <stdio.h>
 #include "stratum/miner_kind.h"
 

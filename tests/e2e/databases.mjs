@@ -1,5 +1,5 @@
-// The commands of docs/databases.md and of the books in docs/site, taken from these pages, with
-// PostgreSQL, Redis and a node that mines two coins.
+// The commands of docs/farms/databases.md and of the books in docs/site, taken from these pages,
+// with PostgreSQL, Redis and a node that mines two coins.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { WAIT_S, check, checkEqual, part, script, waitFor } from './lib/checks.mjs';
@@ -15,7 +15,7 @@ function commandsOf(page, heading) {
 }
 
 const [CREATE, LOAD, QUERIES, IMPORT, FEED, READ, ...untested] =
-    [...commandsOf('site/README.md', 'Books'), ...commandsOf('databases.md', 'Events')];
+    [...commandsOf('site/README.md', 'Books'), ...commandsOf('farms/databases.md', 'Events')];
 const RELEASED = join(TOP, 'tests/released/6cc9c0f1/database.sh');
 const MONTH = "'2027-01-01', '2027-01-31'";
 // Worker names as miners send them, and as the node lists them.

@@ -1,4 +1,7 @@
-"""A coin is a row: only the table of chains names one (docs/contributing.md, "Add a coin")."""
+"""A coin is a row: only the table of chains names one.
+
+See docs/development/contributing.md, "Add a coin".
+"""
 
 import re
 from collections.abc import Iterator

@@ -1,4 +1,4 @@
-"""Dependencies allowed between folders: the tables of docs/architecture.md."""
+"""Dependencies allowed between folders: the tables of docs/development/architecture.md."""
 
 import posixpath
 import re

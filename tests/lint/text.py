@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from linters import ROOT
 from tree import Finding, Rule, Tree, line_of
 
-# See docs/architecture.md. CMake reads presets only from the top folder.
+# See docs/development/architecture.md. CMake reads presets only from the top folder.
 TOP = set(
     "CMakeLists.txt CMakePresets.json LICENSE README.md "
     "node dht sharechain stratum tests testnet docs".split()

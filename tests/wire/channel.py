@@ -1,4 +1,4 @@
-"""Opens the datagrams and streams of docs/wire.md, as a reader that has secrets of both ends."""
+"""Opens the datagrams and streams of docs/protocol/wire.md, with the secrets of both ends."""
 
 import hashlib
 from collections.abc import Iterator, Mapping

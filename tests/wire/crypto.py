@@ -1,4 +1,4 @@
-"""The algorithms that docs/wire.md names, in plain integers and without regard to side channels."""
+"""The algorithms of docs/protocol/wire.md in plain integers, without regard to side channels."""
 
 import hashlib
 import hmac

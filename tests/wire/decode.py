@@ -1,4 +1,4 @@
-"""Decodes messages and node records, from docs/wire.md alone.
+"""Decodes messages and node records, from docs/protocol/wire.md alone.
 
 What the page does not allow raises Refused. That holds for additional elements too, which nodes
 skip: the page is to name everything that this version sends.

@@ -1,4 +1,4 @@
-// build/tests/record: a conversation of six nodes, as docs/wire.md describes it, for
+// build/tests/record: a conversation of six nodes, as docs/protocol/wire.md describes it, for
 // tests/wire/run. They find each other by datagrams, and one by a knock over TCP. Four join late
 // and fetch the chain, one of them by a knock, a block is found, one borrows a template and hands
 // over a block, one stops.

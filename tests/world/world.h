@@ -1,6 +1,6 @@
 // A world of machines, a network and a virtual clock inside the test's process. Whole nodes run in
 // it, and the actors around them. Nothing happens between two calls that advance the time, and a
-// run depends on its seed only. How to write and debug a test: docs/testing.md.
+// run depends on its seed only. How to write and debug a test: docs/development/testing.md.
 //
 // The world implements the headers of node/io that do I/O (loop.h, tcp.h, udp.h, resolve.h,
 // http_client.h, http_server.h, ...). An actor uses them like the product does, on a loop of its

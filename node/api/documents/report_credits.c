@@ -82,7 +82,7 @@ struct credited_link {
     struct link_view view;
     struct u256 weight;
     struct column_bytes script;
-    uint32_t tip_bits;     // b in docs/protocol.md, section 8; 0 without the header
+    uint32_t tip_bits;     // b in docs/protocol/protocol.md, section 8; 0 without the header
     struct pace pace;      // of the tip
     size_t *credits_count; // of the page
 };

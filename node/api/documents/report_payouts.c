@@ -83,7 +83,7 @@ static const struct column window_columns[] = {
 static const struct schema window_schema =
     SCHEMA(window_row, window_columns, .name = "Window", .doc = "Credits that a block pays for.");
 
-// The payout window that ends with this link (E in docs/protocol.md); empty for link 0.
+// The payout window that ends with this link (E in docs/protocol/protocol.md); empty for link 0.
 static void put_window(struct sink *sink, const struct hash256 *id, enum coin coin,
                        uint64_t value_sats)
 {

@@ -1,5 +1,5 @@
-// The documents "standings", "teams", "team" and "milestones"; docs/standings.md defines each
-// number.
+// The documents "standings", "teams", "team" and "milestones"; docs/protocol/standings.md defines
+// each number.
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -286,7 +286,7 @@ const struct report_document report_standings_document = {
     .route = {.name = "standings",
               .path = "standings",
               .summary = "Ranking of addresses, computed from the share-chain alone.",
-              .doc = "docs/standings.md defines each number.",
+              .doc = "docs/protocol/standings.md defines each number.",
               API_PARAMETERS(standings_parameters),
               .schema = &standings_schema},
     .life_ms = 1000,

@@ -1,5 +1,6 @@
 // Standings and milestones of addresses and teams, computed from the share-chain. Nodes that follow
-// the same chain from the same link get the same results. docs/standings.md defines each number.
+// the same chain from the same link get the same results. docs/protocol/standings.md defines each
+// number.
 //
 // The module counts the best chain link by link, in short steps. After a reorganisation it returns
 // to an older state and counts again from there. That state is also in the store, so the counts
@@ -14,7 +15,8 @@
 #include "node/base/team.h"
 #include "sharechain/sharechain.h"
 
-// At the limit, addresses and team members with least work are dropped (docs/standings.md, Limits).
+// At the limit, addresses and team members with least work are dropped (docs/protocol/standings.md,
+// Limits).
 #define STANDINGS_ADDRESSES_MAX  4096
 #define STANDINGS_TEAMS_MAX      512
 #define STANDINGS_MILESTONES_MAX 4096 // older ones are dropped

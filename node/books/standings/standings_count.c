@@ -1,4 +1,5 @@
-// Counts links in rows, as defined in docs/standings.md: one row for each address, team and member.
+// Counts links in rows, as defined in docs/protocol/standings.md: one row for each address, team
+// and member.
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"

@@ -58,7 +58,7 @@ static const struct command_option help_options[] = {
     {0},
 };
 
-#define JSON_HELP "--json prints all fields for scripts; docs/api.md describes them."
+#define JSON_HELP "--json prints all fields for scripts; docs/reference/api.md describes them."
 #define WORKER_HELP                                                                                \
     "WORKER is a worker's name, such as rig1. If several payout addresses use that name, write "   \
     "ADDRESS.rig1."

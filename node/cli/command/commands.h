@@ -3,7 +3,7 @@
 #ifndef SHOAL_NODE_CLI_COMMAND_COMMANDS_H
 #define SHOAL_NODE_CLI_COMMAND_COMMANDS_H
 
-// Exit statuses, as in docs/commands.md and the man page.
+// Exit statuses, as in docs/reference/commands.md and the man page.
 #define EXIT_OK        0
 #define EXIT_FAILED    1 // failure, or a negative answer of the node
 #define EXIT_MISUSED   2 // wrong arguments or configuration

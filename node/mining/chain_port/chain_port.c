@@ -13,9 +13,9 @@
 // Sync and tidying wait while this much is not on disk.
 #define PENDING_BYTES_MAX (8u << 20)
 
-// The easiest grain target that the pool file allows (docs/protocol.md, section 4). The current
-// target is not enough: during a network split, the smaller side's targets become easier than any
-// that this node has seen.
+// The easiest grain target that the pool file allows (docs/protocol/protocol.md, section 4). The
+// current target is not enough: during a network split, the smaller side's targets become easier
+// than any that this node has seen.
 static struct u256 easiest_id(const struct pool *pool)
 {
     bool overflowed = false;
@@ -197,8 +197,8 @@ static bool port_is_plausible(void *context, const struct hash256 *id)
     return u256_compare(&value, &port->easiest_id) <= 0;
 }
 
-// Shares too far below or above the tip are ignored: neither kept nor relayed (docs/protocol.md,
-// section 9).
+// Shares too far below or above the tip are ignored: neither kept nor relayed
+// (docs/protocol/protocol.md, section 9).
 static bool is_far_from_tip(const struct chain_port *port, const struct share *share)
 {
     int64_t ahead = (int64_t)share->info.link_height - sharechain_tip_height(port->chain);

@@ -1,6 +1,6 @@
 // Connects the share-chain to the network: implements the functions of dht/gossip/chain.h and the
-// rules between both (docs/protocol.md, section 9): distance from the tip, times ahead of the
-// clock, depth of forks. Used by the node and the simulator. No sockets, files or clocks.
+// rules between both (docs/protocol/protocol.md, section 9): distance from the tip, times ahead of
+// the clock, depth of forks. Used by the node and the simulator. No sockets, files or clocks.
 #ifndef SHOAL_NODE_MINING_CHAIN_PORT_CHAIN_PORT_H
 #define SHOAL_NODE_MINING_CHAIN_PORT_CHAIN_PORT_H
 

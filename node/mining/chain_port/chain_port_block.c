@@ -17,7 +17,7 @@ struct block_parts {
     struct hash256 *wtxids; // zero for the coinbase, as in BIP 141
     size_t count;
     bool has_witness;
-    bool has_nonce; // the coinbase has the witness nonce of docs/protocol.md, section 3
+    bool has_nonce; // the coinbase has the witness nonce of docs/protocol/protocol.md, section 3
     bool is_read_whole;
     size_t hogex_first; // index of the first transaction with the MWEB flag; `count`: none
 };
@@ -83,8 +83,8 @@ static bool are_distinct(struct hash256 *txids, size_t count)
     return true;
 }
 
-// BIP 141: SHA256d(root of the wtxids || nonce), with a nonce of 32 zero bytes (docs/protocol.md,
-// section 3).
+// BIP 141: SHA256d(root of the wtxids || nonce), with a nonce of 32 zero bytes
+// (docs/protocol/protocol.md, section 3).
 static bool witnesses_match(const struct share *share, const struct block_parts *parts)
 {
     if (!share->has_witness || !parts->has_nonce)

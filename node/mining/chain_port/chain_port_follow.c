@@ -1,5 +1,5 @@
-// Decides how to follow a proven chain (docs/protocol.md, section 9): from the last common link, or
-// from its base beside the own chain, which it replaces at the end.
+// Decides how to follow a proven chain (docs/protocol/protocol.md, section 9): from the last common
+// link, or from its base beside the own chain, which it replaces at the end.
 #include "node/mining/chain_port/chain_port_state.h"
 
 #define SAVED_LINKS_MIN 64    // saving fewer links than this is not worth a start at the base

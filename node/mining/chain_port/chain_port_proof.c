@@ -1,4 +1,4 @@
-// Verifies chains of skeletons (docs/protocol.md, section 9).
+// Verifies chains of skeletons (docs/protocol/protocol.md, section 9).
 #include <stdlib.h>
 #include "node/base/memory.h"
 #include "node/mining/chain_port/chain_port_state.h"

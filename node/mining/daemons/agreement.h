@@ -1,5 +1,6 @@
-// Judges whether a daemon has the pool's rules for fast blocks (docs/choice-of-work.md). The pool
-// changes at a fixed time, and the coin may change earlier, later, never, or in another way.
+// Judges whether a daemon has the pool's rules for fast blocks (docs/reference/choice-of-work.md).
+// The pool changes at a fixed time, and the coin may change earlier, later, never, or in another
+// way.
 //
 //   prev of the daemon's template    verdict
 //   is a good header                 by the template's bits and value

@@ -1,4 +1,4 @@
-// Borrowed templates (docs/borrowing.md): a source of templates beside the daemons. plan.h
+// Borrowed templates (docs/protocol/borrowing.md): a source of templates beside the daemons. plan.h
 // decides when a coin needs it, and the network chooses the lenders (dht/loans/loan.h). This part
 // applies the trust, and keeps the newest template: that of a lender (borrower_check.h), or else
 // an empty block (borrower_empty.h). Found blocks go to their lender (borrower_handed.h), empty

@@ -1,5 +1,5 @@
-// Judges a borrowed template (docs/borrowing.md, Checks). All shares on a template that passes are
-// valid. Its transactions cannot be checked, so its blocks may not be.
+// Judges a borrowed template (docs/protocol/borrowing.md, Checks). All shares on a template that
+// passes are valid. Its transactions cannot be checked, so its blocks may not be.
 #ifndef SHOAL_NODE_MINING_LOANS_BORROWER_CHECK_H
 #define SHOAL_NODE_MINING_LOANS_BORROWER_CHECK_H
 

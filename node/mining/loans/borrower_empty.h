@@ -1,5 +1,6 @@
-// Chooses the header for empty blocks, and makes their template (docs/borrowing.md, Empty blocks).
-// Of a peer's template only the prev counts. All other fields come from the headers and the clock.
+// Chooses the header for empty blocks, and makes their template (docs/protocol/borrowing.md, Empty
+// blocks). Of a peer's template only the prev counts. All other fields come from the headers and
+// the clock.
 //
 // A header proves work, but its block may be invalid or withheld. So the choice is:
 //

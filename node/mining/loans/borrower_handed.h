@@ -1,5 +1,5 @@
-// Judges the blocks of one coin that were handed over to a lender (docs/borrowing.md, Found
-// blocks). A receipt is only the lender's word, so the first higher template decides:
+// Judges the blocks of one coin that were handed over to a lender (docs/protocol/borrowing.md,
+// Found blocks). A receipt is only the lender's word, so the first higher template decides:
 //
 //   it builds on the block                            delivered
 //   it is too high to tell                            the receipt stands

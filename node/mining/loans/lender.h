@@ -1,5 +1,5 @@
 // The lender of one coin: lends the templates of this node's daemons to peers without one, and
-// completes the blocks that their miners find (docs/p2p.md, Borrowed templates).
+// completes the blocks that their miners find (docs/protocol/p2p.md, Borrowed templates).
 //
 // A block that is handed over passes these steps, the cheapest first:
 //

@@ -1,4 +1,4 @@
-// The file `identity.key` in the data directory, with this node's keys (docs/wire.md, Node
+// The file `identity.key` in the data directory, with this node's keys (docs/protocol/wire.md, Node
 // identity). Mode 0600, written atomically. Created at the first start, read at every start.
 #ifndef SHOAL_NODE_MINING_SWARM_IDENTITY_FILE_H
 #define SHOAL_NODE_MINING_SWARM_IDENTITY_FILE_H

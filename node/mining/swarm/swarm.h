@@ -1,6 +1,7 @@
 // Connects this node to the other nodes of the pool: drives the network engine (dht/network.h) with
 // sockets and timers, resolves seeds, maps a port on the router, and keeps the node's identity and
-// saved peers. Decides with the engine whether mining may start (docs/protocol.md, section 9).
+// saved peers. Decides with the engine whether mining may start (docs/protocol/protocol.md, section
+// 9).
 //
 // Files: swarm.c (life cycle), swarm_streams.c (sockets), swarm_seeds.c (seeds), swarm_rendezvous.c
 // (mainline DHT), swarm_identity.c (keys), swarm_chain.c (share-chain), swarm_loans.c (borrowed

@@ -4,7 +4,7 @@
 #include "node/mining/stopwatch.h"
 #include "node/mining/swarm/swarm_state.h"
 
-#define TOPIC_LEVELS 144 // topic keys change at these levels (docs/p2p.md, Records)
+#define TOPIC_LEVELS 144 // topic keys change at these levels (docs/protocol/p2p.md, Records)
 // Interval for naming a newer share as proof of work. A proof is valid for CHAIN_PORT_WORK_LINKS
 // links.
 #define WORK_EVERY_MS 600000

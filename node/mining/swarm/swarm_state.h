@@ -193,7 +193,7 @@ void swarm_seeds_clear(struct swarm *swarm);
 const char *swarm_name_of(const struct swarm *swarm, const struct ip *address);
 // The highest state of all seeds, and in *seed a seed that has it. SEED_UNKNOWN without seeds.
 enum seed_state swarm_seeds_state(const struct swarm *swarm, const struct swarm_seed **seed);
-// Whether the node must not knock (docs/p2p.md, Knocks).
+// Whether the node must not knock (docs/protocol/p2p.md, Knocks).
 bool swarm_is_hidden(const struct swarm *swarm);
 
 // swarm_seeds_problem.c.

@@ -76,7 +76,7 @@ static bool begins_as_stratum(const uint8_t *data, size_t size)
     return is_text;
 }
 
-// A miner at a public node (docs/wire.md, Miners).
+// A miner at a public node (docs/protocol/wire.md, Miners).
 static bool is_miner(const struct swarm_stream *stream, const uint8_t *data, size_t size)
 {
     return stream->swarm->core->config->stratum_public && stream->is_inbound &&

@@ -1,5 +1,5 @@
-// One knock at the TCP port of a seed (docs/wire.md, Knock over TCP), for trial_seeds.c. No
-// handshake follows, so it needs no identity.
+// One knock at the TCP port of a seed (docs/protocol/wire.md, Knock over TCP), for trial_seeds.c.
+// No handshake follows, so it needs no identity.
 #ifndef SHOAL_NODE_MINING_TRIAL_TRIAL_KNOCK_H
 #define SHOAL_NODE_MINING_TRIAL_TRIAL_KNOCK_H
 

@@ -1,6 +1,6 @@
 // Live upgrade: the installed version of the program takes over from the running one, with the
-// connections of its miners (docs/operating.md, Upgrade). upgrade.c is the old process, takeover.c
-// the new one, and state.h what passes between them.
+// connections of its miners (docs/guides/operating.md, Upgrade). upgrade.c is the old process,
+// takeover.c the new one, and state.h what passes between them.
 //
 //   step     old process                             new process
 //   HOLD     waits for its commits, then keeps

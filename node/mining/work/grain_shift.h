@@ -1,6 +1,6 @@
-// Chooses the grain shift of a job from its address's part of the pool (docs/jobs.md, Grains).
-// A large address gets fewer, heavier grains, however many devices and nodes it uses. The expected
-// credit per hash is the same at every shift, so this is policy and no rule of the pool.
+// Chooses the grain shift of a job from its address's part of the pool (docs/development/jobs.md,
+// Grains). A large address gets fewer, heavier grains, however many devices and nodes it uses. The
+// expected credit per hash is the same at every shift, so this is policy and no rule of the pool.
 //
 // work.c calls it. The parts are read from the share-chain once per link, not for each job.
 #ifndef SHOAL_NODE_MINING_WORK_GRAIN_SHIFT_H

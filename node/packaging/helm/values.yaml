@@ -21,7 +21,7 @@ replicas: 1
 # directory of a node. Empty: the node creates one.
 authorityKey: ""
 # Instead, with an offline authority key: the content of the files miners-v2.key and miners-v2.cert
-# (docs/authority-key.md).
+# (docs/farms/authority-key.md).
 serverKey: ""
 certificate: ""
 # Service for miners: LoadBalancer or NodePort.

@@ -17,7 +17,7 @@ from mirror import output
 from program import PROCESSORS, TOP, find
 
 VERSION = find(r"^project\(shoal VERSION (\S+)", TOP / "CMakeLists.txt")
-NOTES = "docs/release-notes.md"
+NOTES = "docs/reference/upgrade-notes.md"
 DIST = TOP / "build/dist"
 SUMS = DIST / "SHA256SUMS"
 PACKAGES = [DIST / f"shoal_{VERSION}_{name}.deb" for name in PROCESSORS]

@@ -2,7 +2,7 @@
 // encoders for base58check, bech32, bech32m and CashAddr, independent of the node.
 import { sha256, sha256d } from './bytes.mjs';
 
-// Address versions and prefixes of the chains in docs/protocol.md, section 1.
+// Address versions and prefixes of the chains in docs/protocol/protocol.md, section 1.
 const FORMS = {
     regtest: { p2pkh: 0x6f, p2sh: 0xc4, prefix: 'bcrt' },
     'litecoin-regtest': { p2pkh: 0x6f, p2sh: 0x3a, prefix: 'rltc' },

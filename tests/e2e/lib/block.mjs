@@ -92,7 +92,7 @@ export function heightPush(height) {
     return Buffer.from([bytes.length, ...bytes]);
 }
 
-// The parts of a coinbase by docs/protocol.md, section 3; throws for any other layout.
+// The parts of a coinbase by docs/protocol/protocol.md, section 3; throws for any other layout.
 export function readPoolCoinbase(coinbase, height, hasAux = false, isFast = false) {
     const { outputs, inputs } = coinbase;
     const last = outputs[outputs.length - 1];

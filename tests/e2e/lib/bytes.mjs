@@ -10,7 +10,7 @@ export function sha256d(bytes) {
     return sha256(sha256(bytes));
 }
 
-// H(tag, m) of docs/protocol.md, section 0.
+// H(tag, m) of docs/protocol/protocol.md, section 0.
 export function taggedHash(tag, bytes) {
     const head = sha256(Buffer.from(tag, 'ascii'));
     return sha256(Buffer.concat([head, head, bytes]));

@@ -1,5 +1,5 @@
-// An independent implementation of the payout rules (docs/protocol.md, sections 0, 1, 4, 7 and 8)
-// with big integers, to check the node's own code.
+// An independent implementation of the payout rules (docs/protocol/protocol.md, sections 0, 1, 4,
+// 7 and 8) with big integers, to check the node's own code.
 import { numberOfLe, taggedHash } from './bytes.mjs';
 
 // The values of section 1 that payouts need. constantBits: the bits of every header, if constant.

@@ -18,7 +18,7 @@ import { Node } from '../lib/shoal.mjs';
 const LINKS_AWAY = 8;
 const BLOCKS = 30;
 const TURNS = 4; // credits are paid six blocks later
-// As in docs/protocol.md, section 1.
+// As in docs/protocol/protocol.md, section 1.
 const BUILT_IN = {
     path: 'litecoin-regtest', chain: 'litecoin-regtest', version: '3', link_spacing: '30',
     id: '77e9a4557206fa900e2bc1e9d0df90f9f4160cdb1a020c1b0dd26639e1464988', half_life: '600',

@@ -1,5 +1,5 @@
-// The steps of docs/testing.md for trying a pool: made for regtest without a hashrate, mined by a
-// processor at full speed. Each second hash is a block there, and still it finds links.
+// The steps of docs/development/testing.md for trying a pool: made for regtest without a hashrate,
+// mined by a processor at full speed. Each second hash is a block there, and still it finds links.
 import { addressOf } from '../lib/addresses.mjs';
 import { checkReached, script } from '../lib/checks.mjs';
 import { Bcoin } from '../lib/daemons.mjs';

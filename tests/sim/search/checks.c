@@ -46,7 +46,7 @@ static bool is_detached(const struct search_node *node, const struct share_view 
            ATTACHED_LEVELS;
 }
 
-// The known limits of docs/protocol.md, section 10.
+// The known limits of docs/protocol/protocol.md, section 10.
 static bool is_promised(const struct search_node *node, const struct share_view *share)
 {
     int64_t levels = levels_above(coin_model_level(&node->search->net->coin), node->apart_level);

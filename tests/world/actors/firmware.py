@@ -1,4 +1,4 @@
-"""Runs the script of docs/pausing.md, unchanged, against models of firmware (machine_room.h).
+"""Runs the script of docs/farms/pausing.md, unchanged, against models of firmware (machine_room.h).
 
 Arguments: that page, and the script's home folder. Each line of the input is a JSON object: the
 world's time, the firmware of each reachable machine by its IP address, and the node's event. The

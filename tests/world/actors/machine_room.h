@@ -1,6 +1,6 @@
-// Machines that report their power and can be paused, with the script of docs/pausing.md as the
-// node's notify-program. A Python process runs that script, and models the commands of the firmware
-// (firmware.py). The world's time stands still meanwhile.
+// Machines that report their power and can be paused, with the script of docs/farms/pausing.md as
+// the node's notify-program. A Python process runs that script, and models the commands of the
+// firmware (firmware.py). The world's time stands still meanwhile.
 #ifndef SHOAL_TESTS_WORLD_ACTORS_MACHINE_ROOM_H
 #define SHOAL_TESTS_WORLD_ACTORS_MACHINE_ROOM_H
 

@@ -1,4 +1,4 @@
-// The examples of docs/pausing.md, driven by a node whose price of power changes.
+// The examples of docs/farms/pausing.md, driven by a node whose price of power changes.
 #include <string.h>
 #include "tests/world/actors/inbox.h"
 #include "tests/world/actors/machine_room.h"

@@ -1,4 +1,5 @@
-// What links a payout address to a node or to its IP address (docs/start.md, What becomes public).
+// What links a payout address to a node or to its IP address (docs/start/start.md, What becomes
+// public).
 #include <string.h>
 #include "tests/world/client.h"
 #include "tests/world/command.h"

@@ -1,4 +1,4 @@
-// An order as docs/renting.md describes it.
+// An order as docs/guides/renting.md describes it.
 #include "tests/world/actors/foreign_pool.h"
 #include "tests/world/actors/scene.h"
 

@@ -1,4 +1,4 @@
-// world_search: runs seeds of the search over whole nodes. See docs/testing.md.
+// world_search: runs seeds of the search over whole nodes. See docs/development/testing.md.
 #include <inttypes.h>
 #include <sodium.h>
 #include <stdio.h>

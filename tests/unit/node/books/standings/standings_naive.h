@@ -1,6 +1,6 @@
-// docs/standings.md computed the long way: everything that the best chain credits as one list, and
-// every number from the whole list each time. Shares no code with node/books/standings: for tests
-// of it.
+// docs/protocol/standings.md computed the long way: everything that the best chain credits as one
+// list, and every number from the whole list each time. Shares no code with node/books/standings:
+// for tests of it.
 #ifndef SHOAL_TESTS_UNIT_NODE_BOOKS_STANDINGS_STANDINGS_NAIVE_H
 #define SHOAL_TESTS_UNIT_NODE_BOOKS_STANDINGS_STANDINGS_NAIVE_H
 

@@ -1,5 +1,5 @@
-// Memory that a single hostile peer can occupy by using all limits at once (docs/p2p.md, Limits),
-// measured at the allocator, with a real share-chain and network engine.
+// Memory that a single hostile peer can occupy by using all limits at once (docs/protocol/p2p.md,
+// Limits), measured at the allocator, with a real share-chain and network engine.
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -13,7 +13,7 @@
 #include "tests/unit/dht/network_fixture.h"
 #include "tests/unit/node/mining/chain_port/chain_port_fixture.h"
 
-#define HELD_MAX   (512 << 10) // the limit of docs/p2p.md
+#define HELD_MAX   (512 << 10) // the limit of docs/protocol/p2p.md
 #define HELD_LEAST (300 << 10) // with less, the peer below is not hostile enough for a useful test
 #define LINKS      450         // their skeletons fill an answer
 #define OWN_SHARES 400
