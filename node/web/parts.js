@@ -340,7 +340,7 @@ export function fateOf(block) {
                  note: lossWords(block.loss, block.fate === 'accepted' ? null : block.reason) };
     if (block.is_unconfirmed)
         return { main: 'unconfirmed', tone: 'warn', note: block.fate === 'not delivered' ?
-            `not delivered${block.reason ? `: ${block.reason}` : ''}` : 'no full node of this node confirms it' };
+            `not delivered${block.reason ? `: ${block.reason}` : ''}` : 'no full node here confirms it' };
     if ((block.fate ?? null) === null)
         return { main: 'submitted', tone: 'idle', note: 'waiting for the full node' };
     if (block.fate === 'rejected')

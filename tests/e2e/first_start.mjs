@@ -641,7 +641,7 @@ async function judgeUnconfirmed(watched, node) {
         return (await node.report('blocks')).total > 0;
     });
     await watched.goTo(`payments/${address}`);
-    await watched.waitForText('#unconfirmed', 'no full node of this node confirms it');
+    await watched.waitForText('#unconfirmed', 'no full node here confirms it');
     await watched.waitForText('#sums', 'No payment is confirmed yet');
     await watched.waitForText('#news', 'Unconfirmed: ');
     check('its block and its payment are shown as unconfirmed', true);
