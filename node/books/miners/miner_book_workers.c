@@ -270,11 +270,22 @@ static bool is_reserved(const struct worker *worker, struct now now)
            (worker->connections > 0 || now.wall.ms - worker->seen_at.ms < WORKER_INACTIVE_MS);
 }
 
+// A worker that leaves without a share is forgotten, but its address stays. The time since then
+// would make the address seem slower than its only worker.
+static void restart_unused_rates(struct payout_group *group, struct now now)
+{
+    if (group->workers.count > 0 || group->tally.work_accepted > 0)
+        return;
+    rate_init(&group->tally.rate, now.mono);
+    rate_init(&group->foreign_rate, now.mono);
+}
+
 struct worker *group_claim_worker(struct miner_book *book, const struct session_owner *owner,
                                   const char *name, bool may_add, struct now now)
 {
     struct worker *worker = miner_book_worker(book, &owner->group->payout, name);
     if (worker == NULL && may_add && find_room(book, owner->origin, now)) {
+        restart_unused_rates(owner->group, now);
         worker = group_load_worker(book, owner->group, name, now);
         work_days_see_time(book->days, now);
         worker->first_day = (uint16_t)(book->days->merge.period / CHART_DAY_STEPS);
