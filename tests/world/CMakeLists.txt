@@ -86,6 +86,17 @@ foreach(seed IN LISTS seeds seeds_with_move)
   shoal_label_test(world_search_${seed} world_search)
 endforeach()
 
+# Kept short stories.
+set(short_seeds
+  57351 # A device finds a Dogecoin block on its last job, which the status no longer shows.
+  57374 # An address seems slower than its only worker, which once left without a share.
+)
+set(short_cuts a03ffbec00024620 5ebb5c64000008)
+foreach(seed cuts IN ZIP_LISTS short_seeds short_cuts)
+  add_test(NAME world_search_${seed} COMMAND world_search --seed ${seed} --cuts ${cuts})
+  shoal_label_test(world_search_${seed} world_search)
+endforeach()
+
 # Blocks become fast in this story, and a daemon that expects them earlier finds a solo block.
 add_test(NAME world_search_fast COMMAND world_search --fast-blocks during --seed 29)
 set_tests_properties(world_search_fast PROPERTIES COST 100)

@@ -1,5 +1,6 @@
 #include "tests/world/search/hashing.h"
 #include <math.h>
+#include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
 #include "node/coin/pow/target.h"
@@ -32,14 +33,15 @@ static void describe(const struct stage *stage, struct json_value job, struct fi
     (void)json_to_i64(value_at(job, "aux.height"), &find->aux_height);
     find->has_other_rules =
         stage_find_event(stage, DAEMON_DISAGREES, device->site->number, COIN_OWN) != NULL;
-    for (enum coin coin = 0; coin < (find->aux_height > 0 ? 2u : 1u); coin++) {
+    for (enum coin coin = 0; coin < stage->coins; coin++) {
         struct u256 target;
         assert_true(target_expand(bits_of(stage, coin), &target));
         find->lacks_daemon[coin] =
             !device->site->settings.has_daemon[coin] || find->has_other_rules ||
             stage_find_event(stage, DAEMON_STALLS, device->site->number, coin) != NULL ||
             stage_find_event(stage, DAEMON_FAILS, device->site->number, coin) != NULL;
-        find->is_block[coin] = target_is_met(&find->share.hit.hash, &target);
+        find->is_block[coin] = (coin == COIN_OWN || find->aux_height > 0) &&
+                               target_is_met(&find->share.hit.hash, &target);
     }
     find->is_on_tip[COIN_OWN] =
         hash_equal(&rig_job(device->rig)->prev, stage_tip(stage->networks[COIN_OWN]));
@@ -49,6 +51,21 @@ static void describe(const struct stage *stage, struct json_value job, struct fi
     find->is_for_pool = !device->is_solo && !device->site->is_elsewhere && json_is_present(job) &&
                         !truth_at(job, "is_alone") &&
                         !stage_has_control(device, integer_at(job, "outputs"));
+}
+
+// A device keeps its last job while it waits for a fall-back pool, but the status then has none.
+// Only what the node has logged since the share tells of that job's auxiliary block.
+static void describe_from_log(const char *lines, int64_t next_height, struct find *find)
+{
+    static const char key[] = " height=";
+    const char *line = strstr(lines, "block of the auxiliary chain found");
+    if (line == NULL)
+        return;
+    const char *height = strstr(line, key);
+    assert_non_null(height);
+    find->aux_height = strtoll(height + strlen(key), NULL, 10);
+    find->is_block[COIN_AUX] = true;
+    find->is_on_tip[COIN_AUX] = find->aux_height == next_height;
 }
 
 static bool is_hashing(const struct stage *stage, const struct device *device)
@@ -91,8 +108,12 @@ static void submit(struct stage *stage, struct device *device, uint32_t met_bits
                         .at_ms = stage_now(stage),
                         .share = rig_find_bits(device->rig, met_bits, missed_bits)};
     describe(stage, job, &find);
+    size_t logged = strlen(shoal_log(device->site->node));
+    int64_t next_height = coin_daemon_height(stage->networks[stage->coins - 1]) + 1;
     if (!send_share(stage, device, &find.share) || !is_here)
         return;
+    if (!json_is_present(job))
+        describe_from_log(shoal_log(device->site->node) + logged, next_height, &find);
     if (device->known_ms == 0)
         device->known_ms = find.at_ms;
     stage->finds =
