@@ -1,5 +1,5 @@
 // "Is it working?": a row for each part of the node. The card is one line while all is well, and
-// unfolds when a problem begins.
+// unfolds when a problem begins, unless a banner already says that all work has stopped.
 import { isStarting } from './banners.js';
 import { setText, setTone } from './dom.js';
 import { fillFacts, makeFacts, makeFold, troubleOf } from './parts.js';
@@ -294,12 +294,15 @@ function rowsOf(documents, now) {
     const awaited = (row) => (isCalm && row.tone !== 'ok' ? { ...row, tone: 'idle', problem: '' } : row);
     /** Only the node knows whether a fault loses money. @param {Fact} row @returns {Fact} */
     const judged = (row) => (row.tone === 'bad' && trouble?.tone !== 'bad' ? { ...row, tone: 'warn' } : row);
+    // Without any work, the row of the miners says so, and why.
+    const isIdle = status.stratum.is_paused && status.choice.supply === 'none';
     const sources = [
         ...all.map((daemon) =>
             daemonRow(daemon, `${OWN_MONEY.chain()} full node`, status.borrowing, behind)),
         ...aux.map((daemon) =>
             daemonRow(daemon, `${AUX_MONEY.chain()} full node`, status.aux_borrowing, auxBehind)),
-        choiceRow(status), templateRow(status, all, behind), ...auxRows(status, aux, auxBehind)];
+        ...(isIdle ? [] : [choiceRow(status), templateRow(status, all, behind)]),
+        ...auxRows(status, aux, auxBehind)];
     return [...sources.map(awaited),
             ...selfCheckRows(status.borrowing.text === null ? status.self_check : undefined,
                              OWN_MONEY.chain(), now),
@@ -339,6 +342,9 @@ export function makeHealth() {
         // Workers with a problem have their own card, and a farm always has some.
         const ofNode = rows.filter(({ href }) => !href?.startsWith('#/miners?state='));
         const isWell = ['ok', 'idle'].includes(answerOf(ofNode, documents).tone);
+        const isTold = documents.status.stratum.is_paused && troubleOf(documents) !== null;
+        if (isTold)
+            return;
         if (wasWell !== isWell) // only on a change, so that the reader's own choice stays
             fold.card.open = wasWell;
         wasWell = isWell;

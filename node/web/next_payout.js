@@ -37,8 +37,8 @@ function reasonWords(miner, { job }) {
 }
 
 export function makeNextPayout() {
-    const { card, body } = makeCard('expected', 'Next payout');
-    const figures = makeFigures('Next payout');
+    const { card, body } = makeCard('expected', 'What to expect');
+    const figures = makeFigures('What to expect');
     const [reason, odds] = [make('p', { class: 'after' }), make('p', { class: 'after', id: 'odds' })];
     card.classList.add('sea');
     body.append(figures, reason, odds);

@@ -455,8 +455,10 @@ export function makeLookup(linkOf = (address) => minerLink(address)) {
         event.preventDefault();
         // Accept a miner's user name as well: the address ends at the first dot.
         const [address] = input.value.trim().split('.', 1);
-        if (address === '')
+        if (address === '') {
+            setMessage(outcome, 'Enter a payout address.');
             return;
+        }
         const { document: miner, problem } =
             await send('GET', `addresses/${encodeURIComponent(address)}?limit=1`, undefined, '');
         if (problem !== undefined && await isOfOtherCoin(address)) {

@@ -70,6 +70,13 @@ async function loseNode({ node, port }, watched) {
                             (text) => effect.includes('backup pool') && text.includes(effect));
     await watched.checkText('the sentence on top says it as well', '#verdict',
                             (text) => text.includes('no work'));
+    await watched.goTo('payments');
+    await watched.goTo('');
+    check('“Is it working?” stays folded beneath that banner',
+          !await watched.page.isVisible('#health'));
+    await watched.unfold('health');
+    await watched.checkText('one of its rows says that there is no work', '#health', (text) =>
+        text.match(/no work\b|none that is current/g)?.length === 1);
     await judgeConnect(watched);
 }
 

@@ -18,7 +18,13 @@ async function judgeSeveral(address, watched) {
     check('several addresses: the tab asks for one', !await page.isVisible('#sums'));
     await page.locator(`#addresses a[href$="${address}"]`).click();
     await watched.waitForText('#expected', 'Next payment');
+    checkEqual('the next payment has one label',
+               (await watched.text('main')).match(/Next pay/g).length, 1);
     await watched.unfold('addresses');
+    await page.fill('#lookup', '.rig');
+    await page.keyboard.press('Enter');
+    await watched.checkText('a name without an address gets an answer', '.lookup .outcome',
+                            (text) => text === 'Enter a payout address.');
     await page.fill('#lookup', `${address}.rig`);
     await page.keyboard.press('Enter');
     await watched.goTo('payments');
