@@ -51,8 +51,9 @@ static void find_rejected(struct problem_search *search, enum coin coin)
     }
     if (newest == NULL)
         return;
-    write_format(&search->text, "The %s full node rejected %sblock %" PRId64 " of this node.",
-                 problem_coin_title(search, coin), newest->is_solo ? "solo " : "", newest->height);
+    write_format(&search->text, "%s rejected %sblock %" PRId64 " of this node.",
+                 problem_daemon_product(search, coin), newest->is_solo ? "solo " : "",
+                 newest->height);
     if (count > 1)
         write_format(&search->text, " It has rejected %zu blocks within a day.", count);
     write_format(

@@ -33,8 +33,7 @@ WORLD_TEST(rejected_block_is_a_problem_for_a_day_also_over_a_restart)
     world_advance(world, 5 * SECOND);
     struct json_value message = only_message(hook, PROBLEM);
     assert_string_equal(text_at(message, "code"), "block_rejected");
-    assert_string_equal(text_at(message, "title"),
-                        "The devchain full node rejected block 1 of this node");
+    assert_string_equal(text_at(message, "title"), "devchain rejected block 1 of this node");
     assert_contains(text_at(message, "text"), "Reason: bad-cb-amount.");
     struct command_output status = shoal_try(scene.node, "status --check");
     assert_int_equal(status.status, 1);
@@ -86,11 +85,11 @@ WORLD_TEST(rejected_solo_blocks_of_both_coins_have_a_message_each)
     rig_submit(rig_start_with(scene.node, "ben", RIG_ANY, "solo"), SHARE_BLOCK);
     world_advance(world, 5 * SECOND);
     assert_contains(text_at(only_message(hook, "\"aux_block_rejected\""), "title"),
-                    "The devchain-aux full node rejected solo block 1");
+                    "devchain rejected solo block 1");
     assert_contains(text_at(only_message(hook, "\"block_rejected\""), "title"), "solo block 1");
     struct command_output status = shoal_try(scene.node, "status --check");
     assert_int_equal(status.status, 1);
-    assert_contains(status.out, "The devchain-aux full node rejected");
+    assert_contains(status.out, "devchain rejected solo block 1");
     assert_contains(status.out, "1 block by solo miners (1 rejected)");
 }
 
