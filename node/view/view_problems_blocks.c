@@ -80,19 +80,17 @@ static bool is_doubted(const struct ledger_block *block)
 static const char *advice_for(const struct ledger_block *block)
 {
     if (is_handed(block) && block->loss.verdict != LOSS_REJECTED)
-        return "Check that the full node of this node runs and receives new blocks. If it did at "
-               "that "
-               "time, the borrower was late.";
+        return "Check that your full node runs and receives new blocks. If it did at that time, "
+               "the borrower was late.";
     if (is_handed(block))
         return "The template of this node or the borrower is at fault. If the self-check passes, "
                "it is the borrower.";
     if (!block_is_found_here(block))
         return "The finder's node, full node or lender is at fault. If more blocks are lost, tell "
-               "the "
-               "finder or change the pool.";
+               "the finder or change the pool.";
     if (block->loss.verdict == LOSS_STALE)
-        return "Check that the full node or lender of this node receives new blocks.";
-    return "Check the full node of this node. Without one, add one or choose another lender.";
+        return "Check that your full node or lender receives new blocks.";
+    return "Check your full node. Without one, add one or choose another lender.";
 }
 
 static void word_loss(struct problem_search *search, const struct ledger_block *block, size_t count)
