@@ -3,7 +3,7 @@
 // The chats and ntfy answer 400 to a wrong message and to a wrong chat, channel, hook or topic.
 // Mail servers refuse accounts and exhausted quotas after the text, too. Such a refusal is disputed
 // (outbox.h). Only a webhook or a program states that the message is at fault, as
-// docs/guides/notifications.md defines.
+// docs/reference/events.md defines.
 #ifndef SHOAL_NODE_NOTIFY_ANSWER_H
 #define SHOAL_NODE_NOTIFY_ANSWER_H
 

@@ -1,6 +1,6 @@
 // A message in the form of each receiver, with its limits of length and its escapes. No I/O.
 //
-// webhook    JSON, described in docs/guides/notifications.md
+// webhook    JSON, described in docs/reference/events.md
 // ntfy       JSON to the root of the server
 // Telegram   sendMessage of the Bot API, as plain text; words that would become links are code
 // Discord    execute webhook; Markdown is escaped, mentions are off

@@ -154,7 +154,7 @@ static const struct failure {
     MAIL_ERROR(550, "Requested action not taken: mailbox unavailable", true),
     MAIL_ERROR(552, "Requested mail action aborted: exceeded storage allocation", true),
     MAIL_ERROR(554, "Transaction failed", true),
-    // docs/guides/notifications.md: all but its refusals. format_test.c has every status. The first
+    // docs/reference/events.md: all but its refusals. format_test.c has every status. The first
     // two
     // are of Go and nginx, for http:// at a port with TLS.
     {HOOK, "HTTP 400", {400, "Client sent an HTTP request to an HTTPS server.\n", false, NULL}},

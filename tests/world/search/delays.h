@@ -47,7 +47,7 @@
 // architecture.md, "Durability"; the book of miners is put into the store once a minute
 #define DELAY_SAVE (90 * SECOND)
 
-// notifications.md, "Events"
+// events.md, "Events"
 #define DELAY_NOTIFY        MINUTE
 #define DELAY_NOTIFY_BLOCKS (10 * MINUTE) // between two messages about blocks
 #define DELAY_WORKER_RETURN (30 * MINUTE)

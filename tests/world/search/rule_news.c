@@ -10,7 +10,7 @@
 #include "tests/world/search/judge.h"
 
 #define HEIGHTS_MAX 1024
-#define DEPTH       6 // levels; notifications.md, "Events"
+#define DEPTH       6 // levels; events.md, "Events"
 #define ANNOUNCE_MS (DELAY_NOTIFY_BLOCKS + DELAY_DAEMON_SILENT + DELAY_ALONE + DELAY_LOOK)
 
 // What an owner has heard of the blocks at one height.
@@ -143,7 +143,7 @@ static void read_message(struct judge *judge, const struct site *site, struct si
                    text_at(body, "title"), text_at(body, "text"));
 }
 
-// notifications.md: a message whose answer the node could not save comes again with its number.
+// events.md: a message whose answer the node could not save comes again with its number.
 static bool is_resent(struct json_value messages, size_t count, struct json_value body)
 {
     for (struct json_value other = json_first(messages); count-- > 0; other = json_next(other)) {

@@ -18,7 +18,7 @@ static void manual_lists_every_kind(void **state)
 {
     (void)state;
     static char manual[65536];
-    FILE *file = fopen(SHOAL_SOURCE_DIR "/docs/guides/notifications.md", "r");
+    FILE *file = fopen(SHOAL_SOURCE_DIR "/docs/reference/events.md", "r");
     assert_non_null(file);
     assert_in_range(fread(manual, 1, sizeof(manual), file), 1, sizeof(manual) - 1);
     fclose(file);
@@ -27,7 +27,7 @@ static void manual_lists_every_kind(void **state)
         char name[NOTIFY_KIND_SIZE + 2];
         snprintf(name, sizeof(name), "`%s`", kind->name);
         if (strstr(manual, name) == NULL)
-            fail_msg("docs/guides/notifications.md lacks %s", name);
+            fail_msg("docs/reference/events.md lacks %s", name);
     }
 }
 
