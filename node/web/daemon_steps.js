@@ -8,9 +8,8 @@ import { count, sentence } from './units.js';
 /** @typedef {Api['SettingsDaemon']} Daemon */
 /** @typedef {Api['Status']['borrowing']} Seen */
 
-/** A product with a namesake has a section of its own. @param {string} words @param {Daemon} daemon */
-function manualLink(words, { product, namesake }) {
-    const anchor = namesake === null ? 'install-a-pruned-daemon' : product.toLowerCase().replaceAll(' ', '-');
+/** @param {string} words @param {string} anchor - Of a heading in docs/guides/daemons.md. */
+function manualLink(words, anchor) {
     return make('a', { href: `#/manual/daemons?at=${anchor}` }, words);
 }
 
@@ -27,7 +26,8 @@ function makeDownload(daemon) {
              make('a', { href: href ?? '', target: '_blank', rel: 'noreferrer' }, product), '.'),
         disk === 0 ? '' : hint(`It needs about ${disk} GB on an SSD.`),
         namesake === null ? '' : hint(`If the machine has ${namesake}, `,
-            manualLink('follow these steps instead', daemon), ': the two must not share a folder.'));
+            manualLink('follow these steps instead', 'alongside-bitcoin-core'),
+            ': the two must not share a folder.'));
 }
 
 /** @param {Daemon} daemon @param {string} id */
@@ -50,7 +50,8 @@ function makeConfiguration({ configuration, configuration_file: file, configurat
 /** @param {Daemon} daemon */
 function makeStart(daemon) {
     return make('li', {}, make('p', {}, 'Start it: ', make('code', {}, `${daemon.program} -daemon`)),
-                hint('Or ', manualLink('install it as a service', daemon), ', which starts at each boot.'));
+                hint('Or ', manualLink('install it as a service', 'run-it-as-a-service'),
+                     ', which starts at each boot.'));
 }
 
 /** @param {Daemon} daemon @param {Seen} seen @returns {[Tone, string]} */
