@@ -55,7 +55,7 @@ if(SHOAL_LICENSES)
 endif()
 # The operators' pages link to the developers' pages and to the README.
 install(DIRECTORY ${CMAKE_SOURCE_DIR}/docs/ DESTINATION ${CMAKE_INSTALL_DOCDIR})
-install(FILES ${CMAKE_SOURCE_DIR}/README.md DESTINATION ${CMAKE_INSTALL_DOCDIR})
+install(FILES ${CMAKE_SOURCE_DIR}/README.md DESTINATION ${CMAKE_INSTALL_DOCDIR} RENAME about.md)
 install(CODE "
   set(docs \"${CMAKE_INSTALL_DOCDIR}\")
   include(\"${CMAKE_CURRENT_SOURCE_DIR}/link_readme.cmake\")")

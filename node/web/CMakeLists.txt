@@ -1,5 +1,5 @@
 # Embeds the files of the dashboard in the program.
-set(files index.html markdown.js page_manual.js remedies.js checklist.js
+set(files index.html manual_pages.js markdown.js page_manual.js remedies.js checklist.js
   style.css theme.js app.js banners.js bans.js chain_picture.js
   chart.js connect.js documents.js dom.js earnings.js feed.js forms.js health.js history_chart.js
   invitation.js link_picture.js notified.js page_history.js page_pool.js
@@ -19,22 +19,26 @@ list(TRANSFORM files PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/)
 include(scripts.cmake)
 list(APPEND files ${script_modules})
 
-# The pages of the manual that an owner needs, in the order of their contents.
-set(manual_pages start/start start/install guides/daemons guides/joining guides/tor
-  start/bitcoin-cash start/dogecoin guides/payments guides/miners guides/dashboard
-  guides/notifications reference/configuration guides/operating reference/choice-of-work
-  guides/fall-back farms/pausing guides/renting help/troubleshooting reference/commands
-  farms/large-sites farms/authority-key farms/notify-program farms/databases help/glossary)
-list(TRANSFORM manual_pages REPLACE ".+" "${CMAKE_SOURCE_DIR}/docs/\\0.md")
+# The manual has the pages that its index lists above those for developers.
+set(docs ${CMAKE_SOURCE_DIR}/docs)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${docs}/README.md)
+file(READ ${docs}/README.md index)
+string(REGEX REPLACE "\n## For developers.*" "" index "${index}")
+string(REGEX MATCHALL "[A-Za-z0-9./-]+\\.md" listed "${index}")
+list(REMOVE_DUPLICATES listed)
+list(TRANSFORM listed PREPEND ${docs}/)
+file(GLOB listed CONFIGURE_DEPENDS ${listed})
+set(manual_pages ${docs}/README.md ${listed} ${CMAKE_CURRENT_SOURCE_DIR}/manual_moves.txt)
+file(GLOB pictures CONFIGURE_DEPENDS ${docs}/pictures/*.png ${docs}/pictures/*.svg)
 set(manual ${CMAKE_CURRENT_BINARY_DIR}/manual.md)
 add_custom_command(
   OUTPUT ${manual}
-  COMMAND ${CMAKE_COMMAND} -DOUT=${manual} "-DFILES=${manual_pages}"
+  COMMAND ${CMAKE_COMMAND} -DOUT=${manual} -DTOP=${CMAKE_SOURCE_DIR} "-DFILES=${manual_pages}"
     -P ${CMAKE_CURRENT_SOURCE_DIR}/join_manual.cmake
   DEPENDS ${manual_pages} join_manual.cmake
   COMMENT "Joining the manual"
   VERBATIM)
-list(APPEND files ${manual})
+list(APPEND files ${manual} ${pictures})
 
 set(embedded ${CMAKE_CURRENT_BINARY_DIR}/web_files.c)
 add_custom_command(

@@ -1,11 +1,11 @@
-# cmake -DOUT=manual.md "-DFILES=/start.md;/install.md" -P join_manual.cmake: joins pages of the
-# manual for page_manual.js. A comment with its name begins each page.
+# cmake -DOUT=manual.md -DTOP=/shoal "-DFILES=/shoal/docs/README.md;..." -P join_manual.cmake: joins
+# the files of the manual for manual_pages.js. Each begins with a comment that has its path in TOP.
 
 set(text "")
 foreach(file IN LISTS FILES)
-  get_filename_component(name "${file}" NAME_WE)
+  file(RELATIVE_PATH path "${TOP}" "${file}")
   file(READ "${file}" page)
-  string(APPEND text "<!-- page: ${name} -->\n${page}")
+  string(APPEND text "<!-- page: /${path} -->\n${page}")
 endforeach()
 file(WRITE "${OUT}.new" "${text}")
 file(RENAME "${OUT}.new" "${OUT}")

@@ -1,5 +1,5 @@
 // Turns a page of the manual into elements. It knows the Markdown that docs/ uses: headings,
-// paragraphs, lists of one level, tables, code, emphasis and links. HTML stays text.
+// paragraphs, lists of one level, tables, code, emphasis, links and pictures. HTML stays text.
 import { make } from './dom.js';
 
 /** @typedef {(target: string) => string | null} Resolve - The address of a link; null: no link. */
@@ -7,7 +7,8 @@ import { make } from './dom.js';
 const INLINE = /`([^`]+)`|\*\*(.+?)\*\*|\*([^*]+)\*|\[([^\]]+)\]\(([^)]+)\)|<(https?:[^>]+)>/g;
 // Code, a heading, or the lines up to an empty one or to code.
 const BLOCK = /^ *```.*\n([^]*?)^ *```$|^(#+) (.+)$|^(.+(?:\n(?! *```).+)*)/gm;
-const UNSHOWN = /^(?:<!--.*-->|!\[.*\))$/gm; // comments, and pictures, which the program lacks
+const COMMENT = /^ *<!--[^]*?-->$/gm;
+const PICTURE = /^ *!\[([^\]]*)\]\(([^)]+)\)/;
 const ITEM = /^(?:-|\d+\.) /m;
 
 /** @param {RegExpMatchArray} match - Of INLINE. @param {Resolve} resolve */
@@ -49,6 +50,14 @@ function makeTable(lines, resolve) {
 
 /** @param {string} lines @param {Resolve} resolve */
 function makeText(lines, resolve) {
+    const picture = lines.match(PICTURE);
+    if (picture !== null) {
+        const src = resolve(picture[2]) ?? '';
+        return make('p', {}, make('a', { href: src, target: '_blank' }, make('img', { src, alt: picture[1] })),
+                    ...inline(lines.slice(picture[0].length), resolve));
+    }
+    if (lines.startsWith('    '))
+        return make('pre', {}, lines.replace(/^ {4}/gm, ''));
     if (lines.startsWith('|'))
         return makeTable(lines, resolve);
     if (lines.search(ITEM) !== 0)
@@ -65,7 +74,7 @@ function makeText(lines, resolve) {
  * @returns {HTMLElement[]}
  */
 export function makeMarkdown(text, resolve) {
-    return [...text.replace(UNSHOWN, '').matchAll(BLOCK)].map(([, code, level, title, lines]) => {
+    return [...text.replace(COMMENT, '').matchAll(BLOCK)].map(([, code, level, title, lines]) => {
         if (code !== undefined)
             return make('pre', {}, code);
         if (level === undefined)

@@ -1,46 +1,32 @@
 // The operator's manual, which is part of the program: it fits the running release, and needs
 // neither the internet nor a terminal. "#/manual/NAME?at=ANCHOR" shows a heading of a page.
 import { make } from './dom.js';
+import { INDEX, groupsOfIndex, hrefOf, loadPages, movedHref, sourceOf } from './manual_pages.js';
 import { makeMarkdown } from './markdown.js';
 
-const AGAIN_MS = 1000;
+const SIDEBAR_FROM_PX = 860; // as in style.css
 
-/** @type {Map<string, string> | null} The texts by name, in the order of the contents. */
-let pages = null;
-
-/** @returns {Promise<Map<string, string>>} Waits while the node does not respond. */
-async function loadPages() {
-    while (pages === null) {
-        const text = await fetch('manual.md').then((answer) => (answer.ok ? answer.text() : null))
-            .catch(() => null);
-        if (text === null)
-            await new Promise((done) => { setTimeout(done, AGAIN_MS); });
-        else
-            pages = new Map(text.split('<!-- page: ').slice(1).map((page) =>
-                [page.slice(0, page.indexOf(' ')), page.slice(page.indexOf('\n') + 1)]));
-    }
-    return pages;
+/** Above the text, all groups are folded. @param {string} name @param {boolean} isSidebar */
+function makeContents(name, isSidebar) {
+    const shown = `#/manual/${name}`;
+    const makeLink = (/** @type {{ words: string, href: string }} */ { words, href }) =>
+        make('a', { href, ...(href === shown ? { 'aria-current': 'page' } : {}) }, words);
+    return make('nav', { class: 'manual-contents', 'aria-label': 'Pages of the manual' },
+        makeLink({ words: 'All pages', href: `#/manual/${INDEX}` }),
+        ...groupsOfIndex().map(({ title, links }) => make('details',
+            isSidebar && links.some(({ href }) => href === shown) ? { open: '' } : {},
+            make('summary', {}, title), ...links.map(makeLink))));
 }
 
-/**
- * The references for developers are not here, so their links stay words.
- * @param {string} target - Of a link in the page `name`.
- * @param {string} name
- */
-function hrefOf(target, name) {
-    if (/^https?:/.test(target))
-        return target;
-    const [file, anchor] = target.split('#');
-    const page = file.replace(/\.md$/, '') || name;
-    return pages?.has(page) ? `#/manual/${page}${anchor === undefined ? '' : `?at=${anchor}`}` : null;
-}
-
-/** @param {Map<string, string>} all @param {string} shown */
-function makeContents(all, shown) {
-    return make('nav', { class: 'choices', 'aria-label': 'Pages of the manual' },
-        ...[...all].map(([name, text]) => make('a', {
-            href: `#/manual/${name}`, ...(name === shown ? { 'aria-current': 'page' } : {}) },
-        text.slice('# '.length, text.indexOf('\n')))));
+/** @param {HTMLElement} article @param {string} name @param {string} anchor */
+async function showHeading(article, name, anchor) {
+    const heading = article.querySelector(`[data-anchor="${CSS.escape(anchor)}"]`);
+    const moved = heading === null ? movedHref(name, anchor) : null;
+    if (moved !== null && location.hash.startsWith(`#/manual/${name}?`))
+        location.replace(moved);
+    // A picture that arrives later would push the heading down.
+    await Promise.allSettled([...article.querySelectorAll('img')].map((each) => each.decode()));
+    heading?.scrollIntoView();
 }
 
 /** @type {Page} */
@@ -51,22 +37,23 @@ export const manual = {
     documents: () => ({}),
 
     make(root, context) {
+        const name = context.parameter || INDEX;
         const article = make('article', { class: 'card manual' });
         /** @type {string | null} */
         let shownAnchor = null;
         const showAnchor = () => {
             const anchor = context.places.get('at');
-            const heading = [...article.querySelectorAll('[data-anchor]')].find((each) =>
-                each.getAttribute('data-anchor') === anchor);
-            if (heading === undefined || anchor === shownAnchor)
+            if (article.offsetParent === null || anchor === shownAnchor)
                 return;
             shownAnchor = anchor;
-            heading.scrollIntoView();
+            if (anchor !== null)
+                showHeading(article, name, anchor);
         };
-        loadPages().then((all) => {
-            const name = all.has(context.parameter) ? context.parameter : 'start';
-            article.append(...makeMarkdown(all.get(name) ?? '', (target) => hrefOf(target, name)));
-            root.append(makeContents(all, name), article);
+        loadPages().then(() => {
+            const source = sourceOf(name);
+            const isSidebar = (root.parentElement?.clientWidth ?? 0) >= SIDEBAR_FROM_PX;
+            article.append(...makeMarkdown(source.text, (target) => hrefOf(target, source)));
+            root.append(make('div', { class: 'manual-frame' }, makeContents(name, isSidebar), article));
             requestAnimationFrame(showAnchor);
         });
         // The page is visible only after the frame has filled it.

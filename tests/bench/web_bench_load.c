@@ -143,7 +143,10 @@ void web_load_overview(uint16_t port, struct web_overview *overview)
     int fd = dial(port);
     *overview = (struct web_overview){.bytes = 0};
     for (size_t i = 0; (file = web_file_get(i)) != NULL; i++) {
-        // The overview needs no document for programs, and not the page of the first start.
+        // The overview needs no document for programs, no screenshot of the manual, and not the
+        // page of the first start.
+        if (strcmp(file->content_type, "image/png") == 0 && strcmp(file->path, "/icon.png") != 0)
+            continue;
         if (strncmp(file->path, "/api/", 5) != 0 && strcmp(file->path, "/setup.html") != 0)
             load_one(fd, file->path, overview);
     }

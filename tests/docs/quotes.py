@@ -1,5 +1,6 @@
 """Commands, settings and requests quoted in the documentation, tried with the program."""
 
+import functools
 import json
 import os
 import pathlib
@@ -21,6 +22,9 @@ TREE_PATH = re.compile(r"(?<![\w/.-])((?:docs|node|testnet|tests)/(?!packaging/p
 ROW = re.compile(r"^\| (`shoal [^|]*)\|", re.MULTILINE)
 SETTING = re.compile(r"`([a-z][a-z-]+ = [^`\n]+)`")
 REQUEST = re.compile(r"(?:(GET|POST|PUT|PATCH|DELETE) |:8080)/api/v1(/[\w./%-]+)")
+NAME = re.compile(r"`(?:--([a-z][a-z\d-]*)(?:[ =][^`\n]*)?|([a-z][a-z\d]*(?:-[a-z\d]+)+))`")
+# Words of this form that belong to other programs, or are examples.
+FOREIGN_NAMES = {""}
 
 KEY = "ab" * 32
 PLACEHOLDERS = {
@@ -114,6 +118,20 @@ def missing_in_tree(root: pathlib.Path, text: str) -> list[str]:
         *(f"no file {path}" for path in TREE_PATH.findall(code) if not (root / path).exists()),
         *(f"no preset {name}" for name in PRESET.findall(code) if name not in presets),
     ]
+
+
+@functools.cache
+def words_in(root: pathlib.Path, *paths: str) -> set[str]:
+    text = subprocess.run(["git", "grep", "-Ih", "", "--", *paths, ":!*.md", ":!*manual*.txt"],
+                          cwd=root, capture_output=True, check=True).stdout.decode(errors="replace")
+    return set(re.findall(r"[a-z][a-z\d-]*", re.sub(r"(?m)^ *// .*", "", text)))
+
+
+def unknown_names(root: pathlib.Path, text: str, *, with_tests: bool) -> list[str]:
+    """Quoted words like `http-listen` and `--json` that the source code does not have."""
+    known = words_in(root, ":!tests/released" if with_tests else ":!tests")
+    names = {flag or name for flag, name in NAME.findall(FENCE.sub("", text))}
+    return [f"no setting or flag {name}" for name in sorted(names - known - FOREIGN_NAMES)]
 
 
 def unknown_requests(description: pathlib.Path, text: str) -> list[str]:

@@ -713,7 +713,8 @@ async function judgeFallBackOnly(browser) {
     const { address: user } = addressOf('litecoin-regtest', 'p2wpkh', 'cautious');
     const miner = new StratumMiner(3339, { user, password: 'x,doge=none', algorithm: 'scrypt' });
     await miner.connect();
-    await checkReached('the fall-back pool gives work at once', AT_ONCE_S, () => miner.job !== null);
+    await checkReached('the fall-back pool gives work at once', AT_ONCE_S,
+                       () => miner.job !== null);
     miner.connection.close();
     checkEqual('with a fall-back pool instead of a lender, the node does not borrow',
                (await node.report('status')).borrowing.state, 'off');

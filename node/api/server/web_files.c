@@ -5,7 +5,7 @@
 #include "node/base/memory.h"
 #include "node/web/web.h"
 
-#define FILES_MAX 96
+#define FILES_MAX 192
 
 struct page_file {
     const struct web_file *file;

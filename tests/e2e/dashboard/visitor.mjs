@@ -6,6 +6,7 @@ import { check, checkEqual, part } from '../lib/checks.mjs';
 import { httpAnswer } from '../lib/http.mjs';
 import { TOP } from '../lib/processes.mjs';
 import { StratumMiner } from '../lib/stratum.mjs';
+import { judgeManual } from './manual.mjs';
 
 const BLOCKS = 38; // more than three pages of a list
 const OTHER_COIN = '1A1zP1eP5QGefi2DMPTfTL5SLmv7DivfNa';
@@ -233,37 +234,6 @@ async function judgePeers(scene, watched) {
     await other.process.kill();
     await watched.waitForText('#peers', 'No other node');
     check('and goes from the page when it is gone', true);
-}
-
-// Each page is compared with its source. Markdown that the page does not know would stay as text.
-async function judgeManual(watched) {
-    const { page } = watched;
-    const letters = (text) => text.replace(/[^a-z]/gi, '');
-    await page.locator('.foot').getByRole('link', { name: 'Manual' }).click();
-    await watched.waitForText('.manual h2', 'Getting started');
-    const hrefs = await page.locator('[data-page="manual"] nav a').evaluateAll((links) =>
-        links.map((link) => link.hash));
-    const wrong = [];
-    for (const href of hrefs) {
-        await watched.goTo(href.slice(2));
-        await page.locator(`nav a[href="${href}"][aria-current]`).waitFor();
-        const source = readFileSync(join(TOP, 'docs', `${href.split('/')[2]}.md`), 'utf8')
-            .replace(/^<!--.*|^!\[.*|^ *```.*|(?<=\])\([^)]*\)/gm, '');
-        const { all, prose } = await page.locator('.manual').evaluate((article) => {
-            const copy = article.cloneNode(true);
-            copy.querySelectorAll('code, pre').forEach((each) => each.remove());
-            return { all: article.textContent, prose: copy.textContent };
-        });
-        if (letters(all) !== letters(source) || /[`*|]|\]\(|##/.test(prose))
-            wrong.push(href);
-    }
-    check(`the ${hrefs.length} pages of the manual are whole, and show no markup`,
-          hrefs.length > 1 && wrong.length === 0, wrong.join(' '));
-    await watched.goTo('manual/miners?at=device-limits');
-    await watched.until('a link to lead to its heading', () => page.evaluate(() =>
-        Math.abs(document.querySelector('[data-anchor="device-limits"]')
-            ?.getBoundingClientRect().top) < 2));
-    await watched.judgeAccess('the manual');
 }
 
 async function judgeNavigation(watched) {

@@ -1,0 +1,69 @@
+// The built-in manual: its pages against their sources, its contents, and released links.
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { check, checkEqual } from '../lib/checks.mjs';
+import { TOP } from '../lib/processes.mjs';
+
+const read = (path) => readFileSync(join(TOP, path), 'utf8');
+const letters = (text) => text.replace(/[^a-z]/gi, '');
+
+// Runs in the page.
+async function readArticle(article) {
+    const copy = article.cloneNode(true);
+    copy.querySelectorAll('code, pre').forEach((each) => each.remove());
+    const pictures = [...article.querySelectorAll('img')];
+    await Promise.all(pictures.map((each) => each.decode()));
+    return { all: article.textContent, prose: copy.textContent, pictures: pictures.length,
+             fits: article.scrollWidth <= article.clientWidth };
+}
+
+// Markdown that the page does not know would stay as text.
+async function judgePages(watched) {
+    const { page } = watched;
+    const entries = read('docs/README.md').split('## For developers')[0];
+    const paths = ['README.md', ...entries.match(/(?<=^- \[[^\]]+\]\()[^)]+/gm)];
+    const hrefs = await page.locator('.manual-contents a').evaluateAll((links) =>
+        links.map((link) => link.hash));
+    checkEqual('the contents have the pages of the index', hrefs.length, paths.length);
+    const wrong = [];
+    for (const [i, href] of hrefs.entries()) {
+        await watched.goTo(href.slice(2));
+        await page.locator(`nav a[href="${href}"][aria-current]`).waitFor({ state: 'attached' });
+        const source = read(`docs/${paths[i]}`);
+        const text = source.replace(/^ *<!--[^]*?-->|!\[[^\]]*\]|^ *```.*|(?<=\])\([^)]*\)/gm, '');
+        const { all, prose, pictures, fits } = await page.locator('.manual').evaluate(readArticle);
+        if (letters(all) !== letters(text) || /[`*|]|\]\(|##/.test(prose) || !fits ||
+            pictures !== source.split('![').length - 1)
+            wrong.push(href);
+    }
+    checkEqual('the pages of the manual are whole, fit, and show no markup', wrong.join(' '), '');
+}
+
+async function judgeReleasedLinks(watched) {
+    const { page } = watched;
+    const moved = read('node/web/manual_moves.txt').match(/^miners#device-limits (.+)/m)[1];
+    const [message] = read('tests/released/6cc9c0f1/manual.txt')
+        .match(/(?<=^troubleshooting#)cannot-.+/m);
+    for (const [old, place] of [['miners?at=device-limits', moved],
+                                [`troubleshooting?at=${message}`, `messages#${message}`]]) {
+        await watched.goTo(`manual/${old}`);
+        await watched.checkReached(`the released link ${old} leads to its heading`, () =>
+            page.evaluate(([name, anchor]) => location.hash === `#/manual/${name}?at=${anchor}` &&
+                Math.abs(document.querySelector(`[data-anchor="${anchor}"]`)
+                    ?.getBoundingClientRect().top) < 2, place.split('#')));
+    }
+}
+
+export async function judgeManual(watched) {
+    const { page } = watched;
+    await page.locator('.foot').getByRole('link', { name: 'Manual' }).click();
+    await watched.waitForText('.manual h2', 'The shoal manual');
+    check('a link to a page for developers stays words',
+          await page.locator('.manual span', { hasText: 'Wire format' }).isVisible());
+    await judgePages(watched);
+    await judgeReleasedLinks(watched);
+    await page.locator('.manual-contents summary', { hasText: 'Getting started' }).click();
+    await page.locator('.manual-contents a', { hasText: 'How it works' }).click();
+    await page.locator('.manual img').first().waitFor();
+    await watched.judgeAccess('the manual');
+}
