@@ -249,11 +249,29 @@ static const char *advice_for(const char *name)
     return topic == NULL ? NULL : topic->hint;
 }
 
+// NULL if no topic is similar to the name, or if a command is at least as similar.
+static const struct config_topic *nearest_topic(const struct command *commands, const char *name)
+{
+    size_t least = SIZE_MAX;
+    for (const struct command *command = commands; command->name != NULL; command++)
+        (void)text_is_nearer(name, command->name, &least);
+    const struct config_topic *best = NULL;
+    for (const struct config_topic *topic = config_topics; topic->name != NULL; topic++) {
+        if (text_is_nearer(name, topic->name, &least))
+            best = topic;
+    }
+    return best;
+}
+
 int command_unknown(const struct command *commands, const char *name)
 {
     const char *advice = advice_for(name);
     if (advice != NULL)
         return command_fail(EXIT_MISUSED, "unknown command \"%s\"; %s", name, advice);
+    const struct config_topic *topic = nearest_topic(commands, name);
+    if (topic != NULL)
+        return command_fail(EXIT_MISUSED, "unknown command \"%s\"; did you mean \"shoal help %s\"?",
+                            name, topic->name);
     const struct command *nearest = command_nearest(commands, name);
     if (nearest != NULL)
         return command_fail(

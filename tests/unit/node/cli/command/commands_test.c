@@ -205,6 +205,10 @@ static void command_that_is_none_is_told_from_one_that_may_be_meant(void **state
     (void)state;
     struct run what = {"help", ARGV("stats")};
     assert_fails(&what, EXIT_MISUSED, "did you mean \"status\"?");
+    what.argv = ARGV("splt");
+    assert_fails(&what, EXIT_MISUSED, "did you mean \"shoal help split\"?");
+    what.argv = ARGV("tow"); // as near to the topic "tor"
+    assert_fails(&what, EXIT_MISUSED, "did you mean \"top\"?");
     what.argv = ARGV("foo"); // two letters off "pool"
     assert_fails(&what, EXIT_MISUSED, "unknown command \"foo\"; \"shoal help --all\" lists all");
     static const char *const hints[][2] = {{"start", "systemctl start shoal"},
