@@ -16,7 +16,7 @@ const EPOCH_LEVELS = 6;
 const TONES = { loss: 'bad', warning: 'warn', info: 'info' };
 
 const PEERS = { words: 'Show the peers', href: '#/peers' };
-const HELP = { words: 'Read what to do', href: '#/manual/troubleshooting' };
+const HELP = { words: 'Read what to do', href: '#/manual/messages' };
 export const ADD_FALL_BACK = { words: 'Add a fall-back pool', href: '#/settings/fall-back' };
 
 /** @type {[Link, string[]][]} Each action with the codes of its alerts. All others lead to HELP. */
