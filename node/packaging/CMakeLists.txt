@@ -69,7 +69,7 @@ Miners connect to the node by Stratum. The nodes of a pool agree on all
 miners' work, and every block found pays the miners directly in its coinbase:
 there is no operator, no account and no balance to withdraw.
 .
-The node needs a synced coin daemon such as bitcoind or litecoind, on this
+shoal needs a synced full node such as bitcoind or litecoind, on this
 machine or another one.")
 set(CPACK_STRIP_FILES ON)
 # The paths in systemd unit and configuration follow from the prefix, which the preset sets.

@@ -181,7 +181,7 @@ static bool refuse_unknown(const struct api_body *body, struct api_problem *prob
     for (size_t i = 0; i < body->count && size < sizeof(names); i++)
         size += (size_t)snprintf(names + size, sizeof(names) - size, "%s%s", i == 0 ? "" : ", ",
                                  body->parameters[i].name);
-    return api_problem_set(problem, 400, NULL, "Unknown member. Valid members: %s.", names);
+    return api_problem_set(problem, 400, NULL, "Unknown field. Valid fields: %s.", names);
 }
 
 // The message repeats nothing of the text, which may be a password.

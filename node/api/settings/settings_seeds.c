@@ -107,8 +107,8 @@ bool settings_seeds_check_private(struct settings_change *change, const char *me
     return invitation->secret[0] != '\0' || change->setup.secret[0] == '\0' ||
            settings_fail(change, member,
                          "This node's pool is private, but the invitation has no secret. Ask for a "
-                         "newer one. If the pool is open now, paste it into the card Finding other "
-                         "nodes, and turn off Private there.");
+                         "newer one. If the pool is open now, paste it into the \"Finding other "
+                         "nodes\" card, and turn off Private there.");
 }
 
 // A page sends all its check boxes. Only one that differs sets its key, so the others keep their

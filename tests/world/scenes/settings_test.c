@@ -221,7 +221,7 @@ WORLD_TEST(cookie_file_is_found_by_the_node_and_goes_to_no_other_url)
     assert_string_equal(value_of(&owner, "daemon-cookie"), cookie);
     assert_refused(post(&owner, "daemon", "{'url':'%s'}", url), 400, "rejected the user");
     assert_refused(post(&owner, "daemon", "{'url':'%s','cookie':'%s'}", url, cookie), 400,
-                   "Unknown member");
+                   "Unknown field");
     shoal_configure(owner.scene.node, "daemon-cookie = %s", cookie);
     assert_refused(post(&owner, "daemon", "{'url':'%s'}", url), 400, "does not send its cookie");
 }

@@ -156,7 +156,7 @@ static void members_are_checked_before_anything_is_done(void **state)
     struct test *test = *state;
     assert_answers(test, "{\"command\":\"log-level\"}", "\"error\":\"\\\"level\\\" is missing");
     assert_answers(test, "{\"command\":\"log-level\",\"level\":\"loud\"}", "error warn info debug");
-    assert_answers(test, "{\"command\":\"drain\",\"more\":1}", "Unknown member");
+    assert_answers(test, "{\"command\":\"drain\",\"more\":1}", "Unknown field");
     assert_answers(test, "{\"command\":\"peers/ban\",\"address\":\"localhost\"}",
                    "is not an IP address");
     assert_answers(test, "{\"command\":\"peers/ban\",\"address\":\"1.2.3.4\",\"seconds\":5}",
