@@ -127,10 +127,11 @@ def words_in(root: pathlib.Path, *paths: str) -> set[str]:
     return set(re.findall(r"[a-z][a-z\d-]*", re.sub(r"(?m)^ *// .*", "", text)))
 
 
-def unknown_names(root: pathlib.Path, text: str, *, with_tests: bool) -> list[str]:
-    """Quoted words like `http-listen` and `--json` that the source code does not have."""
+def unknown_names(root: pathlib.Path, text: str, usage: str, *, with_tests: bool) -> list[str]:
+    """Quoted words like `http-listen` and `--json` that neither the code nor `usage` has."""
     known = words_in(root, ":!tests/released" if with_tests else ":!tests")
     names = {flag or name for flag, name in NAME.findall(FENCE.sub("", text))}
+    names -= set(re.findall(r"--([\w-]+)", usage))
     return [f"no setting or flag {name}" for name in sorted(names - known - FOREIGN_NAMES)]
 
 
