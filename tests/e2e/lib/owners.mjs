@@ -5,7 +5,6 @@ const DAY_S = 86400;
 const YEAR_S = 365.25 * DAY_S;
 const SHARES_PER_S = 15 / 60; // of each worker
 const LINK_S = 30;
-const LOT = 1 / 48; // the smallest part of a block
 const COIN = 1e8;
 
 // work: the hashes of an average block. unit: those of a share of difficulty 1.
@@ -14,6 +13,10 @@ const BITCOIN = { pool: { name: 'Reef', chain: 'bitcoin', coin: 'BTC', coin_name
                   unit: 2 ** 32,
                   coins: [{ sats: 3.14 * COIN, work: 140e12 * 2 ** 32, height: 976540 }],
                   prices: { coin: 82000, aux_coin: null, currency: 'EUR' } };
+const CASH = {
+    pool: { name: 'bitcoincash', chain: 'bitcoincash', coin: 'BCH', coin_name: 'Bitcoin Cash' },
+    unit: 2 ** 32, lot: 1 / 60, prices: { coin: 500, aux_coin: null, currency: 'EUR' },
+    coins: [{ sats: 3.13 * COIN, work: 3400e15 * 600, height: 986210 }] };
 const LITECOIN = {
     pool: { name: 'Lagoon', chain: 'litecoin', coin: 'LTC', coin_name: 'Litecoin',
             aux_chain: 'dogecoin', aux_coin: 'DOGE', aux_name: 'Dogecoin' },
@@ -34,6 +37,8 @@ export const OWNERS = {
     alone: { ...BITCOIN, workers: BITAXE, age_s: 240, prices: null },
     club: { ...BITCOIN, workers: BITAXE, age_s: 41 * DAY_S,
             others: { miners: 200, nodes: 64, peers: 12, rate: 2.4e15, place: 143 } },
+    cash: { ...CASH, workers: BITAXE, age_s: 41 * DAY_S,
+            others: { miners: 40, nodes: 24, peers: 12, rate: 58.8e12, place: 14 } },
     farm: { ...LITECOIN, workers: HALLS, age_s: 19 * DAY_S, paid_s: [[31000], [1500]],
             others: { miners: 57, nodes: 18, peers: 11, rate: 7.1e12, place: 2 } },
 };
@@ -79,6 +84,8 @@ const hexOf = (random) => Array.from({ length: 64 }, () => Math.floor(random() *
 const chanceIn = (seconds, wait) => -Math.expm1(-seconds / wait);
 
 class Owner {
+    lot = 1 / 48; // the smallest part of a block
+
     constructor(facts, address) {
         Object.assign(this, facts, { address, now: Math.floor(Date.now() / 1000) });
         this.rate = this.workers.reduce((sum, { rate }) => sum + rate, 0);
@@ -91,9 +98,9 @@ class Owner {
     }
 
     prospect({ sats, work }) {
-        const blocks = Math.min(1, this.part / LOT);
+        const blocks = Math.min(1, this.part / this.lot);
         const wait = work / this.poolRate / blocks;
-        return { wait_s: wait, sats: Math.max(this.part, LOT) * sats, work_part: this.part,
+        return { wait_s: wait, sats: Math.max(this.part, this.lot) * sats, work_part: this.part,
                  blocks_part: blocks, chance_month: chanceIn(YEAR_S / 12, wait),
                  chance_year: chanceIn(YEAR_S, wait) };
     }
@@ -139,7 +146,8 @@ class Owner {
         Object.assign(miner, this.counts, { paid: this.paid(0), last_share_at: miner.now - 2 });
         Object.assign(miner.earnings, {
             hashrate: this.rate, sats_per_day: this.perDay(own), payment: this.prospect(own),
-            solo_wait_s: own.work / this.rate, times_solo: Math.min(1 / this.part, 1 / LOT) });
+            solo_wait_s: own.work / this.rate,
+            times_solo: Math.min(1 / this.part, 1 / this.lot) });
         if (aux === undefined)
             return;
         miner.earnings.aux_sats_per_day = this.perDay(aux);

@@ -2,9 +2,9 @@
 // every page for two pools: on Bitcoin with one block a year, and on Litecoin with Dogecoin with
 // one block a day. Checks the layout and runs axe, on a phone and in a wide window, light and dark.
 //
-// With PICTURES=FOLDER it saves a screenshot of each, and the picture of the README. With
-// PICTURES_OF=overview it ends after the three owners, and with PICTURES_OF=problems it shows only
-// a new node's checklist and the five commonest problems.
+// With PICTURES=FOLDER it saves a screenshot of each. With PICTURES_OF=overview it ends after the
+// three owners, and with PICTURES_OF=problems it shows only a new node's checklist and the five
+// commonest problems.
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { shoalWithInput } from '../lib/api_client.mjs';
@@ -23,7 +23,6 @@ import { Node } from '../lib/shoal.mjs';
 
 const FOLDER = process.env.PICTURES;
 const VIEWS = [[360, 'light'], [360, 'dark'], [1280, 'light'], [1280, 'dark']];
-const FOR_README = 'club-1280-light';
 const PASSWORD = 'a long password';
 const BLOCKS = 14; // of other pools: shared payouts start after six
 const LINKS_PER_BLOCK = 3;
@@ -88,8 +87,6 @@ async function judgeViews(watched, name) {
         await watched.judgeLayout(what);
         await watched.judgeAccess(what);
         await save(watched, what);
-        if (what === FOR_README)
-            await save(watched, 'dashboard');
     }
 }
 
