@@ -1,4 +1,5 @@
-// The result of the self-check of one coin (docs/guides/daemons.md, The self-check), as plain data.
+// The result of the self-check of one coin (docs/reference/full-nodes.md#the-self-check), as plain
+// data.
 #ifndef SHOAL_NODE_MINING_CHECK_RESULT_H
 #define SHOAL_NODE_MINING_CHECK_RESULT_H
 

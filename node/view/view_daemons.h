@@ -29,7 +29,7 @@ struct view_quote view_quote(const char *foreign);
 #define VIEW_SELF_CHECK_STATES_COUNT 5
 extern const char *const view_self_check_states[VIEW_SELF_CHECK_STATES_COUNT];
 
-// The last test block that a daemon has checked (docs/guides/daemons.md, The self-check).
+// The last test block that a daemon has checked (docs/reference/full-nodes.md#the-self-check).
 struct view_self_check {
     const char *state;             // one of view_self_check_states
     const char *program, *product; // daemon_name and daemon_product of the chain

@@ -8,9 +8,9 @@ import { count, sentence } from './units.js';
 /** @typedef {Api['SettingsDaemon']} Daemon */
 /** @typedef {Api['Status']['borrowing']} Seen */
 
-/** @param {string} words @param {string} anchor - Of a heading in docs/guides/daemons.md. */
-function manualLink(words, anchor) {
-    return make('a', { href: `#/manual/daemons?at=${anchor}` }, words);
+/** @param {string} words @param {string} href */
+function manualLink(words, href) {
+    return make('a', { href }, words);
 }
 
 /** @param {...(string | Node)} children */
@@ -26,7 +26,7 @@ function makeDownload(daemon) {
              make('a', { href: href ?? '', target: '_blank', rel: 'noreferrer' }, product), '.'),
         disk === 0 ? '' : hint(`It needs about ${disk} GB on an SSD.`),
         namesake === null ? '' : hint(`If the machine has ${namesake}, `,
-            manualLink('follow these steps instead', 'alongside-bitcoin-core'),
+            manualLink('follow these steps instead', '#/manual/daemons?at=alongside-bitcoin-core'),
             ': the two must not share a folder.'));
 }
 
@@ -50,7 +50,7 @@ function makeConfiguration({ configuration, configuration_file: file, configurat
 /** @param {Daemon} daemon */
 function makeStart(daemon) {
     return make('li', {}, make('p', {}, 'Start it: ', make('code', {}, `${daemon.program} -daemon`)),
-                hint('Or ', manualLink('install it as a service', 'run-it-as-a-service'),
+                hint('Or ', manualLink('install it as a service', '#/manual/daemons?at=run-it-as-a-service'),
                      ', which starts at each boot.'));
 }
 

@@ -3,7 +3,7 @@
 /** @typedef {{ path: string, text: string }} Source - The path is that in the source tree. */
 
 export const INDEX = 'docs';
-const MOVES = '/node/web/manual_moves.txt';
+const MOVES = 'manual_moves.txt';
 const AGAIN_MS = 1000;
 
 /** @type {Map<string, Source>} By name. */
@@ -20,7 +20,7 @@ function nameOf(path) {
 function addFile(file) {
     const path = file.slice(0, file.indexOf(' '));
     const text = file.slice(file.indexOf('\n') + 1);
-    if (path === MOVES)
+    if (path.endsWith(MOVES))
         [...text.matchAll(/^(\w\S+) (\S+)$/gm)].forEach(([, from, to]) => moves.set(from, to));
     else
         pages.set(nameOf(path), { path, text });

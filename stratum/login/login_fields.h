@@ -1,5 +1,5 @@
-// The grammar of a miner's user name and password, for Stratum V1 and V2 (docs/guides/miners.md,
-// Options):
+// The grammar of a miner's user name and password, for Stratum V1 and V2
+// (docs/reference/devices.md, Options):
 //
 //     user name: [solo:]ADDRESS[,ADDRESS][.WORKER][OPTIONS][.WORKER]
 //     password:  OPTIONS

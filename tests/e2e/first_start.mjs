@@ -521,7 +521,7 @@ async function judgeHidden(browser, invitation) {
 async function judgeLinks(watched) {
     const { page } = watched;
     await page.click('text=How to install a full node');
-    await watched.waitForText('#manual', 'Install a pruned daemon');
+    await watched.waitForText('#manual', 'Run it as a service');
     await judgeLook(watched, 'manual');
     await page.click('text=Back to the setup');
     checkEqual('the answers stay while the owner reads the manual',

@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# `sudo cmake --install`: what docs/start/install.md says of an installation without the package.
+# `sudo cmake --install`: what docs/reference/platforms.md says of an installation from source.
 # Argument: the folder of the build.
 build=$1
 rm -rf /etc/shoal

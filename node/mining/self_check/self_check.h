@@ -1,5 +1,6 @@
 // The self-check of one coin: its daemon judges a block of this node before one is found
-// (docs/guides/daemons.md). The block is that of a miner's share, and only lacks its proof of work.
+// (docs/reference/full-nodes.md). The block is that of a miner's share, and only lacks its proof
+// of work.
 //
 // A check passes through these steps, one check at a time:
 //

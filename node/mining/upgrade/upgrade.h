@@ -1,5 +1,5 @@
 // Live upgrade: the installed version of the program takes over from the running one, with the
-// connections of its miners (docs/guides/operating.md, Upgrade). upgrade.c is the old process,
+// connections of its miners (docs/reference/storage.md). upgrade.c is the old process,
 // takeover.c the new one, and state.h what passes between them.
 //
 //   step     old process                             new process

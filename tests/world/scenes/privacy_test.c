@@ -1,4 +1,4 @@
-// What links a payout address to a node or to its IP address (docs/start/start.md, What becomes
+// What links a payout address to a node or to its IP address (docs/guides/tor.md, What becomes
 // public).
 #include <string.h>
 #include "tests/world/client.h"

@@ -1,4 +1,4 @@
-// No failure returns a node with a saved proxy to direct connections (docs/guides/tor.md).
+// No failure returns a node with a saved proxy to direct connections (docs/reference/proxy.md).
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>

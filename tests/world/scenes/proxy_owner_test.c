@@ -1,4 +1,4 @@
-// The status and settings of a node with a proxy (docs/guides/tor.md).
+// The status and settings of a node with a proxy (docs/reference/proxy.md).
 #include <string.h>
 #include "sharechain/pool/pool_built_in.h"
 #include "tests/world/actors/inbox.h"
