@@ -24,7 +24,8 @@ SETTING = re.compile(r"`([a-z][a-z-]+ = [^`\n]+)`")
 REQUEST = re.compile(r"(?:(GET|POST|PUT|PATCH|DELETE) |:8080)/api/v1(/[\w./%-]+)")
 NAME = re.compile(r"`(?:--([a-z][a-z\d-]*)(?:[ =][^`\n]*)?|([a-z][a-z\d]*(?:-[a-z\d]+)+))`")
 # Words of this form that belong to other programs, or are examples.
-FOREIGN_NAMES = {""}
+FOREIGN_NAMES = {"fonts-lato", "hall1-07", "hall1-08", "health-cmd", "mypool-0", "mypool-miners",
+                 "mypool-peers", "rigs-k3v9x2", "visitor-request-limit-exempt-hosts"}
 
 KEY = "ab" * 32
 PLACEHOLDERS = {
