@@ -11,8 +11,8 @@ import tempfile
 FENCE = re.compile(r"```(\w*)\n(.*?)```", re.DOTALL)
 PROMPT = re.compile(r"^\$ .*$", re.MULTILINE)
 INDENTED = re.compile(r"^ {4}.*$", re.MULTILINE)
-# Behind -u and adduser, `shoal` is a user.
-COMMAND = re.compile(r"(?<!-u )(?<!adduser )\bshoal ([a-z][a-z-]+\b[^|;&>)#\n]*)")
+# Behind -u and adduser, `shoal` is a user; behind --target, a target of the build.
+COMMAND = re.compile(r"(?<!-u )(?<!adduser )(?<!--target )\bshoal ([a-z][a-z-]+\b[^|;&>)#\n]*)")
 INLINE = re.compile(r"`(?:sudo )?shoal ([a-z][^`\n]*)`")
 INLINE_COMMAND = re.compile(r"`([^`\n]+ [^`\n]+)`")
 PRESET = re.compile(r"--preset (\w+)")
