@@ -181,7 +181,8 @@ class Owner {
             stepsOf(mining, step, length, now));
         const recent = averageOf(hour, now, 600);
         Object.assign(activity, this.counts, {
-            hashrate_10m: recent, hashrate_24h: averageOf(this.others ? day : hour, now, DAY_S),
+            hashrate_10m: recent, hashrate_here: recent,
+            hashrate_24h: averageOf(this.others ? day : hour, now, DAY_S),
             last_share_at: now - 2, reads_devices: true, best_shares: this.bestShares(),
             shares: { accepted: !this.others ? hour.reduce((sum, step) => sum + step[2], 0) :
                 Math.round(this.age_s * mining.workers * SHARES_PER_S * 0.9973) },

@@ -27,7 +27,8 @@ const [ADDRESS] = /bchreg:\w+/.exec(TEXT);
 const CHAIN = 'bitcoincash-regtest';
 const WINDOW = { viewport: { width: 600, height: 900 }, reducedMotion: 'reduce' };
 const MARGIN_PX = 8;
-const PAYMENTS = 2; // in the sample of the tax file
+const PAYMENTS = 8; // shared payouts start after six blocks
+const CSV_LINES = 3;
 
 /** Starts a program with the command that the tutorial gives for it.
  *  @param {string} program @param {string} story names the working folder
@@ -114,10 +115,11 @@ async function seePayments(watched) {
         const lines = (await outputOf('payouts', '--csv', '--price', '500 EUR')).split(/\r?\n/);
         return lines.filter((line) => line.includes(ADDRESS)).length >= PAYMENTS && lines;
     });
-    saveSample(PAYMENTS_GUIDE, 'tax-file', rows.slice(0, 1 + PAYMENTS));
+    saveSample(PAYMENTS_GUIDE, 'tax-file',
+               rows.slice(0, CSV_LINES).map((row) => row.replace(/(\w{6})\w{30,}/g, '$1...')));
     await watched.goTo('payments');
-    await watched.waitForText('main', '50.00');
-    await savePicture(watched, 'payments', 'header', 'main');
+    await watched.waitForText('main', 'payments, dated in');
+    await savePicture(watched, 'payments', 'h1', '#payments-file-fold');
 }
 
 /** @param {import('playwright-core').Browser} browser */
@@ -155,7 +157,7 @@ async function rehearse(browser) {
     await watched.waitForText('#checklist', 'Your miner works solo');
     await watched.goTo('payments');
     await watched.checkText('the rehearsal ends with a payment', 'main',
-                            (text) => text.includes('50.00'));
+                            (text) => /payments?, dated in/.test(text));
     await watched.close();
     await Promise.all([miner, node, coin].map((each) => each.stop()));
 }
@@ -170,7 +172,7 @@ async function simulatePool(browser) {
     await watched.page.emulateMedia({ reducedMotion: 'reduce' });
     await watched.waitUntilAt('');
     await watched.page.getByRole('button', { name: 'Day' }).click();
-    await savePicture(watched, 'dashboard', 'header', 'main');
+    await savePicture(watched, 'dashboard', 'header', '.card:has-text("Best shares")');
     await watched.close();
     rig.connection.close();
 }
