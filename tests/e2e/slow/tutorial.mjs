@@ -119,7 +119,7 @@ async function seePayments(watched) {
                rows.slice(0, CSV_LINES).map((row) => row.replace(/(\w{6})\w{30,}/g, '$1...')));
     await watched.goTo('payments');
     await watched.waitForText('main', 'payments, dated in');
-    await savePicture(watched, 'payments', 'h1', '#payments-file-fold');
+    await savePicture(watched, 'payments', 'h1', '.card:has(#payments-file-fold)');
 }
 
 /** @param {import('playwright-core').Browser} browser */
