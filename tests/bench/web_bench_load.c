@@ -134,6 +134,14 @@ static void load_one(int fd, const char *path, struct web_overview *overview)
     free(answer.text);
 }
 
+// The overview needs neither the manual with its pictures nor the page of the first start.
+static bool is_of_overview(const struct web_file *file)
+{
+    if (strncmp(file->content_type, "image/", 6) == 0)
+        return strncmp(file->path, "/icon.", 6) == 0;
+    return strcmp(file->path, "/manual.md") != 0 && strcmp(file->path, "/setup.html") != 0;
+}
+
 // One after the other on one connection: a browser asks for several at a time and is faster.
 void web_load_overview(uint16_t port, struct web_overview *overview)
 {
@@ -143,11 +151,7 @@ void web_load_overview(uint16_t port, struct web_overview *overview)
     int fd = dial(port);
     *overview = (struct web_overview){.bytes = 0};
     for (size_t i = 0; (file = web_file_get(i)) != NULL; i++) {
-        // The overview needs no document for programs, no screenshot of the manual, and not the
-        // page of the first start.
-        if (strcmp(file->content_type, "image/png") == 0 && strcmp(file->path, "/icon.png") != 0)
-            continue;
-        if (strncmp(file->path, "/api/", 5) != 0 && strcmp(file->path, "/setup.html") != 0)
+        if (is_of_overview(file))
             load_one(fd, file->path, overview);
     }
     for (size_t i = 0; i < DOCUMENTS_COUNT; i++) {
