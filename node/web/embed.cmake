@@ -34,21 +34,24 @@ set(rows "")
 set(count 0)
 foreach(file IN LISTS FILES)
   get_filename_component(name "${file}" NAME)
-  set(packed "${OUT}.${count}.gz")
-  # MTIME 0 makes builds reproducible.
-  file(ARCHIVE_CREATE OUTPUT "${packed}" PATHS "${file}" FORMAT raw COMPRESSION GZip
-    COMPRESSION_LEVEL 9 MTIME 0)
   add_array("${file}" bytes_${count})
-  add_array("${packed}" packed_${count})
   file(SIZE "${file}" size)
-  file(SIZE "${packed}" packed_size)
+  set(gzip "NULL, 0")
+  if(NOT name MATCHES "\\.png$")
+    set(packed "${OUT}.${count}.gz")
+    # MTIME 0 makes builds reproducible.
+    file(ARCHIVE_CREATE OUTPUT "${packed}" PATHS "${file}" FORMAT raw COMPRESSION GZip
+      COMPRESSION_LEVEL 9 MTIME 0)
+    add_array("${packed}" packed_${count})
+    file(SIZE "${packed}" packed_size)
+    set(gzip "packed_${count}, ${packed_size}")
+  endif()
   content_type("${file}" type)
   set(path "/${name}")
   if(name STREQUAL "index.html")
     set(path "/")
   endif()
-  string(APPEND rows "    {\"${path}\", \"${type}\", bytes_${count}, ${size}, "
-    "packed_${count}, ${packed_size}},\n")
+  string(APPEND rows "    {\"${path}\", \"${type}\", bytes_${count}, ${size}, ${gzip}},\n")
   math(EXPR count "${count} + 1")
 endforeach()
 

@@ -1,4 +1,4 @@
-// The files of the dashboard, embedded in the program by embed.cmake, each also compressed. The
+// The files of the dashboard, embedded in the program by embed.cmake, most also compressed. The
 // dashboard server (node/api/server) chooses by the request's Accept-Encoding.
 #ifndef SHOAL_NODE_WEB_WEB_H
 #define SHOAL_NODE_WEB_WEB_H
@@ -11,7 +11,7 @@ struct web_file {
     const char *content_type;
     const uint8_t *data;
     size_t size;
-    const uint8_t *gzip; // the data in gzip format (RFC 1952)
+    const uint8_t *gzip; // the data in gzip format (RFC 1952); NULL for a PNG file
     size_t gzip_size;
 };
 

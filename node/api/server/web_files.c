@@ -53,7 +53,7 @@ bool web_files_answer(const struct web_files *files, const char *path,
     if (i == files->count)
         return false;
     const struct page_file *file = &files->files[i];
-    bool is_smaller = file->gzip->size < file->plain->size;
+    bool is_smaller = file->gzip->size > 0 && file->gzip->size < file->plain->size;
     reply->is_gzip = is_smaller && http_list_has(request->fields[HTTP_ACCEPT_ENCODING], "gzip");
     reply->varies = is_smaller;
     reply->body = http_body_ref(reply->is_gzip ? file->gzip : file->plain);

@@ -62,6 +62,9 @@ export async function judgeManual(watched) {
           await page.locator('.manual span', { hasText: 'Wire format' }).isVisible());
     await judgePages(watched);
     await judgeReleasedLinks(watched);
+    const picture = await fetch(new URL('dashboard.png', page.url()));
+    checkEqual('a screenshot is sent as it is', (await picture.arrayBuffer()).byteLength,
+               Number(picture.headers.get('content-length')));
     await page.locator('.manual-contents summary', { hasText: 'Getting started' }).click();
     await page.locator('.manual-contents a', { hasText: 'How it works' }).click();
     await page.locator('.manual img').first().waitFor();
