@@ -5,7 +5,7 @@ import re
 import subprocess
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-# The built-in manual has no README, so its first page repeats the table.
+# The page that helps to choose a coin repeats the table.
 PAGES = (ROOT / "README.md", ROOT / "docs/start/start.md")
 BLOCK_SECONDS = {"Bitcoin Cash": 600, "Bitcoin": 600, "Litecoin": 150}
 COIN = f"({'|'.join(BLOCK_SECONDS)})"

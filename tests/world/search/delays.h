@@ -41,7 +41,7 @@
 // miners.md, "When the coinbase is too long"
 #define DELAY_DEVICE_PROBLEM (15 * MINUTE) // after the last refusal
 
-// joining.md, "Alone means solo"
+// joining.md, "While you are alone"
 #define DELAY_ALONE (2 * MINUTE)
 
 // architecture.md, "Durability"; the book of miners is put into the store once a minute
