@@ -336,10 +336,25 @@ void ledger_retry(struct ledger *ledger, enum coin coin)
     ledger_retry_txids(&ledger->books[coin]);
 }
 
+// True if all blocks that the scan has yet to read came after the start, and are recorded already:
+// a lone node finds blocks before it may scan. The tip may always wait.
+static bool has_recorded_the_rest(const struct coin_book *book)
+{
+    int64_t next = book->scan.height + 1;
+    if (next <= book->start_height)
+        return false;
+    for (size_t i = coin_book_index(book, next); i < book->blocks.count; i++) {
+        if (book->blocks.items[i]->height == next && block_is_paying(book->blocks.items[i]))
+            next++;
+    }
+    return next >= book->tip.height;
+}
+
 bool ledger_scan_is_behind(const struct ledger *ledger, enum coin coin)
 {
     const struct coin_book *book = &ledger->books[coin];
-    return !book->has_tip || book->awaits_shares || book->scan.height < book->tip.height - 1;
+    return !book->has_tip || book->awaits_shares ||
+           (book->scan.height < book->tip.height - 1 && !has_recorded_the_rest(book));
 }
 
 void ledger_set_stalled(struct ledger *ledger, enum coin coin, bool is_stalled)
