@@ -57,7 +57,7 @@ function makeText(lines, resolve) {
                     ...inline(lines.slice(picture[0].length), resolve));
     }
     if (lines.startsWith('    '))
-        return make('pre', {}, lines.replace(/^ {4}/gm, ''));
+        return make('pre', { tabindex: '0' }, lines.replace(/^ {4}/gm, ''));
     if (lines.startsWith('|'))
         return makeTable(lines, resolve);
     if (lines.search(ITEM) !== 0)
@@ -76,7 +76,7 @@ function makeText(lines, resolve) {
 export function makeMarkdown(text, resolve) {
     return [...text.replace(COMMENT, '').matchAll(BLOCK)].map(([, code, level, title, lines]) => {
         if (code !== undefined)
-            return make('pre', {}, code);
+            return make('pre', { tabindex: '0' }, code);
         if (level === undefined)
             return makeText(lines, resolve);
         const anchor = title.toLowerCase().replace(/[^\w\- ]/g, '').trim().replaceAll(' ', '-');

@@ -14,7 +14,9 @@ async function readArticle(article) {
     const pictures = [...article.querySelectorAll('img')];
     await Promise.all(pictures.map((each) => each.decode()));
     return { all: article.textContent, prose: copy.textContent, pictures: pictures.length,
-             fits: article.scrollWidth <= article.clientWidth };
+             fits: article.scrollWidth <= article.clientWidth &&
+                 [...article.querySelectorAll('pre')].every((each) =>
+                     each.tabIndex === 0 && getComputedStyle(each).whiteSpace === 'pre') };
 }
 
 // Markdown that the page does not know would stay as text.
