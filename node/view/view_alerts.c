@@ -251,11 +251,13 @@ static void visit_and_clear(struct alert *alert, view_alert_visit *visit, void *
 void view_each_alert(const struct view *view, bool names_seeds, view_alert_visit *visit,
                      void *context)
 {
-    static const struct view_alert starting = {
+    bool has_template = view->mining->work.plan.coins[COIN_OWN].source != WORK_SOURCE_NONE;
+    const struct view_alert starting = {
         .code = "starting",
         .severity = "info",
         .title = "Starting",
-        .text = "The node connects to its peers, and waits for a block template.",
+        .text = has_template ? "The node has just started, and is making its connections."
+                             : "The node connects to its peers, and waits for a block template.",
         .advice = "This takes some seconds."};
     struct alerts alerts = {.view = view,
                             .is_starting = view->mining->work.plan.reason == REASON_STARTING};

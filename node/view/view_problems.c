@@ -327,7 +327,10 @@ static void find_network(struct problem_search *search, const char *clock_hint)
         view_sync_progress(&stats.sync, progress);
     }
     const char *seeds = search->names_seeds ? network.seeds : NULL;
-    problem_begin_sentence(&search->text, network.text);
+    if (network.text == swarm_rendezvous_text(RENDEZVOUS_NO_DHT))
+        write_text(&search->text, "The search for other nodes does not work");
+    else
+        problem_begin_sentence(&search->text, network.text);
     if (seeds != NULL)
         write_format(&search->text, ": %s", seeds);
     write_format(&search->advice, "%s%s%s", progress, network.advice, clock_hint);

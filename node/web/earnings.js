@@ -9,6 +9,9 @@ import { ago, AUX_MONEY, average, chance, count, counted, difficulty, hashrate, 
 import { monthOf, zone } from './zone.js';
 
 const RARE_S = 3 * 86400;
+// No miner finds blocks faster. On a test chain, a block can be easier than a share, and estimates
+// from its difficulty are then far too high.
+const BLOCK_MIN_S = 0.01;
 const CERTAIN = 0.95; // chances above this are not worth a word
 const GAIN_MIN = 1.1; // less is within the noise of the hashrates
 const SHARES_ROUGH = 25; // with fewer, luck changes a hashrate by more than a fifth
@@ -247,6 +250,8 @@ export function earningFigures(miner, payments, now) {
     if (soonest(prospects).wait_s > RARE_S)
         return [chanceFigure(soonest(prospects)), sizeFigure(prospects, 'Size of a payment', blocks),
                 ...gainFigures(earnings), ...paid];
+    if ((earnings.solo_wait_s ?? Infinity) < BLOCK_MIN_S)
+        return [sizeFigure(prospects, 'Next payment', blocks), ...paid];
     return [sizeFigure(prospects, 'Next payment', `average wait: ${waitWords(prospects)}`),
             ...dayFigures(miner), ...paid, ...gainFigures(earnings)];
 }
@@ -301,6 +306,8 @@ export function findingWords({ workers_mining: mining, earnings }) {
 /** @param {Api['Status']} status @returns {string} What a new miner can expect; may be empty. */
 export function newcomerWords({ income, job }) {
     const { first_payment_s: wait, sats_per_day: sats } = income;
+    if (job && sats && Number(job.value_sats) / sats * 86400 < BLOCK_MIN_S)
+        return '';
     // The blocks of a node that is alone pay a newcomer nothing.
     const first = wait === null || job?.is_alone ? ', paid only when a block is found.' :
         `. The first payment takes about ${average(wait)}, or longer for a small miner.`;

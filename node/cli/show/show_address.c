@@ -90,10 +90,12 @@ static void show_earnings(struct json_value document, struct show_out *out)
         show_line(out, "fall-back",
                   "another pool gets %s, which is not counted in these odds and earnings",
                   show_get_hashrate(earnings, "split_hashrate").value);
-    if (show_get_double(earnings, "hashrate") > 0 && is_paid_often(earnings))
+    bool has_income = show_get_double(earnings, "hashrate") > 0 &&
+                      !show_is_too_fast(show_get_double(earnings, "solo_wait_s"));
+    if (has_income && is_paid_often(earnings))
         show_line(out, "per day", "%s on average at %s", show_daily_income(earnings, 1, out).value,
                   is_divided ? show_get_hashrate(earnings, "hashrate").value : "this hashrate");
-    else if (show_get_double(earnings, "hashrate") > 0)
+    else if (has_income)
         show_line(out, "long run", "%s a day on average; nothing arrives between payments",
                   show_daily_income(earnings, 1, out).value);
     if (json_is_object(solo))

@@ -150,6 +150,11 @@ struct show_text show_average(double seconds)
     return text;
 }
 
+bool show_is_too_fast(double block_s)
+{
+    return block_s > 0 && block_s < 0.01;
+}
+
 struct show_text show_chance(double chance)
 {
     return chance > 0.999 ? (struct show_text){"over 99.9 %"} : show_part(chance);

@@ -52,6 +52,9 @@ struct show_text show_estimate(double sats, const char *coin);
 struct show_text show_daily_income(struct json_value object, double factor,
                                    const struct show_out *out);
 struct show_text show_average(double seconds);
+// True if no miner can find blocks at this interval. On a test chain, a block can be easier than a
+// share, and estimates from its difficulty are then far too high.
+bool show_is_too_fast(double block_s);
 // The address, or the script if it has no address.
 struct show_text show_get_payee(struct json_value object);
 

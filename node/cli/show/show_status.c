@@ -3,6 +3,7 @@
 #include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <stdlib.h>
 #include <string.h>
 #include "node/cli/show/show_parts.h"
 #include "node/base/text/calendar.h"
@@ -125,6 +126,10 @@ static void show_earnings(struct json_value document, struct show_out *out)
     char rate[UNITS_TEXT_SIZE];
     if (!(base > 0) || !(hashrate > 0) || !json_is_present(json_get(income, "sats_per_day")))
         return;
+    double block_sats = strtod(show_get_text(json_get(document, "job"), "value_sats").value, NULL);
+    double sats_per_s = show_get_double(income, "sats_per_day") * hashrate / base / 86400;
+    if (show_is_too_fast(block_sats / sats_per_s))
+        return;
     bool is_solo = here > 0 && !(shared > 0);
     double block_s = is_solo ? 0 : show_get_double(json_get(document, "job"), "expected_s");
     bool is_frequent = block_s > 0 && block_s <= SHOW_RARE_S;
@@ -204,7 +209,7 @@ static void show_blocks_summary(struct json_value document, struct show_out *out
         show_line(out, "mining", "no work yet");
     }
     show_aux_tips(json_get(document, "aux_tips"), out);
-    show_line(out, "found", "%s in total%s; %s and %s since the start",
+    show_line(out, "found", "%s for the pool%s; %s and %s since the start",
               show_get_count(found, "blocks", "block").value,
               rejected_of(found, "rejected_blocks").value,
               show_get_count(found, "shares", "share").value,

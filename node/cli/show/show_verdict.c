@@ -50,7 +50,8 @@ static void show_verdict_line(struct json_value status, struct show_out *out)
         show_headline(out, tone_of(problem), "%s: %s.",
                       tone_of(problem) == SHOW_BAD ? "Problem" : "Warning",
                       title.value[0] != '\0' ? title.value : "The node needs attention");
-    else if (show_has_alert(status, "starting") && (is_paused || mining == 0))
+    else if (show_has_alert(status, "starting") &&
+             (is_paused || (mining == 0 && !json_is_object(json_get(status, "job")))))
         show_headline(out, SHOW_PLAIN, "Starting: Waiting for work.");
     else if (idle > 0 && !is_paused)
         show_headline(out, SHOW_WARNING,

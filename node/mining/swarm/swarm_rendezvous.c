@@ -142,7 +142,8 @@ static const char *no_dht_advice(const struct swarm *swarm)
     if (failures == swarm->bootstrap_count)
         return "No bootstrap host of the mainline DHT could be resolved. Check the internet "
                "connection and the DNS of this machine. " OTHER_WAY;
-    return "No node of the mainline DHT has answered. Check the internet connection, and that no "
+    return "Nodes find each other through BitTorrent's network, which does not answer. "
+           "Check the internet connection, and that no "
            "firewall blocks outgoing UDP or BitTorrent. " OTHER_WAY;
 }
 

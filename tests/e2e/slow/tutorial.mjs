@@ -25,7 +25,7 @@ const PAYMENTS_GUIDE = join(TOP, 'docs/guides/payments.md');
 const TEXT = readFileSync(TUTORIAL, 'utf8');
 const [ADDRESS] = /bchreg:\w+/.exec(TEXT);
 const CHAIN = 'bitcoincash-regtest';
-const WINDOW = { viewport: { width: 600, height: 900 }, reducedMotion: 'reduce' };
+const WINDOW = { viewport: { width: 360, height: 900 }, reducedMotion: 'reduce' };
 const MARGIN_PX = 8;
 const PAYMENTS = 8; // shared payouts start after six blocks
 const CSV_LINES = 3;
@@ -158,6 +158,8 @@ async function rehearse(browser) {
     await watched.goTo('payments');
     await watched.checkText('the rehearsal ends with a payment', 'main',
                             (text) => /payments?, dated in/.test(text));
+    await watched.checkText('it shows no gap, and no estimate from blocks easier than a share', 'main',
+                            (text) => /Next payment/.test(text) && !/a gap|Per day|average wait/.test(text));
     await watched.close();
     await Promise.all([miner, node, coin].map((each) => each.stop()));
 }

@@ -38,7 +38,7 @@ WORLD_TEST(rejected_block_is_a_problem_for_a_day_also_over_a_restart)
     struct command_output status = shoal_try(scene.node, "status --check");
     assert_int_equal(status.status, 1);
     assert_contains(status.out, "Reason: bad-cb-amount.");
-    assert_contains(status.out, "1 block in total (1 rejected)");
+    assert_contains(status.out, "1 block for the pool (1 rejected)");
 
     shoal_stop(scene.node);
     shoal_start(scene.node);
@@ -89,7 +89,10 @@ WORLD_TEST(rejected_solo_blocks_of_both_coins_have_a_message_each)
     assert_contains(text_at(only_message(hook, "\"block_rejected\""), "title"), "solo block 1");
     struct command_output status = shoal_try(scene.node, "status --check");
     assert_int_equal(status.status, 1);
-    assert_contains(status.out, "devchain rejected solo block 1");
+    // Both full nodes have the same name, so the lines of the two coins are equal.
+    static const char line[] = "error        devchain rejected solo block 1";
+    assert_contains(status.out, line);
+    assert_contains(strstr(status.out, line) + 1, line);
     assert_contains(status.out, "1 block by solo miners (1 rejected)");
 }
 

@@ -174,6 +174,42 @@ WORLD_TEST(node_that_is_far_behind_mines_solo_until_it_has_caught_up)
     world_until(world, works_for_the_pool(scene.node), 2 * SECOND);
 }
 
+WORLD_TEST(new_lone_node_with_work_does_not_say_that_it_waits_for_it)
+{
+    struct scene scene = prepare(world, "regtest");
+    shoal_start(scene.node);
+    world_advance(world, 20 * SECOND);
+    assert_string_equal(text_at(shoal_ask(scene.node, "status"), "alerts.0.code"), "starting");
+    const char *status = shoal_run(scene.node, "status");
+    assert_null(strstr(status, "Waiting for work"));
+    assert_null(strstr(status, "waits for a block template"));
+    assert_null(strstr(status, " a day for ")); // a block is easier than a share
+}
+
+static bool has_gap(const struct scene *scene)
+{
+    struct json_value payments = client_read(client_new(scene->node, "owner"),
+                                             "addresses/%s/payments", rig_address(scene->rig));
+    return json_exists(json_first(value_at(payments, "gaps")));
+}
+
+WORLD_TEST(only_unread_blocks_of_others_are_a_gap_of_a_new_lone_node)
+{
+    struct scene scene = prepare(world, "regtest");
+    world_advance(world, 3 * HOUR);
+    scene_start(&scene);
+    for (int i = 0; i < 3; i++) {
+        assert_mines_solo(&scene);
+        world_advance(world, 2 * SECOND);
+        assert_false(has_gap(&scene));
+    }
+    coin_daemon_mine(scene.daemon, 2);
+    world_advance(world, 5 * SECOND);
+    assert_true(has_gap(&scene));
+    world_advance(world, 3 * MINUTE);
+    assert_false(has_gap(&scene));
+}
+
 WORLD_TEST(payout_window_gets_nothing_from_a_node_that_is_alone)
 {
     struct scene scene = prepare(world, "regtest");

@@ -113,6 +113,8 @@ WORLD_TEST(first_node_reports_a_blocked_dht_but_not_an_empty_pool)
     world_host(world, "dht0");
     scene_start(&scene);
     await_problem(scene.node, "DHT not reachable", "firewall");
+    assert_contains(text_at(shoal_ask(scene.node, "status"), "banner.text"),
+                    "The search for other nodes does not work");
     assert_true(truth_at(shoal_ask(scene.node, "status"), "network.may_mint"));
     mainline_dht_new(world);
     world_until(world, figure(scene.node, "announcements") > 0, 2 * MINUTE);

@@ -71,7 +71,7 @@ static void lost_race_and_rejected_block_of_a_peer_are_no_problem(void **state)
         judge(fixture, &find_block(fixture)->id, fates[i], true);
     judge(fixture, &(struct hash256){{7}}, BLOCK_REJECTED, true);
     assert_int_equal(count_problems(fixture), 0);
-    assert_shown(fixture, "3 blocks in total;");
+    assert_shown(fixture, "3 blocks for the pool;");
 }
 
 static void other_daemons_have_a_minute_to_accept_a_rejected_block(void **state)
@@ -99,7 +99,7 @@ static void rejected_blocks_are_one_problem_for_a_day_whatever_the_clock_was(voi
     first->find.found_at -= 86400;
     second->find.found_at += 2 * 86400;
     assert_int_equal(count_problems(fixture), 0);
-    assert_shown(fixture, "2 blocks in total (2 rejected);");
+    assert_shown(fixture, "2 blocks for the pool (2 rejected);");
 }
 
 static void each_state_of_the_self_check_has_its_line(void **state)
