@@ -65,7 +65,8 @@ function rendezvousRow(rendezvous) {
     const { state } = rendezvous;
     if (!rendezvous.is_enabled)
         return { label: 'Rendezvous', tone: 'idle', words: state, note: 'the node uses seeds' };
-    return { label: 'Rendezvous', words: state === 'DHT not reachable' ? 'cannot search for nodes' : state,
+    return { label: 'Rendezvous',
+             words: state === 'DHT not reachable' ? 'cannot search for nodes' : state,
              tone: state === 'connected' ? 'ok' : state === 'searching' ? 'idle' : 'warn',
              note: `${counted(rendezvous.nodes_answered, 'DHT node')} answered, ` +
                  `${counted(rendezvous.addresses_found, 'address', 'addresses')} found, ` +

@@ -3,7 +3,6 @@
 #include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <stdlib.h>
 #include <string.h>
 #include "node/cli/show/show_parts.h"
 #include "node/base/text/calendar.h"
