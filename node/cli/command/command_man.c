@@ -264,8 +264,8 @@ static void write_conf_page(struct buffer *out)
     write_text(out,
                ".SH DESCRIPTION\n"
                "The file consists of lines \\(lqname = value\\(rq.\n"
-               "Settings without a section come first; a line \\(lq[section]\\(rq begins a "
-               "section.\n"
+               "Settings without a section come first.\n"
+               "A line \\(lq[section]\\(rq begins a section.\n"
                "Comments begin with # or ;. Quotes around a value are removed.\n"
                "Settings that can be repeated also accept several values, separated by commas.\n"
                ".PP\nEvery setting is also a flag\n.RB ( \\-\\-stratum\\-listen )\n"
