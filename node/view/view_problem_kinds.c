@@ -93,7 +93,7 @@ static const struct {
     [PROBLEM_MINERS_REFUSED] = {"A limit keeps miners out", SUBJECT_OWN, COST_DIRECT},
     [PROBLEM_BOOK_FULL] = {"Too many workers to list", SUBJECT_OWN, COST_NONE},
     [PROBLEM_DEVICE_FAILS] = {"A miner fails on this pool's jobs", SUBJECT_OWN, COST_DIRECT},
-    [PROBLEM_DEVICE_LIMIT] = {"Jobs are too large for a miner", SUBJECT_OWN, COST_DIRECT},
+    [PROBLEM_DEVICE_LIMIT] = {"Jobs may be too large for a miner", SUBJECT_OWN, COST_DIRECT},
     [PROBLEM_UNTRUSTED_LENDER] = {"A stranger builds your blocks", SUBJECT_OWN, COST_NONE},
     [PROBLEM_LENDER_LOST] = {"Your lender sends no work", SUBJECT_OWN, COST_NONE},
     [PROBLEM_BORROWING] = {"Mining through peers", SUBJECT_SOURCE, COST_NONE},

@@ -35,7 +35,7 @@ await script('tried_device', () => withBrowser(async (browser) => {
     const button = (place) => watched.page.locator(place).getByRole('button', { name: 'Try it' });
     await watched.goTo('miners');
     await watched.resize(360);
-    await watched.waitForText('body', 'The coinbase may be too long for a miner');
+    await watched.waitForText('#alarms', 'Jobs may be too large for a miner');
     await watched.waitForText('#refused', 'Sign in as an admin to try it anyway');
     checkEqual('a visitor has no button', await button('#refused').count(), 0);
 
