@@ -158,8 +158,9 @@ async function rehearse(browser) {
     await watched.goTo('payments');
     await watched.checkText('the rehearsal ends with a payment', 'main',
                             (text) => /payments?, dated in/.test(text));
-    await watched.checkText('it shows no gap, and no estimate from blocks easier than a share', 'main',
-                            (text) => /Next payment/.test(text) && !/a gap|Per day|average wait/.test(text));
+    await watched.checkText('it shows no gap, and no estimate from blocks easier than a share',
+                            'main', (text) => /Next payment/.test(text) &&
+                                !/a gap|Per day|average wait/.test(text));
     await watched.close();
     await Promise.all([miner, node, coin].map((each) => each.stop()));
 }
