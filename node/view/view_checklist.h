@@ -1,5 +1,5 @@
-// The way of a new node into its pool: a miner, a full node, its sync, other nodes. What is missing
-// there is a step and no fault, but only until it has worked once (node/mining/firsts.h).
+// The checklist of a new node: a miner, a full node, its sync, and peers. A missing item counts as
+// a step until it has worked once, and as a fault after that (node/mining/firsts.h).
 #ifndef SHOAL_NODE_VIEW_VIEW_CHECKLIST_H
 #define SHOAL_NODE_VIEW_VIEW_CHECKLIST_H
 
