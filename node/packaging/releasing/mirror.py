@@ -39,7 +39,7 @@ def sources(suite: str) -> tuple[str, str]:
 def build_dependencies() -> list[str]:
     """The libraries and scripts that install-packages lists for a build."""
     table = (PACKAGING / "install-packages").read_text()
-    return re.findall(r"^(?:build|web) +((?:lib|node-)\S+)", table, re.MULTILINE)
+    return re.findall(r"^(?:build|web) +(\S+-dev|node-\S+)", table, re.MULTILINE)
 
 
 @dataclasses.dataclass(frozen=True)
