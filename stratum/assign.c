@@ -5,6 +5,7 @@
 #include "node/base/memory.h"
 #include "node/coin/pow/target.h"
 #include "stratum/engine.h"
+#include "stratum/job_time.h"
 #include "stratum/v2/v2_session.h"
 
 #define LATE_JOB_MS         100 // delay for miners that ignore a job sent together with an answer
@@ -92,27 +93,6 @@ static int64_t job_lifetime_ms(const struct channel *channel)
                                           : (int64_t)fmin(exhausted_ms, (double)most);
 }
 
-// A refreshed job uses the present time, not the time at which the work was created.
-static uint32_t present_time(const struct job *job, struct mono_time now)
-{
-    int64_t passed_ms = now.ms - job->work->made.ms;
-    uint32_t time = job->work->time + (uint32_t)(passed_ms > 0 ? passed_ms / 1000 : 0);
-    return time < job->commitment.time_max ? time : job->commitment.time_max;
-}
-
-static uint32_t choose_time(const struct channel *channel, const struct job *job, uint32_t time)
-{
-    // Some firmware starts each job at the same extranonce2. If two jobs differed only in the
-    // header time, it would repeat the same work.
-    const struct sent_job *before = channel->jobs.items;
-    if (channel->jobs.count > 0 && time <= before->time &&
-        before->time < job->commitment.time_max && job_is_alike(job, before->job))
-        time = before->time + 1;
-    // If the median time is far ahead, a fast block must have exactly the least time.
-    int64_t fast_max = job_fast_time_max(job->work->min_time, channel->session->engine->now.wall);
-    return job->commitment.is_fast && time > fast_max ? (uint32_t)fast_max : time;
-}
-
 // Most jobs keep the difficulty of the one before, which has been rounded already.
 static double choose_difficulty(const struct channel *channel, double wanted, double ceiling)
 {
@@ -124,14 +104,13 @@ static double choose_difficulty(const struct channel *channel, double wanted, do
     return vardiff_round(difficulty, ceiling, vardiff->wants_powers_of_two);
 }
 
-// Completes `sent`, which has its job, id and earliest time, and makes it the channel's newest job.
+// Completes `sent`, which has its job, id and time, and makes it the channel's newest job.
 static void adopt_job(struct channel *channel, struct sent_job *sent, double wanted)
 {
     struct stratum *stratum = channel->session->engine;
     struct u256 target_min = job_target_min(sent->job);
     double ceiling = target_to_difficulty(&target_min, stratum->algorithm);
     sent->difficulty = choose_difficulty(channel, wanted, ceiling);
-    sent->time = choose_time(channel, sent->job, sent->time);
     sent->made_ms = (uint32_t)stratum->now.mono.ms;
     sent->extranonce = channel->extranonce;
     sent->job->refs++;
@@ -166,7 +145,8 @@ static void send_job(struct channel *channel, double wanted)
         return;
     }
     struct sent_job sent = {
-        .job = job, .id = stratum->next_job++, .time = present_time(job, stratum->now.mono)};
+        .job = job, .id = stratum->next_job++, .extranonce = channel->extranonce};
+    sent.time = job_time_choose(&channel->jobs, &sent, stratum->now);
     bool is_clean = channel->is_job_clean;
     adopt_job(channel, &sent, wanted);
     channel->session->dialect->job(channel, &sent, is_clean);

@@ -30,6 +30,7 @@
 //   needs.c        what miners need of another pool; notes.c prepares their next connection
 //   offer.c        the queue of miners that lack new work; rank.c sorts it
 //   assign.c       the job of a miner; rate.c sets its difficulty, extranonce.c its extranonce
+//   job_time.c     the time of a job, by which no header repeats
 //   spaces.c       keeps the extranonces of a feed's miners apart
 //   balance.c      the rates of shares that fit the limit of the node
 //   job.c          coinbases, headers and the texts of jobs

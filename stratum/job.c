@@ -11,9 +11,6 @@
 #include "node/coin/pow/target.h"
 #include "stratum/engine.h"
 
-// The coin allows 720 s. The rest is for the differences between clocks.
-#define FAST_TIME_AHEAD_S 600
-
 #define CHAINS_FIRST  16
 #define TAIL_SIZE_MAX (64 + MERKLE_BRANCH_MAX * 67 + 32)
 
@@ -54,12 +51,6 @@ static void fill_coinbase(struct whole_work *whole, const struct stratum_work *s
     sha256_init(&received->hashed);
     sha256_update(&received->hashed, prefix, source->prefix_size);
     work->received = received;
-}
-
-int64_t job_fast_time_max(uint32_t allowed, struct wall_time now)
-{
-    int64_t by_clock = wall_seconds(now) + FAST_TIME_AHEAD_S;
-    return by_clock > allowed ? by_clock : allowed;
 }
 
 static struct workbase workbase_of(const struct stratum_work *source)
@@ -333,11 +324,55 @@ size_t job_coinbase_size(const struct job *job)
                                        : size_with(job_prefix(job));
 }
 
+static bool are_equal(const void *a, size_t a_size, const void *b, size_t b_size)
+{
+    return a_size == b_size && (a == b || a_size == 0 || memcmp(a, b, a_size) == 0);
+}
+
+static bool is_same_received(const struct received_coinbase *a, const struct received_coinbase *b)
+{
+    return a != NULL && b != NULL && a->extranonce_size == b->extranonce_size &&
+           are_equal(a->before, a->before_size, b->before, b->before_size) &&
+           are_equal(a->after, a->after_size, b->after, b->after_size);
+}
+
+static bool is_same_prefix(const struct coinbase_prefix *a, const struct coinbase_prefix *b)
+{
+    return a->is_early == b->is_early && are_equal(a->head, a->head_size, b->head, b->head_size) &&
+           are_equal(a->rest, a->rest_size, b->rest, b->rest_size);
+}
+
+// The version does not count, because miners roll it.
+static bool is_same_block(const struct workbase *a, const struct workbase *b)
+{
+    return hash_equal(&a->prev, &b->prev) && a->bits == b->bits &&
+           are_equal(a->branch.hashes, a->branch.count * sizeof(struct hash256), b->branch.hashes,
+                     b->branch.count * sizeof(struct hash256));
+}
+
+bool workbase_is_resent(const struct workbase *work, const struct workbase *before)
+{
+    return work->time == before->time && is_same_received(work->received, before->received) &&
+           is_same_block(work, before);
+}
+
 bool job_is_alike(const struct job *a, const struct job *b)
 {
-    return a->work == b->work && !a->is_complete && !b->is_complete &&
-           hash_equal(&a->commitment.share_info_hash, &b->commitment.share_info_hash) &&
-           payee_equal(&a->payee, &b->payee) && a->is_early == b->is_early;
+    if (!is_same_block(a->work, b->work))
+        return false;
+    if (a->work->received != NULL || b->work->received != NULL)
+        return is_same_received(a->work->received, b->work->received);
+    return hash_equal(&a->commitment.share_info_hash, &b->commitment.share_info_hash) &&
+           is_same_prefix(job_prefix(a), job_prefix(b));
+}
+
+// The coinbase of another pool may have room for only a part of a complete job's id.
+bool job_has_same_roots(const struct sent_job *a, const struct sent_job *b)
+{
+    size_t bytes = a->extranonce.rolled;
+    uint32_t id_mask = bytes < sizeof(a->id) ? (UINT32_C(1) << 8 * bytes) - 1 : UINT32_MAX;
+    return (!a->job->is_complete || ((a->id ^ b->id) & id_mask) == 0) &&
+           job_is_alike(a->job, b->job);
 }
 
 size_t job_notify_size_max(const struct workbase *work)

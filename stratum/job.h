@@ -83,6 +83,8 @@ void workbase_free(struct workbase *work);
 size_t workbase_coinbase_size(const struct workbase *work, bool is_early);
 // Bytes that the coinbase has for the extranonce.
 size_t workbase_extranonce_size(const struct workbase *work);
+// True if both are the same job of another pool, with the same time.
+bool workbase_is_resent(const struct workbase *work, const struct workbase *before);
 
 // A coinbase prefix for one miner. The bytes are the whole prefix, or its head before the work's
 // rest.
@@ -128,8 +130,11 @@ struct job *job_hold(const struct job *wanted, struct bytes_view own_prefix,
 struct workbase *job_free(struct job *job);
 const struct coinbase_prefix *job_prefix(const struct job *job);
 size_t job_coinbase_size(const struct job *job); // without witness data
-// True if both jobs lead to the same headers, so that a share of one is also a share of the other.
+// True if both jobs have the same content, whatever their works are. The same values of a miner
+// then lead to the same header, so that a share of one is also a share of the other.
 bool job_is_alike(const struct job *a, const struct job *b);
+// True if the miner that got both jobs can build the same merkle root from them.
+bool job_has_same_roots(const struct sent_job *a, const struct sent_job *b);
 // When the job was sent. Right for 24 days; a miner gets a new job each minute.
 struct mono_time job_made(const struct sent_job *sent, struct mono_time now);
 // The easiest target that earns credit or finds a block. A miner must not hold back shares that
@@ -162,8 +167,5 @@ struct job_solution {
 };
 void job_header(const struct job *job, const struct job_solution *solution,
                 uint8_t header[HEADER_SIZE]);
-
-// The latest time of a fast block at this clock. `allowed` is valid however far ahead it is.
-int64_t job_fast_time_max(uint32_t allowed, struct wall_time now);
 
 #endif

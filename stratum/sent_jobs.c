@@ -8,6 +8,8 @@
 #define PRINTS_STEP  8
 #define PRINTS_USUAL 128 // at most, at the usual rate of shares
 #define PRINTS_SPARE 32  // a miner at the usual rate of shares then rarely resizes its list
+// An item inherits up to so many: an hour's at the usual rate, and far from filling it.
+#define PRINTS_INHERITED 1024
 
 _Static_assert(DUPLICATES_MAX <= (UINT16_MAX - PRINTS_STEP) / LIMIT_SESSION_JOBS * 8 / 9,
                "the capacity of the prints has 16 bits");
@@ -63,12 +65,28 @@ static void remove_prints(struct sent_jobs *jobs, const struct sent_job *item)
     }
 }
 
+// The shares of an item can be sent again for a newer one with the same content.
+static void pass_prints_on(struct sent_jobs *jobs, size_t index)
+{
+    const struct sent_job *item = &jobs->items[index];
+    while (index > 0 && !job_has_same_roots(&jobs->items[index - 1], item))
+        index--;
+    if (index == 0)
+        return;
+    struct sent_job *heir = &jobs->items[index - 1];
+    size_t first = sent_jobs_first_print(jobs, item); // the heir's lie behind, so these stay
+    for (size_t i = 0; i < item->prints_count && heir->prints_count < PRINTS_INHERITED; i++)
+        (void)sent_jobs_add_print(jobs, heir, jobs->prints[first + i]);
+}
+
 struct job *sent_jobs_remove(struct sent_jobs *jobs, size_t index)
 {
     struct sent_job *item = &jobs->items[index];
     struct job *job = item->job;
-    if (item->prints_count > 0)
+    if (item->prints_count > 0) {
+        pass_prints_on(jobs, index);
         remove_prints(jobs, item);
+    }
     memmove(item, item + 1, (--jobs->count - index) * sizeof(*item));
     return job;
 }

@@ -24,7 +24,8 @@ struct sent_jobs {
 struct sent_job *sent_jobs_add(struct sent_jobs *jobs, const struct sent_job *sent);
 // The same for the oldest one.
 struct sent_job *sent_jobs_add_oldest(struct sent_jobs *jobs, const struct sent_job *sent);
-// Removes an item with its prints. The reference to the returned job belongs to the caller.
+// Removes an item. Its prints pass to a newer one with the same content, if there is one. The
+// reference to the returned job belongs to the caller.
 struct job *sent_jobs_remove(struct sent_jobs *jobs, size_t index);
 struct sent_job *sent_jobs_find(struct sent_jobs *jobs, uint32_t id);
 // Loads the prints and the job of this item, if it exists, while the caller does other work.

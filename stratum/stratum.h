@@ -173,7 +173,7 @@ struct stratum_job_request {
 
 // What a job commits to. Filled by job_commitment and included in every share of the job.
 struct stratum_commitment {
-    struct hash256 share_info_hash;
+    struct hash256 share_info_hash; // of a solo job: any value that differs with each work
     struct u256 grain_target;
     struct u256 link_target;
     uint8_t grain_shift;

@@ -8,6 +8,7 @@
 #include "node/coin/coinbase.h"
 #include "node/coin/pow/sha256.h"
 #include "node/coin/pow/target.h"
+#include "stratum/job_time.h"
 
 #define TIME_AHEAD_MAX       7200 // seconds; the consensus limit
 #define SPOILED_SHIFT        16   // a hash that misses by this many bits is that of another header
@@ -131,7 +132,7 @@ static bool is_time_valid(const struct stratum *stratum, const struct sent_job *
     // The job's time can come from the daemon's clock, which may be ahead of this one.
     int64_t latest = (now > sent->time ? now : sent->time) + TIME_AHEAD_MAX;
     if (sent->job->commitment.is_fast)
-        latest = job_fast_time_max(sent->time, stratum->now.wall);
+        latest = job_time_fast_max(sent->time, stratum->now.wall);
     return time >= sent->job->work->min_time && time <= latest &&
            time <= sent->job->commitment.time_max;
 }

@@ -4,6 +4,7 @@
 #include <string.h>
 #include "node/coin/pow/target.h"
 #include "stratum/gather.h"
+#include "stratum/job_time.h"
 #include "stratum/login/login.h"
 #include "stratum/submit.h"
 #include "stratum/v2/v2_session.h"
@@ -167,6 +168,17 @@ static void note_sent(struct v2_channel *v2, const struct sent_job *sent)
     v2->bits = sent->job->work->bits;
 }
 
+// One message has one time, and any member may have had this content in a job of its own.
+static void choose_group_time(const struct channel *channel, struct sent_job *sent)
+{
+    const struct v2_group *group = channel->v2->group;
+    for (size_t i = 0; i < group->count; i++) {
+        const struct channel *other = group->members[i];
+        if (other != channel)
+            sent->time = job_time_choose(&other->jobs, sent, channel->session->engine->now);
+    }
+}
+
 // Gives a job of this channel to the others of its group.
 static void share_job(struct channel *channel, const struct sent_job *sent)
 {
@@ -223,6 +235,8 @@ static void write_job(struct channel *channel, struct sent_job *sent, bool is_cl
     // Another difficulty within a block concerns one channel only.
     bool is_for_all = v2->group != NULL && (!can_follow(v2, sent) || has_target(channel, sent)) &&
                       v2_group_can_share(channel);
+    if (is_for_all)
+        choose_group_time(channel, sent);
     bool is_future = !continue_block(channel, is_for_all, sent);
     uint32_t receiver = is_for_all ? v2->group_id : v2->number;
     if (is_for_all)

@@ -162,6 +162,7 @@ static void *restore_work(void *context, struct codec *codec)
     struct node_upgrade *upgrade = context;
     struct node_workbase *work = memory_new(1, sizeof(*work));
     buffer_init(&work->prefix, 0); // the Stratum engine has restored its own copy
+    env_random_bytes(upgrade->mining->core->env, &work->solo_salt, sizeof(work->solo_salt));
     upgrade_work_fields(codec, upgrade->mining->core->sharechain, work);
     if (work->mint == NULL || work->block_template == NULL ||
         follows_old_rules(upgrade->mining->core)) {

@@ -34,7 +34,9 @@ void solo_commitment(const struct chain_params *chain, const struct node_workbas
                      const struct payee *payee, struct stratum_commitment *commitment,
                      struct buffer *prefix)
 {
-    *commitment =
-        (struct stratum_commitment){.time_max = work->mint->header_time_max, .is_solo = true};
+    // A hash of the mint would differ too, but peers could then tell which node found the block.
+    *commitment = (struct stratum_commitment){.share_info_hash = work->solo_salt,
+                                              .time_max = work->mint->header_time_max,
+                                              .is_solo = true};
     write_prefix(chain, work, payee, prefix);
 }

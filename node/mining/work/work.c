@@ -158,6 +158,7 @@ static struct node_workbase *work_new(const struct node_work *work, struct mint 
     // If each miner has its own prefix, this one is never served.
     static const struct payee no_payee;
     mint_write_prefix(mint, &no_payee, &base->prefix);
+    env_random_bytes(work->core->env, &base->solo_salt, sizeof(base->solo_salt));
     base->mint = mint_hold(mint);
     base->block_template = block_template_hold(work->block_template);
     if (mint->aux_work.height > 0)

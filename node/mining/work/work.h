@@ -32,7 +32,8 @@ struct node_workbase {
     struct mint *mint;
     struct block_template *block_template;
     struct block_template *aux_template; // of the auxiliary chain; NULL: none
-    struct buffer prefix; // of the coinbase; if mint->is_solo, each miner has its own
+    struct buffer prefix;     // of the coinbase; if mint->is_solo, each miner has its own
+    struct hash256 solo_salt; // random, so that the solo coinbases of two works differ
     // The daemons that sent the templates; empty for a borrowed one, and after a live upgrade.
     char daemons[COINS_COUNT][PROPOSAL_URL_SIZE];
 };

@@ -334,7 +334,7 @@ static void difficulty_may_be_taken_up_early_or_late(void **state)
     rig_free(rig);
 }
 
-// Some firmware starts each job at extranonce2 0.
+// Some firmware starts each job at extranonce2 0, and rolls the time by up to 40 s.
 static void jobs_of_one_work_ask_for_different_headers(void **state)
 {
     (void)state;
@@ -350,7 +350,7 @@ static void jobs_of_one_work_ask_for_different_headers(void **state)
         rig_miner_share(&miner);
     }
     assert_string_not_equal(miner.job.id, first.id);
-    assert_int_equal(miner.job.time, first.time + 1);
+    assert_int_equal(miner.job.time, first.time + 41);
     rig_free(rig);
 }
 

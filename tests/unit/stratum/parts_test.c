@@ -45,10 +45,14 @@ static uint64_t print_of(uint32_t id, uint32_t share)
 static void set_of_seen_shares_is_bounded_and_forgets_none(void **state)
 {
     (void)state;
-    struct job job = {.is_complete = true}; // like no other
+    struct workbase works[LIMIT_SESSION_JOBS];
+    struct job unlike[LIMIT_SESSION_JOBS];
     struct sent_jobs jobs = {.count = 0};
     for (uint32_t id = 0; id < LIMIT_SESSION_JOBS; id++) {
-        struct sent_job *item = sent_jobs_add(&jobs, &(struct sent_job){.job = &job, .id = id});
+        works[id] = (struct workbase){.bits = id};
+        unlike[id] = (struct job){.work = &works[id]};
+        struct sent_job *item =
+            sent_jobs_add(&jobs, &(struct sent_job){.job = &unlike[id], .id = id});
         for (uint32_t i = 1; i < DUPLICATES_MAX; i++)
             assert_true(sent_jobs_add_print(&jobs, item, print_of(id, i)));
     }

@@ -78,6 +78,7 @@ static bool on_job_commitment(void *context, const struct stratum_job_request *r
     }
     commitment->grain_shift = 3;
     commitment->surge_shift = rig->surge_shift;
+    commitment->is_fast = rig->is_fast;
     commitment->time_max = rig->time_max;
     rig->requested_team = *request->team;
     rig->asked_payee = *request->payee;

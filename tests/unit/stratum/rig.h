@@ -67,6 +67,7 @@ struct rig {
     struct u256 grain_target;
     struct u256 link_target;
     uint8_t surge_shift;
+    bool is_fast;
     uint32_t time_max;
     uint32_t version;       // of the works
     size_t prefix_size;     // the same, of their coinbases

@@ -47,12 +47,13 @@ void rig_feed_open(struct rig_feed *pool, struct rig *rig, size_t extranonce_siz
 
 void rig_feed_work(struct rig_feed *pool, uint8_t prev, bool is_clean)
 {
+    uint32_t time = pool->time != 0 ? pool->time : (uint32_t)(pool->rig->now.wall.ms / 1000);
     struct stratum_work work = {.feed = pool->feed,
                                 .version = 0x20000000 | pool->version_bits,
                                 .bits = 0x1d00ffff,
                                 .network_target = pool->network_target,
-                                .time = (uint32_t)(pool->rig->now.wall.ms / 1000),
-                                .min_time = (uint32_t)(pool->rig->now.wall.ms / 1000),
+                                .time = time,
+                                .min_time = time,
                                 .branch = {.count = 2},
                                 .is_clean = is_clean,
                                 .prefix = pool->before,

@@ -15,6 +15,7 @@ struct rig_feed {
     size_t extranonce_size;
     uint32_t version_bits; // that its work sets
     uint32_t version_fixed;
+    uint32_t time; // of its work; 0: the present one
     double difficulty;
     struct u256 network_target; // zero: no share is a block
     size_t shares_count;

@@ -129,7 +129,7 @@ static void refreshed_job_differs_from_one_with_a_raised_time(void **state)
     rig_v2_read_job(v2, &channel, false);
     rig_run_ms(rig, rig->config.refresh_ms);
     rig_v2_read_job(v2, &channel, false);
-    assert_int_equal(channel.time, first + 1);
+    assert_int_equal(channel.time, first + 2 * 41); // all three jobs have the same content
     rig_v2_free(v2);
     rig_free(rig);
 }
