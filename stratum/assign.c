@@ -44,6 +44,11 @@ void assign_limit_templates(struct channel *channel)
     }
 }
 
+double assign_grain_minimum(const struct channel *channel)
+{
+    return fmax(channel->difficulty_min, channel->floor.difficulty);
+}
+
 static struct job *hold_job(struct channel *channel)
 {
     struct stratum *stratum = channel->session->engine;
@@ -57,7 +62,7 @@ static struct job *hold_job(struct channel *channel)
                                           .team = &channel->team,
                                           .is_solo = slice_solo_of(channel).is_apart,
                                           .hashrate = channel_hashrate(channel),
-                                          .difficulty_min = channel->difficulty_min};
+                                          .difficulty_min = assign_grain_minimum(channel)};
     request.needs_solo = request.is_solo && !device_fits_work(channel, work);
     request.is_control = !request.is_solo && watch_wants_control(channel);
     request.is_solo |= request.is_control;
@@ -209,15 +214,26 @@ static void unfix_flood(struct channel *channel)
 
 void assign_adjust(struct channel *channel)
 {
+    struct mono_time now = channel->session->engine->now.mono;
     double wanted;
     if (!channel->is_mining || channel->is_job_due || channel->session->queued > 0 ||
         !split_has_work(channel))
         return;
     unfix_flood(channel);
-    enum vardiff_change change =
-        vardiff_check(&channel->vardiff, channel->session->engine->now.mono, &wanted);
+    if (floor_update(channel) &&
+        vardiff_set_floor(&channel->vardiff, assign_minimum(channel), now)) {
+        assign_job(channel, false);
+        return;
+    }
+    enum vardiff_change change = vardiff_check(&channel->vardiff, now, &wanted);
     if (change != VARDIFF_KEEP && watch_allows_difficulty(channel, &wanted))
         assign_difficulty(channel, change == VARDIFF_CHANGE_CLEAN, wanted);
+}
+
+static double known_hashrate(const struct channel *channel)
+{
+    const struct stratum_events *events = &channel->session->engine->events;
+    return events->worker_rate_find(events->context, channel->id);
 }
 
 // Chooses the starting difficulty: the miner's explicit request, else this worker's last rate, else
@@ -228,7 +244,7 @@ static void choose_start(const struct channel *channel, struct vardiff_start *st
     const struct difficulty_wishes *wishes = &channel->wishes;
     const struct stratum_config *config = &stratum->config;
     double per_rate = stratum->hashes_per_difficulty * start->rate_wanted;
-    double known = stratum->events.worker_rate_find(stratum->events.context, channel->id);
+    double known = known_hashrate(channel);
     double typical =
         stratum->algorithm->kind == POW_SHA256D ? channel->session->kind->hashrate_typical : 0;
     start->confidence = VARDIFF_GUESS;
@@ -272,6 +288,7 @@ double assign_minimum(struct channel *channel)
     minimum = fmax(fmax(minimum, of_operator), channel->wishes.easiest);
     minimum = minimum > 0 ? vardiff_round_up(minimum, wants_powers_of_two(channel)) : 0;
     channel->difficulty_min = minimum;
+    minimum = assign_grain_minimum(channel);
     return of_operator > 0 ? minimum : fmax(minimum, DIFFICULTY_LEAST);
 }
 
@@ -294,6 +311,7 @@ void assign_begin(struct channel *channel)
     if (channel->is_mining || !channel->session->is_subscribed || !channel->is_authorized ||
         channel->is_closed)
         return;
+    floor_begin(channel, known_hashrate(channel));
     begin_vardiff(channel);
     channel->is_mining = true;
     channel->offer = stratum->offers.count;
@@ -312,9 +330,12 @@ void assign_suggested(struct channel *channel, double difficulty)
     if (!difficulty_is_sane(difficulty) || difficulty == channel->wishes.suggested)
         return;
     channel->wishes.suggested = difficulty;
+    if (!channel->is_mining)
+        return;
     // A suggestion is often the firmware's default, so it never replaces a better estimate.
-    if (!channel->is_mining || channel->wishes.start > 0 || channel->vardiff.is_fixed ||
-        !channel->vardiff.is_fast || channel->vardiff.has_shares)
+    bool has_better = channel->wishes.start > 0 || channel->vardiff.is_fixed ||
+                      !channel->vardiff.is_fast || channel->vardiff.has_shares;
+    if (!floor_update(channel) && has_better)
         return;
     begin_vardiff(channel);
     assign_job(channel, false);

@@ -30,6 +30,7 @@
 //   needs.c        what miners need of another pool; notes.c prepares their next connection
 //   offer.c        the queue of miners that lack new work; rank.c sorts it
 //   assign.c       the job of a miner; rate.c sets its difficulty, extranonce.c its extranonce
+//   floor.c        the least difficulty that is safe for an ASIC
 //   job_time.c     the time of a job, by which no header repeats
 //   spaces.c       keeps the extranonces of a feed's miners apart
 //   balance.c      the rates of shares that fit the limit of the node
@@ -55,6 +56,7 @@
 #include "node/base/token_bucket.h"
 #include "node/coin/pow/roots.h"
 #include "stratum/ban.h"
+#include "stratum/floor.h"
 #include "stratum/job.h"
 #include "stratum/line.h"
 #include "stratum/miner_kind.h"
@@ -212,6 +214,7 @@ struct channel {
     double difficulty_min; // wanted, rounded to a value that can be sent; 0: none
     double difficulty_sent;
     struct vardiff vardiff;
+    struct asic_floor floor;
     struct watch watch;
 
     struct mono_time job_until; // when the next one is due
@@ -743,8 +746,10 @@ void assign_begin(struct channel *channel);
 // Sends a job if vardiff wants another difficulty.
 void assign_adjust(struct channel *channel);
 // Updates the channel's minimum difficulty from the wishes of miner, device and operator. Returns
-// the minimum for vardiff.
+// the minimum for vardiff, which includes the floor.
 double assign_minimum(struct channel *channel);
+// The least difficulty of the miner's grains: it would not submit easier ones.
+double assign_grain_minimum(const struct channel *channel);
 // The miner suggested a difficulty.
 void assign_suggested(struct channel *channel, double difficulty);
 void assign_drop_stale(struct channel *channel);

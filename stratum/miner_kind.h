@@ -33,6 +33,13 @@ enum miner_failover {
     MINER_FAILS_WITHOUT_JSON,
 };
 
+// What computes the hashes; see floor.h.
+enum miner_hardware {
+    MINER_ANY_HARDWARE,
+    MINER_ASIC,
+    MINER_PROCESSOR, // a CPU, a GPU or an ESP32
+};
+
 struct miner_kind {
     const char *name; // as shown to users
     enum miner_match match;
@@ -60,6 +67,10 @@ struct miner_kind {
     // It reads lines that arrive together with the answer to mining.authorize only when more data
     // follows, half a minute later.
     bool reads_late;
+    bool awaits_difficulty; // it logs in only after mining.set_difficulty
+    // The least difficulty that its chips report. 0: not above the floor of all ASICs.
+    uint16_t ticket_mask;
+    enum miner_hardware hardware;
     double difficulty_min; // as sent to the miner, for every algorithm; 0: none
     enum miner_basis difficulty_basis;
     bool is_v2;            // the row applies to Stratum V2 only

@@ -306,6 +306,18 @@ void vardiff_sent(struct vardiff *vardiff, double difficulty, double ceiling, st
     vardiff->proposed = 0;
 }
 
+bool vardiff_set_floor(struct vardiff *vardiff, double least, struct mono_time now)
+{
+    bool is_raised = least > vardiff->floor && least > vardiff->difficulty;
+    vardiff->floor = least;
+    if (!is_raised)
+        return false;
+    vardiff->difficulty = least;
+    vardiff->is_fast = true;
+    begin_window(vardiff, vardiff->rate_wanted, VARDIFF_GUESS, now);
+    return true;
+}
+
 void vardiff_lift_ceiling(struct vardiff *vardiff, struct mono_time now)
 {
     // Rounding can leave a limited difficulty at just over half of the ceiling.

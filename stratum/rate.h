@@ -92,6 +92,9 @@ enum vardiff_change {
 enum vardiff_change vardiff_check(struct vardiff *vardiff, struct mono_time now, double *wanted);
 // Records the difficulty of a new job, after it was limited to what the job allows, and that limit.
 void vardiff_sent(struct vardiff *vardiff, double difficulty, double ceiling, struct mono_time now);
+// Returns true if the new floor raises the difficulty. The estimate then begins anew, because
+// shares below a ticket mask count too little.
+bool vardiff_set_floor(struct vardiff *vardiff, double least, struct mono_time now);
 // The jobs come from another source now: undoes what the limit of the last one did.
 void vardiff_lift_ceiling(struct vardiff *vardiff, struct mono_time now);
 struct mono_time vardiff_deadline(const struct vardiff *vardiff);

@@ -1,4 +1,5 @@
 // Texts and documents for users, API and metrics.
+#include <math.h>
 #include "node/base/memory.h"
 #include "stratum/engine.h"
 
@@ -67,8 +68,9 @@ void report_worker_rate(struct channel *channel)
     struct stratum *stratum = channel->session->engine;
     channel->rate_sent_at = stratum->now.mono;
     if (channel->is_mining && channel->shares[STRATUM_ACCEPTED] >= SHARES_FOR_A_RATE)
-        stratum->events.worker_rate_changed(stratum->events.context, channel->id,
-                                            channel_hashrate(channel));
+        stratum->events.worker_rate_changed(
+            stratum->events.context, channel->id,
+            fmax(channel_hashrate(channel), floor_hashrate(channel)));
 }
 
 bool stratum_find_session(const struct stratum *stratum, struct channel_id id, struct now now,

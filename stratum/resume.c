@@ -119,6 +119,7 @@ static void adopt(struct session *session, struct session *lost)
     if (!channel->is_authorized)
         channel->payee = old->payee;
     channel->vardiff = old->vardiff;
+    channel->floor = old->floor;
     channel->rate = old->rate;
     memcpy(channel->shares, old->shares, sizeof(channel->shares));
     channel->grains = old->grains;

@@ -167,6 +167,16 @@ static void vardiff_fields(struct codec *codec, struct vardiff *vardiff)
     codec_bool(codec, "vardiff.has_shares", &vardiff->has_shares);
 }
 
+static void floor_fields(struct codec *codec, struct channel *channel)
+{
+    if (codec_is_reading(codec))
+        floor_presume(channel);
+    codec_mono(codec, "floor.held_until", &channel->floor.held_until);
+    codec_u16(codec, "floor.difficulty", &channel->floor.difficulty);
+    codec_u8(codec, "floor.hard_shares", &channel->floor.hard_shares);
+    codec_bool(codec, "floor.has_asic_rate", &channel->floor.has_asic_rate);
+}
+
 static void evidence_fields(struct codec *codec, struct watch_test *test,
                             struct watch_verdict *verdict)
 {
@@ -262,6 +272,7 @@ static void channel_fields(struct codec *codec, struct channel *channel)
     codec_double(codec, "difficulty_min", &channel->difficulty_min);
     codec_double(codec, "difficulty_sent", &channel->difficulty_sent);
     vardiff_fields(codec, &channel->vardiff);
+    floor_fields(codec, channel);
     codec_mono(codec, "job_until", &channel->job_until);
     codec_mono(codec, "rejects_since", &channel->rejects_since);
     codec_mono(codec, "rate_told_at", &channel->rate_sent_at);

@@ -325,6 +325,7 @@ static void accept_work(struct stratum *stratum, struct channel *channel,
     channel->work_accepted += hashes;
     channel->share_at = stratum->now.wall;
     channel->rejects_since = MONO_NEVER;
+    floor_note_share(channel, checked->hash_difficulty);
     guests_note_share(channel->session);
     // Credited shares never count as a flood, also if another pool credits them.
     if (is_credited)

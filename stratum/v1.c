@@ -1,4 +1,5 @@
 // Stratum V1: its methods and answers, and the messages to miners.
+#include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -187,6 +188,14 @@ static void method_submit(struct session *session, const struct line *line)
         submit_reject(&session->channel, &submit, verdict);
 }
 
+static void write_difficulty(struct buffer *out, double difficulty)
+{
+    write_text(out, "{\"id\":null,\"method\":\"mining.set_difficulty\",\"params\":[");
+    // From 1 on, write an integer, because some firmware stops reading at the decimal point.
+    write_format(out, difficulty >= 1 ? "%.0f" : "%.12g", difficulty);
+    write_text(out, "]}\n");
+}
+
 static void write_job(struct channel *channel, struct sent_job *sent, bool is_clean)
 {
     struct session *session = channel->session;
@@ -198,12 +207,8 @@ static void write_job(struct channel *channel, struct sent_job *sent, bool is_cl
                      rollable);
     session->version_sent = rollable;
     // Miners apply one difficulty to the next notify, so send exactly one before it.
-    if (sent->difficulty != channel->difficulty_sent) {
-        write_text(out, "{\"id\":null,\"method\":\"mining.set_difficulty\",\"params\":[");
-        // From 1 on, write an integer, because some firmware stops reading at the decimal point.
-        write_format(out, sent->difficulty >= 1 ? "%.0f" : "%.12g", sent->difficulty);
-        write_text(out, "]}\n");
-    }
+    if (sent->difficulty != channel->difficulty_sent)
+        write_difficulty(out, sent->difficulty);
     job_write_notify(sent, channel->number, is_clean, out);
 }
 
@@ -344,6 +349,9 @@ static void method_subscribe(struct session *session, const struct line *line)
         session->is_subscribed = true;
     }
     reply_subscribe(session, &line->id);
+    if (session->kind->awaits_difficulty && !channel->is_authorized)
+        write_difficulty(session_out(session),
+                         fmax(session->engine->config.difficulty_start, assign_minimum(channel)));
     if (channel->is_authorized && !channel->is_mining && device_check(channel, NULL))
         assign_begin(channel);
 }

@@ -128,15 +128,19 @@ void watch_begin(struct channel *channel)
         suspects_recall(channel);
 }
 
-static bool can_get_easier(const struct vardiff *vardiff)
+// Silence alone takes any ASIC down to its floor, so only shares can show that it is slow there.
+static bool may_have_too_hard_job(const struct channel *channel)
 {
-    return !vardiff->is_fixed && vardiff->difficulty > vardiff->floor;
+    const struct vardiff *vardiff = &channel->vardiff;
+    if (vardiff->floor == channel->floor.difficulty && !vardiff->has_shares)
+        return false;
+    return vardiff->is_fixed || vardiff->difficulty <= vardiff->floor;
 }
 
 // Whole connections of such a device may pass without a share, and each would begin a test.
 static bool is_probably_slow(const struct channel *channel)
 {
-    return !can_get_easier(&channel->vardiff) &&
+    return may_have_too_hard_job(channel) &&
            suspects_is_ambiguous(channel, channel->watch.test.size);
 }
 
@@ -298,7 +302,7 @@ static bool is_maybe_idle(const struct watch *watch)
 static double slow_silence_ms(const struct channel *channel)
 {
     const struct vardiff *vardiff = &channel->vardiff;
-    if (can_get_easier(vardiff))
+    if (!may_have_too_hard_job(channel))
         return 0;
     if (is_probably_slow(channel))
         return SLOW_MAX_MS;

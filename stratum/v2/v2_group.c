@@ -102,6 +102,7 @@ void v2_group_raise(const struct channel *channel, struct stratum_job_request *r
         return;
     for (size_t i = 0; i < group->count; i++) {
         request->hashrate = fmax(request->hashrate, channel_hashrate(group->members[i]));
-        request->difficulty_min = fmax(request->difficulty_min, group->members[i]->difficulty_min);
+        request->difficulty_min =
+            fmax(request->difficulty_min, assign_grain_minimum(group->members[i]));
     }
 }

@@ -1,5 +1,5 @@
-// Prints a row of the table in docs/guides/miners.md for each kind of miner. devices.py joins equal
-// rows.
+// Prints a row of the table in docs/reference/devices.md for each kind of miner. devices.py joins
+// equal rows.
 #include <stdio.h>
 #include "stratum/miner_kind.h"
 
@@ -29,6 +29,8 @@ static void print_kind(const struct miner_kind *kind)
         print_need(kind->extranonce2_min, kind->extranonce2_basis);
     if (kind->difficulty_min > 0)
         print_need(kind->difficulty_min, kind->difficulty_basis);
+    else if (kind->ticket_mask > 0)
+        print_need(kind->ticket_mask, MINER_READ);
     else
         printf(" |");
     printf("\n");

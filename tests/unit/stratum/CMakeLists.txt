@@ -8,6 +8,7 @@ foreach(test IN LISTS tests)
   shoal_test(stratum_${name} SOURCES ${test} LINKS stratum_rig)
 endforeach()
 
+target_link_options(stratum_floor_test PRIVATE -Wl,--wrap=sha256d_80)
 target_sources(stratum_memory_test PRIVATE ${CMAKE_SOURCE_DIR}/tests/support/heap.c)
 target_link_options(stratum_memory_test PRIVATE ${HEAP_LINK_OPTIONS})
 target_sources(stratum_options_test PRIVATE ${CMAKE_SOURCE_DIR}/tests/sim/random.c)

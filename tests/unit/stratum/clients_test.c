@@ -568,6 +568,28 @@ static void configure_is_lenient(void **state)
     rig_free(rig);
 }
 
+static void pool_test_of_miningrigrentals_gets_a_difficulty_before_its_login(void **state)
+{
+    (void)state;
+    struct rig *rig = rig_started();
+    struct rig_miner test = {.rig = rig, .session = rig_connect(rig, "192.0.2.1")};
+    uint64_t other = rig_connect(rig, "192.0.2.2");
+    rig_send(rig, other,
+             "{\"id\":1,\"method\":\"mining.subscribe\",\"params\":[\"MRR-Hash/1.0.0\"]}");
+    assert_int_equal(rig_count(rig_take(rig, other), "\n"), 1);
+    rig_send(
+        rig, test.session,
+        "{\"id\":1,\"method\":\"mining.subscribe\",\"params\":[\"MiningRigRentals/Test/1.0\"]}");
+    rig_miner_read(&test);
+    assert_true(test.difficulty == rig->config.difficulty_start);
+    assert_int_equal(test.jobs_count, 0);
+    rig_send(rig, test.session,
+             "{\"id\":2,\"method\":\"mining.authorize\",\"params\":[\"" RIG_ADDRESS "\",\"x\"]}");
+    rig_miner_read(&test);
+    assert_int_equal(test.jobs_count, 1);
+    rig_free(rig);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -588,6 +610,7 @@ int main(void)
         cmocka_unit_test(client_that_authorizes_before_it_subscribes),
         cmocka_unit_test(client_that_sends_all_at_once),
         cmocka_unit_test(configure_is_lenient),
+        cmocka_unit_test(pool_test_of_miningrigrentals_gets_a_difficulty_before_its_login),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -114,14 +114,19 @@ static void fault_is_found_despite_solo_slices_or_a_high_difficulty(void **state
 {
     (void)state;
     static const struct {
-        const char *password;
+        const char *agent, *password;
         double hashrate;
         int64_t ms;
-    } cases[] = {{"solo=50", 0, 15 * MINUTE}, {"x", 1e9, 15 * MINUTE}, {"d=3000000", 0, 6 * HOUR}};
+    } cases[] = {{NULL, "solo=50", 0, 15 * MINUTE},
+                 {"ccminer/2.3", "sd=131072", 1e9, 15 * MINUTE},
+                 {NULL, "d=3000000", 0, 6 * HOUR},
+                 {"cgminer/4.11.1", "x", 1e12, NAMED_MS},
+                 {"cgminer/4.11.1", "x", 200e9, 30 * MINUTE}};
     for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
         for (enum farm_fault fault = 0; fault < FARM_CRASHES; fault++) {
             struct farm *farm = farm_new(i, 48);
             struct farm_model model = faulty(fault);
+            model.agent = cases[i].agent;
             model.password = cases[i].password;
             model.hashrate = cases[i].hashrate;
             farm_add(farm, model);

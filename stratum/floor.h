@@ -1,0 +1,45 @@
+// The difficulty below which vardiff must not take an ASIC.
+//
+// A silent miner may be slow, but it may also warm up or wait at its backup pool. Some firmware
+// stops for good below difficulty 1. Chips also report nothing below their ticket mask, so easier
+// jobs bring no more shares, and vardiff would fall without end. The first row that applies
+// decides:
+//
+//   a fixed difficulty, or a kind without an ASIC          none
+//   a known kind of ASIC                                   512, or its ticket mask if higher
+//   a chain with cheap blocks                              none
+//   it asks for a tiny difficulty, and is no ASIC now      none
+//   15 minutes from its login or last share as an ASIC     512
+//   it has shown the rate of an ASIC                       1
+//   otherwise                                              none
+//
+// Unlike `difficulty_min`, the floor rules out no fall-back pool. The limit of a job wins over
+// both.
+#ifndef SHOAL_STRATUM_FLOOR_H
+#define SHOAL_STRATUM_FLOOR_H
+
+#include <stdbool.h>
+#include <stdint.h>
+#include "node/base/time.h"
+
+struct channel;
+
+struct asic_floor {
+    struct mono_time held_until; // until then, an unknown device is presumed to be an ASIC
+    uint16_t difficulty;         // 0: none
+    uint8_t hard_shares;         // in a row, that the chips of an ASIC would have reported
+    bool has_asic_rate;
+};
+
+// The miner begins, with the hashrate of its worker's last session, or 0.
+void floor_begin(struct channel *channel, double hashrate);
+// Derives the state of a miner that an earlier release has handed over without it.
+void floor_presume(struct channel *channel);
+// `reached` is the difficulty of an accepted share's hash.
+void floor_note_share(struct channel *channel, double reached);
+// Applies the table above. Returns true if the floor has changed.
+bool floor_update(struct channel *channel);
+// The least hashrate that the miner's last shares prove, however long it has been silent since.
+double floor_hashrate(const struct channel *channel);
+
+#endif
