@@ -34,6 +34,8 @@ void channel_set_job(struct device_channel *channel, struct device_job *job)
     channel->extranonce = channel->extranonce_next;
     channel->target = channel->target_next;
     channel->units = 0;
+    if (!channel->keeps_counter)
+        channel->counter = 0;
     drop_unit(channel);
     *job = (struct device_job){0};
 }
@@ -80,17 +82,17 @@ static bool is_used_up(const struct device_channel *channel)
            channel->units % versions == 0;
 }
 
-// Starts the next header: a new extranonce, or another version while there are unused ones.
+// Starts the next header: a new extranonce, or another version while there are unused ones. The
+// version counts down, so that even a short job uses all its bits.
 static void begin_unit(struct device_channel *channel)
 {
     uint32_t mask = rolled_bits(channel);
+    uint64_t counter = channel->counter++;
     channel->job.time += is_used_up(channel);
     channel->units++;
-    channel->counter++;
     for (size_t i = 0; i < sizeof channel->unit_extranonce2; i++)
-        channel->unit_extranonce2[i] = (uint8_t)(i < 8 ? channel->counter >> (8 * i) : 0);
-    channel->unit_version =
-        (channel->job.version & ~mask) | spread((uint32_t)channel->counter, mask);
+        channel->unit_extranonce2[i] = (uint8_t)(i < 8 ? counter >> (8 * i) : 0);
+    channel->unit_version = (channel->job.version & ~mask) | spread(~(uint32_t)counter, mask);
     device_job_header(&channel->job, &channel->extranonce, channel->unit_extranonce2,
                       channel->unit_version, channel->unit.header);
     channel->unit.target = channel->target;

@@ -32,7 +32,7 @@ struct channel_submission {
     double work; // hashes that the share represents
 };
 
-// Zeroed, except for `counter`, which is random.
+// Begins zeroed.
 struct device_channel {
     struct extranonce extranonce;
     struct extranonce extranonce_next; // used from the next job on
@@ -48,7 +48,10 @@ struct device_channel {
     uint64_t unit_next;
     uint64_t unit_end; // 0: there is no current header
     uint64_t units;    // headers of the current job
-    uint64_t counter;  // the miner's part of the extranonce
+    // The miner's part of the next extranonce. As in most firmware, it restarts with each job, so a
+    // pool that repeats a job gets the same shares again.
+    uint64_t counter;
+    bool keeps_counter;
 
     uint64_t submitted; // number of the last submission
     struct channel_submission pending[CHANNEL_PENDING_MAX];

@@ -13,8 +13,7 @@
 #define SILENCE_MAX_S 180 // pools send a job about every 30 s
 #define PAUSE_MAX_S   300
 
-struct miner_client *miner_client_new(const struct client_config *config, size_t number,
-                                      uint64_t seed)
+struct miner_client *miner_client_new(const struct client_config *config, size_t number)
 {
     struct miner_client *client = memory_new(1, sizeof *client);
     client->config = config;
@@ -25,7 +24,7 @@ struct miner_client *miner_client_new(const struct client_config *config, size_t
     client->channels = memory_new(client->channels_count, sizeof *client->channels);
     client->v2.channels = memory_new(client->channels_count, sizeof *client->v2.channels);
     for (size_t i = 0; i < client->channels_count; i++)
-        client->channels[i].counter = seed;
+        client->channels[i].keeps_counter = config->settings->keeps_counter;
     buffer_init(&client->input, CLIENT_MESSAGE_MAX);
     buffer_init(&client->output, CLIENT_OUTPUT_MAX);
     if (config->settings->pools.list[0].is_v2)

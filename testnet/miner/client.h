@@ -36,9 +36,8 @@ enum client_state {
 struct miner_client;
 
 // Borrows the config, which must outlive the client. `number` counts the clients from 0 and selects
-// their users. `seed` is random and sets the start of the client's extranonce.
-struct miner_client *miner_client_new(const struct client_config *config, size_t number,
-                                      uint64_t seed);
+// their users.
+struct miner_client *miner_client_new(const struct client_config *config, size_t number);
 void miner_client_free(struct miner_client *client);
 
 // The connection to this pool is established: writes the first request to the output. Borrows the

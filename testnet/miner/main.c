@@ -107,7 +107,7 @@ int main(int argc, char **argv)
                                          .print = print_message,
                                          .context = &miner};
     for (size_t i = 0; i < settings.connections; i++)
-        miner.clients[i] = miner_client_new(&config, i, env_random_u64(&env));
+        miner.clients[i] = miner_client_new(&config, i);
     run(&miner, &signals);
     bool is_useful = miner.stats.accepted > 0;
     for (size_t i = 0; i < miner.settings->connections; i++)

@@ -39,6 +39,7 @@ struct miner_settings {
     bool has_fixed_version;
     uint32_t version_mask;     // 0 with a fixed version
     bool ignores_version_mask; // of mining.set_version_mask; set by tests
+    bool keeps_counter;        // of the extranonce, from job to job; set by tests
     bool wants_extranonce;
     uint16_t extranonce_min; // that a channel asks for; 0: two bytes. Set by tests
     double suggest_difficulty;

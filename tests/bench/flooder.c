@@ -87,7 +87,7 @@ _Noreturn static void flood(uint16_t port, bool is_v2)
     struct stats stats = {0};
     const struct client_config config = {
         .settings = &settings, .env = &env, .stats = &stats, .print = print_message};
-    struct miner_client *client = miner_client_new(&config, 0, 1);
+    struct miner_client *client = miner_client_new(&config, 0);
     setpriority(PRIO_PROCESS, 0, 19); // it stands for another machine
     for (;;) {
         int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);

@@ -13,7 +13,9 @@ target_link_libraries(world PUBLIC shoal_cli devchain_http miner_core mainline_m
   scaffolding PkgConfig::CMOCKA)
 target_link_options(world INTERFACE -Wl,--wrap=store_lmdb_open
   -Wl,--wrap=swarm_new -Wl,--wrap=swarm_lend -Wl,--wrap=swarm_hand_over
-  -Wl,--wrap=store_reread -Wl,--wrap=sharechain_load_newer)
+  -Wl,--wrap=store_reread -Wl,--wrap=sharechain_load_newer
+  -Wl,--wrap=pow_algorithm -Wl,--wrap=pow_memory_new
+  -Wl,--wrap=miner_kind_find -Wl,--wrap=miner_kind_find_extended)
 add_executable(world_test main.c ${scene_sources})
 target_link_libraries(world_test PRIVATE world)
 target_link_options(world_test PRIVATE

@@ -4,32 +4,57 @@
 #include "tests/world/world.h"
 
 #define KEEPS .keeps_extranonce = true
+// Read in bmminer-mix, except for the warm-up. Closed firmware that descends from cgminer is
+// presumed to be as awkward.
+#define STOCK(mask)                                                                                \
+    KEEPS, .habits = {.ticket_mask = (mask),                                                       \
+                      .fails_below_one = true,                                                     \
+                      .warm_up_s = 180,                                                            \
+                      .return_s = 120,                                                             \
+                      .job_wait_s = 90}
+#define NERD(mask) .habits = {.keeps_counter = true, .ticket_mask = (mask)}
 
 // Closed firmware has no coinbase limit here unless a pool reports one.
 // clang-format off
 static const struct device_model models[] = {
     // Stock firmware descends from cgminer, which demands two bytes and checks each nonce.
-    {"S9",         "bmminer/2.0.0/Antminer S9/14000",             7650, OVERFLOW_SILENT, 2, KEEPS},
-    {"S19",        "Antminer S19 XP/Fri Apr 12 14:53:57 CST 2024", 755, OVERFLOW_SILENT, 2, KEEPS},
-    {"S21",        "Antminer S21/Fri Oct 11 16:34:48 CST 2024",   2250, OVERFLOW_SILENT, 2, KEEPS},
-    {"S21 Pro",    "Antminer S21 Pro/Thu Mar 27 15:00:36 CST 2025",  0, OVERFLOW_SILENT, 2, KEEPS},
-    {"S21+",       "Antminer S21+/Tue Apr 22 15:05:57 CST 2025",     0, OVERFLOW_SILENT, 2, KEEPS},
-    {"S21 XP",     "Antminer S21 XP/Tue Apr 15 16:46:21 CST 2025",   0, OVERFLOW_SILENT, 2, KEEPS},
-    {"T21",        "Antminer T21",                                   0, OVERFLOW_SILENT, 2, KEEPS},
-    {"Avalon",     "cgminer/4.11.1",                              6200, OVERFLOW_SILENT, 3, KEEPS},
-    {"Whatsminer", "whatsminer/v1.0",                             6500, OVERFLOW_SILENT, 2, KEEPS},
+    {"S9",         "bmminer/2.0.0/Antminer S9/14000",             7650, OVERFLOW_SILENT, 2,
+     STOCK(64)},
+    {"S19",        "Antminer S19 XP/Fri Apr 12 14:53:57 CST 2024", 755, OVERFLOW_SILENT, 2,
+     STOCK(256)},
+    {"S21",        "Antminer S21/Fri Oct 11 16:34:48 CST 2024",   2250, OVERFLOW_SILENT, 2,
+     STOCK(256)},
+    {"S21 Pro",    "Antminer S21 Pro/Thu Mar 27 15:00:36 CST 2025",  0, OVERFLOW_SILENT, 2,
+     STOCK(256)},
+    {"S21+",       "Antminer S21+/Tue Apr 22 15:05:57 CST 2025",     0, OVERFLOW_SILENT, 2,
+     STOCK(256)},
+    {"S21 XP",     "Antminer S21 XP/Tue Apr 15 16:46:21 CST 2025",   0, OVERFLOW_SILENT, 2,
+     STOCK(256)},
+    {"T21",        "Antminer T21",                                   0, OVERFLOW_SILENT, 2,
+     STOCK(256)},
+    {"Avalon",     "cgminer/4.11.1",                              6200, OVERFLOW_SILENT, 3, KEEPS,
+     .habits = {.rolled_s = 40, .warm_up_s = 60, .return_s = 120, .job_wait_s = 90}},
+    {"L3+",        "cgminer/4.9.0", .extranonce2_min = 2, KEEPS,
+     .habits = {.ticket_mask = 256, .warm_up_s = 60, .return_s = 300, .job_wait_s = 90}},
+    {"Whatsminer", "whatsminer/v1.0",                             6500, OVERFLOW_SILENT, 2,
+     STOCK(256)},
     {"LuxOS",
      "Antminer S19k Pro|LUXminer 2026.4.3.192353-6ab4e5077|BHB56903|BHB56903|BHB56903|",
-     .extranonce2_min = 2},
-    {"Bitaxe",     "bitaxe/BM1370/v2.13.0", .extranonce2_min = 2},
+     .extranonce2_min = 2, .habits = {.ticket_mask = 256, .warm_up_s = 180}},
+    {"bosminer",   "bosminer/0.2.0", .extranonce2_min = 3,
+     .habits = {.ticket_mask = 64, .fails_below_one = true, .warm_up_s = 180, .job_wait_s = 60}},
+    {"Bitaxe",     "bitaxe/BM1370/v2.13.0", .extranonce2_min = 2,
+     .habits = {.ticket_mask = 256, .job_wait_s = 180}},
     // It restarts when its stack overflows. With two bytes it repeats its work within a day.
-    {"NerdQAxe",   "NerdQAxe++/BM1370/v1.0.36", 2250, OVERFLOW_DISCONNECTS, .extranonce2_min = 3},
+    {"NerdQAxe",   "NerdQAxe++/BM1370/v1.0.36", 2250, OVERFLOW_DISCONNECTS, 3, NERD(512)},
+    {"NerdEKO",    "NerdEKO/BM1370/v1.0.36",    2250, OVERFLOW_DISCONNECTS, 3, NERD(2048)},
     {"NerdMiner",  "NerdMinerV2/V1.7.0",         255, OVERFLOW_SPOILS, 2, KEEPS},
     // Marketplaces divide the extranonce among their sellers.
     {"NiceHash",   "NiceHash/1.0.0",             500, OVERFLOW_DISCONNECTS, 4,
      .difficulty_min = 524288},
     {"Braiins Hashpower", "", .extranonce2_min = 7, KEEPS},
     {"unknown",    "newminer/1.0", .extranonce2_min = 3},
+    {"unknown ASIC", "newasic/1.0", .extranonce2_min = 3, STOCK(256)},
 };
 // clang-format on
 

@@ -1,5 +1,6 @@
-// What real devices need of a job, for the rig. The values are written apart from the node's table
-// of kinds, so that a test can show that table to be wrong. A test copies a model to change it.
+// What real devices need of a job, and their bad habits, for the rig. The values are written apart
+// from the node's table of kinds, so that a test can show that table to be wrong. A test copies a
+// model to change it.
 #ifndef SHOAL_TESTS_WORLD_ACTORS_DEVICE_MODEL_H
 #define SHOAL_TESTS_WORLD_ACTORS_DEVICE_MODEL_H
 
@@ -14,6 +15,17 @@ enum device_overflow {
     DEVICE_OVERFLOWS
 };
 
+struct device_habits {
+    bool keeps_counter; // otherwise its extranonce2 restarts with each job
+    unsigned rolled_s;  // it also tries so many later times than that of the job
+    // These apply only in a scaled world (scale.h).
+    unsigned ticket_mask; // its chips report no hash below this difficulty
+    bool fails_below_one; // after such a difficulty, it never sends a share again
+    unsigned warm_up_s;   // from its first job to its first hash
+    unsigned return_s;    // the same after a failed connection, while it mines at its backup pool
+    unsigned job_wait_s;  // it leaves if a job is not replaced in this time
+};
+
 // A limit of 0 is none. A device sends no share for a job that is below one of its minimums.
 struct device_model {
     const char *name;
@@ -23,6 +35,7 @@ struct device_model {
     size_t extranonce2_min; // bytes; an extended channel asks for as many
     double difficulty_min;
     bool keeps_extranonce; // in Stratum V1, it can use only the first one of a connection
+    struct device_habits habits;
 };
 
 // The test fails unless device_model.c has a model of this name, such as "S21 Pro".

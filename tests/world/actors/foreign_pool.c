@@ -16,6 +16,7 @@
 
 #define PORT       3333
 #define JOB_MS     (30 * SECOND)
+#define TIME_AHEAD 600 // seconds, as at btcpool; most pools allow two hours
 #define JOBS_KEPT  64
 #define LINE_SIZE  1024
 #define USER_SIZE  256
@@ -50,6 +51,7 @@ struct foreign_session {
     char user[USER_SIZE]; // empty before the login
     char password[USER_SIZE];
     size_t jobs_sent;
+    struct foreign_job last_job;
     struct foreign_job jobs[JOBS_KEPT]; // by number
 };
 
@@ -67,7 +69,7 @@ struct foreign_pool {
     struct net_timer *timer;
     struct foreign_session *sessions;
     struct hash256 tip;
-    uint32_t jobs_count;
+    uint32_t jobs_count, ticks;
     struct foreign_counts counts;
     struct map *received; // struct foreign_share, by hash
 };
@@ -123,6 +125,21 @@ static bool is_served(const struct foreign_session *session)
            (settings->reconnect == NULL || session->is_side);
 }
 
+static void write_job(struct foreign_session *session, const struct foreign_job *job, bool is_clean)
+{
+    char prev[65], coinbase1[LINE_SIZE];
+    for (size_t i = 0; i < 32; i++) // each word is reversed
+        hex_encode(&job->prev.bytes[i ^ 3], 1, prev + 2 * i);
+    write_coinbase1(job, coinbase1);
+    send_line(session, "{\"id\":null,\"method\":\"mining.set_difficulty\",\"params\":[%.17g]}",
+              job->difficulty);
+    send_line(session,
+              "{\"id\":null,\"method\":\"mining.notify\",\"params\":[\"%" PRIx32 "\",\"%s\",\"%s\","
+              "\"" COINBASE_TAIL "\",[\"" BRANCH "\"],\"%08x\",\"%08x\",\"%08" PRIx32 "\",%s]}",
+              job->number, prev, coinbase1, job->version, FOREIGN_POOL_BITS, job->time,
+              is_clean ? "true" : "false");
+}
+
 static void send_job(struct foreign_session *session, bool is_clean)
 {
     struct foreign_pool *pool = session->pool;
@@ -140,18 +157,8 @@ static void send_job(struct foreign_session *session, bool is_clean)
         session->jobs[i].is_stale = true;
     session->jobs[job.number % JOBS_KEPT] = job;
     session->jobs_sent++;
-
-    char prev[65], coinbase1[LINE_SIZE];
-    for (size_t i = 0; i < 32; i++) // each word is reversed
-        hex_encode(&pool->tip.bytes[i ^ 3], 1, prev + 2 * i);
-    write_coinbase1(&job, coinbase1);
-    send_line(session, "{\"id\":null,\"method\":\"mining.set_difficulty\",\"params\":[%.17g]}",
-              job.difficulty);
-    send_line(session,
-              "{\"id\":null,\"method\":\"mining.notify\",\"params\":[\"%" PRIx32 "\",\"%s\",\"%s\","
-              "\"" COINBASE_TAIL "\",[\"" BRANCH "\"],\"%08x\",\"%08x\",\"%08" PRIx32 "\",%s]}",
-              job.number, prev, coinbase1, job.version, FOREIGN_POOL_BITS, job.time,
-              is_clean ? "true" : "false");
+    session->last_job = job;
+    write_job(session, &job, is_clean);
 }
 
 // The session is freed when its connection has closed.
@@ -217,7 +224,7 @@ static const char *find_error(const struct foreign_session *session, const struc
         return "24,\"Worker mismatch\"";
     if (job->is_stale || !hash_equal(&job->prev, &session->pool->tip))
         return "21,\"Stale\"";
-    if (number_of(share->texts[SUBMIT_TIME]) - job->time > 7200)
+    if (number_of(share->texts[SUBMIT_TIME]) - job->time > TIME_AHEAD)
         return "20,\"Time out of range\"";
     if ((share->count > SUBMIT_VERSION) != (session->version_mask != 0) ||
         (number_of(share->texts[SUBMIT_VERSION]) & ~session->version_mask) != 0)
@@ -447,7 +454,13 @@ void foreign_pool_send_job(struct foreign_pool *pool, bool is_new_block)
 static void on_timer(void *context, struct now now)
 {
     struct foreign_pool *pool = context;
-    foreign_pool_send_job(pool, false);
+    bool is_resent = ++pool->ticks % (pool->settings.resends + 1) != 0;
+    for (struct foreign_session *each = pool->sessions; each != NULL; each = each->next) {
+        if (is_resent && each->jobs_sent > 0 && is_served(each))
+            write_job(each, &each->last_job, false);
+        else
+            send_job(each, false);
+    }
     net_timer_start(pool->timer, mono_after(now.mono, JOB_MS));
 }
 

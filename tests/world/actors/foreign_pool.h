@@ -31,9 +31,10 @@ struct foreign_settings {
     enum foreign_fault fault;
     enum pow_kind pow; // SHA-256d
     double difficulty;
-    bool heeds_suggestion;   // of a difficulty, from its next job on, as ckpool does
-    bool fades;              // each job of a connection has a third of the last difficulty
-    size_t padding;          // further bytes of the coinbase, at most 200
+    bool heeds_suggestion; // of a difficulty, from its next job on, as ckpool does
+    bool fades;            // each job of a connection has a third of the last difficulty
+    unsigned resends; // of each job in place of a new one, with its id and time, as by Miningcore
+    size_t padding;   // further bytes of the coinbase, at most 200
     size_t extranonce2_size; // 8
     uint32_t version_mask;   // 1fffe000; 0: no version rolling
     uint32_t version;        // of its jobs: 20000000

@@ -12,6 +12,7 @@
 #include "tests/world/actors/coin_daemon.h"
 #include "tests/world/actors/foreign_pool.h"
 #include "tests/world/document.h"
+#include "tests/world/scale.h"
 
 // Four hashes of SHA-256d. The node then takes the miner for a slow one and gives it light grains,
 // as long as its shares are SHARE_MS apart.
@@ -41,6 +42,15 @@ struct rig {
     // Of its last job.
     enum rig_lack lack;
     size_t coinbase_size;
+    char job_id[JOB_ID_MAX + 1]; // empty: the connection has had none
+    struct net_timer *job_timer;
+
+    unsigned silence_s; // from its next job on
+    int64_t awake_ms;   // the world's time at which its silence ends
+    int64_t counted_ms; // up to which `repeats` has its time
+    struct repeats repeats;
+    uint32_t tasks_count;
+    double hashes_owed; // the fraction that rig_mine has left
 };
 
 enum rig_protocol rig_protocol_of_run(void)
@@ -94,8 +104,21 @@ static void ignore_end(void *context, struct net_connection *connection, const c
     (void)context, (void)connection, (void)reason;
 }
 
+static void count_time(struct rig *rig)
+{
+    int64_t from_ms = rig->counted_ms > rig->awake_ms ? rig->counted_ms : rig->awake_ms;
+    rig->counted_ms = world_elapsed(rig->world);
+    if (rig->job_id[0] != '\0' && rig->lack == RIG_LACKS_NOTHING && from_ms < rig->counted_ms)
+        repeats_add_time(&rig->repeats, rig->counted_ms - from_ms);
+}
+
 static void forget_connection(struct rig *rig, const char *reason)
 {
+    count_time(rig);
+    if (rig->job_id[0] == '\0' && rig->silence_s < rig->model.habits.return_s)
+        rig->silence_s = rig->model.habits.return_s;
+    rig->job_id[0] = '\0';
+    net_timer_stop(rig->job_timer);
     rig->connection = NULL;
     rig->error = world_text(rig->world, "%s", reason);
     miner_client_end(rig->client);
@@ -131,6 +154,9 @@ static bool is_same_extranonce(const struct extranonce *a, const struct extranon
 static enum rig_lack find_lack(const struct rig *rig, const struct device_channel *channel)
 {
     const struct device_model *model = &rig->model;
+    if (rig->lack == RIG_LACKS_WHOLE_DIFFICULTY ||
+        (model->habits.fails_below_one && rig_difficulty(rig) < 1))
+        return RIG_LACKS_WHOLE_DIFFICULTY;
     if (!channel->job.has_root && channel->extranonce.second_size < model->extranonce2_min)
         return RIG_LACKS_EXTRANONCE_SIZE;
     if (model->keeps_extranonce && !rig->settings.pools.list[0].is_v2 &&
@@ -148,10 +174,31 @@ static bool overflows(const struct rig *rig, enum device_overflow overflow)
     return rig->lack == RIG_LACKS_SHORT_COINBASE && rig->model.overflow == overflow;
 }
 
+static void on_job_timer(void *context, struct now now)
+{
+    (void)now;
+    close_connection(context, "no new job in time");
+}
+
+static void begin_job(struct rig *rig, const struct device_channel *channel)
+{
+    int64_t wait_ms = rig->model.habits.job_wait_s * SECOND;
+    count_time(rig);
+    repeats_begin_job(&rig->repeats, channel);
+    memcpy(rig->job_id, channel->job.id, sizeof rig->job_id);
+    if (rig->silence_s > 0)
+        rig->awake_ms = world_elapsed(rig->world) + rig->silence_s * SECOND;
+    rig->silence_s = 0;
+    if (wait_ms > 0)
+        net_timer_start(rig->job_timer, mono_after(net_loop_now(rig->loop).mono, wait_ms));
+}
+
 static void examine_job(struct rig *rig)
 {
     const struct device_channel *channel = miner_client_channel(rig->client, 0);
     const struct extranonce *extranonce = &channel->extranonce;
+    if (strcmp(rig->job_id, channel->job.id) != 0)
+        begin_job(rig, channel);
     if (rig->first_extranonce.second_size == 0)
         rig->first_extranonce = *extranonce;
     rig->coinbase_size = channel->job.has_root
@@ -231,6 +278,7 @@ static void end(void *context)
     rig_disconnect(rig);
     miner_client_free(rig->client);
     scanner_free(rig->scanner);
+    net_timer_free(rig->job_timer);
     free(rig);
 }
 
@@ -251,6 +299,11 @@ static void follow_model(struct rig *rig, const struct rig_options *options)
         rig->settings.extranonce_min = (uint16_t)rig->model.extranonce2_min;
     rig->model.keeps_extranonce |= options->keeps_extranonce;
     rig->settings.wants_extranonce = !rig->model.keeps_extranonce;
+    rig->settings.keeps_counter = rig->model.habits.keeps_counter;
+    rig->repeats.rolled_s = rig->model.habits.rolled_s;
+    if (!world_is_scaled(rig->world))
+        rig->model.habits = (struct device_habits){0};
+    rig->silence_s = rig->model.habits.warm_up_s;
 }
 
 // The port for peers serves guests only with Stratum V1.
@@ -303,8 +356,9 @@ struct rig *rig_new(struct shoal *node, const struct rig_options *options)
                                          .env = world_env(world),
                                          .stats = &rig->stats,
                                          .print = ignore_text};
-    rig->client = miner_client_new(&rig->config, 0, env_random_u64(world_env(world)));
-    rig->scanner = scanner_new(pool->chain->pow);
+    rig->client = miner_client_new(&rig->config, 0);
+    rig->scanner = scanner_new(world_is_scaled(world) ? POW_SHA256D : pool->chain->pow);
+    rig->job_timer = net_timer_new(rig->loop, on_job_timer, rig);
     world_at_end(world, end, rig);
     return rig;
 }
@@ -400,6 +454,8 @@ const char *rig_unusable(const struct rig *rig)
         return "a changed extranonce";
     case RIG_LACKS_DIFFICULTY:
         return world_text(rig->world, "a difficulty below %g", rig->model.difficulty_min);
+    case RIG_LACKS_WHOLE_DIFFICULTY:
+        return "a difficulty below 1";
     case RIG_LACKS_SHORT_COINBASE:
         return world_text(rig->world, "a coinbase of %zu bytes", rig->coinbase_size);
     case RIG_LACKS_NOTHING:
@@ -411,6 +467,15 @@ const char *rig_unusable(const struct rig *rig)
 uint64_t rig_interruptions(const struct rig *rig)
 {
     return miner_client_channel(rig->client, 0)->epoch;
+}
+
+// The target of the job, unless its chips report only harder shares.
+static struct u256 reported_target(const struct rig *rig)
+{
+    unsigned mask = rig->model.habits.ticket_mask;
+    return rig_difficulty(rig) < mask
+               ? target_from_difficulty(mask, pow_algorithm(rig->settings.pow))
+               : working_channel(rig)->target;
 }
 
 static struct u256 expanded(uint32_t bits)
@@ -471,7 +536,7 @@ static struct rig_share find_between(struct rig *rig, struct u256 missed, struct
         fail_msg("the targets of the job leave no room for a share of this kind");
     struct rig_share share;
     do
-        assert_true(miner_client_take(rig->client, count, &share.task));
+        share.task = rig_take(rig, count);
     while (!find_in_task(rig, &missed, &met, &share));
     return share;
 }
@@ -501,7 +566,7 @@ struct rig_share rig_find_difficulty(struct rig *rig, double difficulty)
 
 struct rig_share rig_find_bits(struct rig *rig, uint32_t met_bits, uint32_t missed_bits)
 {
-    struct u256 met = expanded(met_bits), job = working_channel(rig)->target;
+    struct u256 met = expanded(met_bits), job = reported_target(rig);
     struct u256 missed = missed_bits == 0 ? u256_from_u64(0) : expanded(missed_bits);
     if (u256_compare(&job, &met) < 0)
         met = job;
@@ -515,7 +580,7 @@ struct rig_share rig_find_extranonce(struct rig *rig, uint64_t extranonce)
     struct device_channel channel = *working_channel(rig);
     struct scan_hits hits = {0};
     struct rig_share share = {0};
-    channel.counter = extranonce - 1;
+    channel.counter = extranonce;
     channel.unit_next = channel.unit_end; // the next task begins a header
     while (hits.count == 0) {
         assert_true(channel_take(&channel, scanner_lanes(rig->scanner), &share.task));
@@ -624,11 +689,21 @@ const char *rig_submit(struct rig *rig, enum rig_share_kind kind)
     return share.id;
 }
 
+static void roll_time(struct rig *rig, struct client_task *task)
+{
+    struct header header;
+    header_decode(task->work.header, &header);
+    task->time += rig->tasks_count++ % (rig->repeats.rolled_s + 1);
+    header.time = task->time;
+    header_encode(&header, task->work.header);
+}
+
 struct client_task rig_take(struct rig *rig, uint64_t count)
 {
     struct client_task task;
     if (!miner_client_take(rig->client, count, &task))
         fail_msg("the miner %s has no job. %s", rig->user, rig->error);
+    roll_time(rig, &task);
     return task;
 }
 
@@ -639,6 +714,37 @@ void rig_hash(struct rig *rig, const struct client_task *task, struct scan_hits 
     for (size_t i = 0; i < hits->count; i++)
         (void)report_hit(rig, task, hits->hits[i]);
     flush(rig);
+}
+
+void rig_mine(struct rig *rig, double hashes)
+{
+    if (rig_is_silent(rig))
+        return;
+    for (rig->hashes_owed += hashes; rig->hashes_owed >= 1;) {
+        struct client_task task = rig_take(rig, (uint64_t)rig->hashes_owed);
+        struct scan_work work = task.work;
+        work.target = reported_target(rig);
+        rig->hashes_owed -= (double)task.count;
+        for (uint64_t done = 0; done < task.count;) {
+            struct scan_hits hits;
+            done += scanner_scan(rig->scanner, &work, task.first + (uint32_t)done,
+                                 task.count - done, &hits);
+            for (size_t i = 0; i < hits.count; i++)
+                (void)report_hit(rig, &task, hits.hits[i]);
+        }
+    }
+    flush(rig);
+}
+
+bool rig_is_silent(const struct rig *rig)
+{
+    return !rig_has_job(rig) || world_elapsed(rig->world) < rig->awake_ms;
+}
+
+struct hashing_time rig_hashing_time(struct rig *rig)
+{
+    count_time(rig);
+    return rig->repeats.time;
 }
 
 const struct stats *rig_stats(const struct rig *rig)

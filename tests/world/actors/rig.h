@@ -6,6 +6,7 @@
 
 #include "testnet/miner/channel.h"
 #include "tests/world/actors/device_model.h"
+#include "tests/world/actors/repeats.h"
 #include "tests/world/shoal.h"
 
 // Each kind is what its name says and nothing better.
@@ -53,6 +54,7 @@ enum rig_lack {
     RIG_LACKS_EXTRANONCE_SIZE,
     RIG_LACKS_FIRST_EXTRANONCE,
     RIG_LACKS_DIFFICULTY,
+    RIG_LACKS_WHOLE_DIFFICULTY, // this job or an earlier one
     RIG_LACKS_SHORT_COINBASE,
 };
 
@@ -128,6 +130,12 @@ const char *rig_submit(struct rig *rig, enum rig_share_kind kind);
 struct client_task rig_take(struct rig *rig, uint64_t count);
 // Sends every share of the task, without advancing. `hits` receives them.
 void rig_hash(struct rig *rig, const struct client_task *task, struct scan_hits *hits);
+// Computes so many hashes and sends their shares, unless it is silent. Does not advance.
+void rig_mine(struct rig *rig, double hashes);
+// True without a job, and while its model warms up or stays at its backup pool.
+bool rig_is_silent(const struct rig *rig);
+// The time in which it was not silent, and how much of that a real device would have wasted.
+struct hashing_time rig_hashing_time(struct rig *rig);
 // The counters since the last rig_send.
 const struct stats *rig_stats(const struct rig *rig);
 

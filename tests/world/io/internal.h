@@ -98,6 +98,7 @@ struct world {
     uint64_t seed, random_state;
     uint64_t host_states[WORLD_HOSTS_MAX];
     bool is_reseeded;
+    bool is_scaled;            // see scale.h
     uint64_t last_start;       // number of the latest start of a timer
     unsigned turns_at_once;    // since the time last moved
     struct net_loop *turning;  // whose turn it is

@@ -211,3 +211,18 @@ WORLD_TEST(miner_with_a_minimum_difficulty_gets_grains_of_that_weight)
     assert_string_equal(text_at(included, "2"), "128"); // the lightest one above the minimum
     assert_true(job_hashes <= 128);
 }
+
+WORLD_TEST(solo_coinbase_differs_with_each_work_on_one_template)
+{
+    struct scene scene = scene_begin(world);
+    struct rig *solo = rig_start_with(scene.node, "ben", RIG_ANY, "solo");
+    const struct client_task before = rig_take(solo, 1);
+    rig_submit(scene.rig, SHARE_LINK);
+    world_advance(world, 2 * SECOND);
+    const struct client_task after = rig_take(solo, 1);
+    struct header first, second;
+    header_decode(before.work.header, &first);
+    header_decode(after.work.header, &second);
+    assert_memory_equal(before.extranonce2, after.extranonce2, sizeof(after.extranonce2));
+    assert_false(hash_equal(&first.merkle_root, &second.merkle_root));
+}

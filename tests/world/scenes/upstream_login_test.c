@@ -412,7 +412,7 @@ WORLD_TEST_V1(miner_follows_a_version_bit_that_comes_and_goes, NO_MASK)
     }
 }
 
-// A rig counts through the bits of its mask, one step with each job.
+// A rig counts through the bits of its mask, one step with each header.
 static const char *await_cleared_bit(const struct stage *stage, struct rig *rig)
 {
     world_until(stage->world, rig_works_on(rig, foreign_pool_tip(stage->first)), MINUTE);
@@ -421,8 +421,7 @@ static const char *await_cleared_bit(const struct stage *stage, struct rig *rig)
         assert_in_range(i, 0, 4);
         if ((share.task.version & BIT_28) == 0)
             return rig_send(rig, &share);
-        foreign_pool_send_job(stage->first, false);
-        world_advance(stage->world, SECOND);
+        (void)rig_take(rig, UINT64_MAX); // the rest of this header
     }
 }
 

@@ -16,8 +16,8 @@
 #define DIAL_STEPS         2
 #define STEP_HASHES        (STAGE_SHARE_HASHES * STAGE_STEP_MS / (4.0 * SECOND)) // of a real device
 // Targets of a pool with real devices.
-#define LIGHT_GRAIN_BITS   0x2007fff8u
-#define HEAVY_GRAIN_BITS   0x2001fffeu
+#define LIGHT_GRAIN_BITS   0x1f1fffe0u
+#define HEAVY_GRAIN_BITS   0x1f07fff8u
 #define ANY_BITS           0x207fffffu
 #define NEWCOMERS_PER_LINK 9 // grains need a link, also if no device works here
 
@@ -70,7 +70,7 @@ static void describe_from_log(const char *lines, int64_t next_height, struct fin
 
 static bool is_hashing(const struct stage *stage, const struct device *device)
 {
-    return rig_has_job(device->rig) &&
+    return !rig_is_silent(device->rig) &&
            stage_find_event(stage, DEVICE_PAUSES, device->site->number, device->part) == NULL;
 }
 
@@ -123,7 +123,7 @@ static void submit(struct stage *stage, struct device *device, uint32_t met_bits
 
 static double share_hashes(const struct device *device)
 {
-    return ldexp(rig_difficulty(device->rig), 32);
+    return fmax(rig_difficulty(device->rig), device->model.habits.ticket_mask);
 }
 
 static bool has_room_below(const struct device *device, uint32_t bits)
@@ -221,6 +221,8 @@ void hashing_step(struct stage *stage, uint64_t step)
             rig_dial(device->rig);
         if (rig_has_job(device->rig))
             device->departure = DEPARTURE_UNSURE;
+        if (rig_has_job(device->rig) && rig_is_silent(device->rig))
+            device->disturbed_ms = stage_now(stage);
         if (device->kind != NULL)
             hash_steadily(stage, device);
         if (step % steps == 0 && step / steps % stage->devices_count == i)

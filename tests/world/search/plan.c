@@ -276,6 +276,29 @@ static void draw_failing_device(struct seeded *rng, struct plan *plan, unsigned 
     plan->events[EVENTS_MAX - 1] = off;
 }
 
+// Open firmware has the habits of its model. Only a known ASIC gets a mask or fails below
+// difficulty 1, because a story runs on a test chain.
+static void draw_habits(struct seeded *rng, struct plan_device *device)
+{
+    static const unsigned masks[] = {32, 64, 256, 512}, silences_s[] = {0, 120, 300};
+    struct device_habits *habits = &device->habits;
+    if (device->kind != NULL)
+        *habits = device_model_get(device->kind->model)->habits;
+    if (device->kind != NULL && !device->kind->is_closed)
+        return;
+    habits->keeps_counter = chance(rng, 15);
+    habits->rolled_s = chance(rng, 40) ? 40 : 0;
+    if (device->kind == NULL)
+        return;
+    habits->warm_up_s = PICK(rng, silences_s);
+    habits->return_s = PICK(rng, silences_s);
+    if (habits->ticket_mask == 0)
+        return;
+    habits->ticket_mask = PICK(rng, masks);
+    habits->fails_below_one = chance(rng, 75);
+    device->has_vardiff |= !device->is_solo && chance(rng, 50);
+}
+
 struct plan plan_draw(struct plan_origin origin)
 {
     static const enum plan_coin coins[] = {PLAN_BITCOIN, PLAN_BITCOIN, PLAN_LITECOIN, PLAN_LITECOIN,
@@ -283,8 +306,9 @@ struct plan plan_draw(struct plan_origin origin)
     static const enum plan_pool pools[] = {PLAN_CLUB, PLAN_CLUB, PLAN_PRIVATE, PLAN_PUBLIC};
     static const unsigned counts[] = {1, 2, 2, 2, 3, 3, 3, 3, 4};
     struct seeded rng = {origin.seed};
-    struct plan plan = {
-        .seed = origin.seed, .activation = origin.activation, .terms = {{8, 1, 0}, {8, 1, 0}}};
+    struct plan plan = {.seed = origin.seed,
+                        .activation = origin.activation,
+                        .terms = {{8, 1, 0, 0}, {8, 1, 0, 0}}};
     plan.coin = PICK(&rng, coins);
     if (plan.activation != ACTIVATION_NEVER)
         plan.coin = PLAN_CASH;
@@ -305,6 +329,10 @@ struct plan plan_draw(struct plan_origin origin)
         draw_real_devices(&rng, &plan, sites);
     if (origin.has_failing_device)
         draw_failing_device(&rng, &plan, sites);
+    for (unsigned i = 0; i < sites * PLAN_DEVICES_MAX; i++)
+        draw_habits(&rng, &plan.sites[i / PLAN_DEVICES_MAX].devices[i % PLAN_DEVICES_MAX]);
+    for (size_t i = 0; i < PLAN_FALL_BACKS; i++)
+        plan.terms[i].resends = below(&rng, 3);
     return plan;
 }
 

@@ -46,6 +46,7 @@ struct plan_device {
     enum rig_protocol protocol;
     const struct device_kind *kind; // NULL: a plain one, which can use any job
     bool has_vardiff;
+    struct device_habits habits;
     // Of a kind with closed firmware.
     size_t coinbase_max; // 0: none
     enum device_overflow overflow;
@@ -56,6 +57,7 @@ struct plan_terms {
     size_t extranonce2_size;
     double difficulty_factor; // times the difficulty that devices ask for
     size_t padding;           // of its coinbase
+    unsigned resends;         // of each job
 };
 
 // Site 0 is always present and reachable. It is the first node and the seed of the others.

@@ -1,11 +1,15 @@
 // A device has a job that can earn, whenever its site has a good source. A job shows only its tip;
-// rule_blocks.c checks the rest with the blocks that devices find.
+// rule_blocks.c checks the rest with the blocks that devices find. A repeated header earns
+// nothing either.
+#include <math.h>
 #include "tests/world/search/delays.h"
 #include "tests/world/search/judge.h"
 
 // The longest way to the next source: a lender's daemon falls silent, its last template expires,
 // and the miners wait before they leave.
 #define SWITCH_MS (DELAY_DAEMON_SILENT + DELAY_LENDER_LOST + DELAY_FALL_BACK_AFTER + DELAY_LOOK)
+// The part of its work that a device may repeat; of an hour, in the first one.
+#define REPEATED_MAX 0.001
 
 struct work_memory {
     int64_t debts_ms[STAGE_DEVICES_MAX], aux_debts_ms[STAGE_DEVICES_MAX];
@@ -80,6 +84,14 @@ static void check_return(struct judge *judge, const struct device *device,
                    device->name, judge_banner(judge, site, "text"));
 }
 
+static void check_repeats(struct judge *judge, const struct device *device)
+{
+    struct hashing_time time = rig_hashing_time(device->rig);
+    if (time.repeated_ms > REPEATED_MAX * fmax(time.all_ms, HOUR))
+        judge_fail(judge, "repeated headers", "device %s has wasted %.0f of %.0f s on them",
+                   device->name, time.repeated_ms / SECOND, time.all_ms / SECOND);
+}
+
 static void look(struct judge *judge, void *context)
 {
     struct work_memory *memory = context;
@@ -93,6 +105,7 @@ static void look(struct judge *judge, void *context)
         if (judge->stage->coins == 2 && judge->are_statuses_new)
             check_aux_job(judge, device, &memory->aux_debts_ms[i]);
         check_return(judge, device, &memory->is_kept_away[i]);
+        check_repeats(judge, device);
     }
 }
 

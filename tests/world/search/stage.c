@@ -7,15 +7,19 @@
 #include "node/coin/pow/target.h"
 #include "node/io/private_file.h"
 #include "sharechain/pool/pool_built_in.h"
+#include "tests/world/scale.h"
 
 // Scrypt takes most of a story's time, so these are as cheap as three different targets can be.
 #define SCRYPT_LINK_BITS   0x207fffffu // 2 hashes
 #define AUX_BITS           0x201fffffu // 8
 #define SCRYPT_BLOCK_BITS  0x200fffffu // 16
 #define SHA256D_BLOCK_BITS 0x1f3fffffu // 1024
-#define DIFFICULTY_MIN     1e-9
-#define SOLO_COINBASE_MAX  255
-#define SECRET             "5ec4e75ec4e75ec4e75ec4e75ec4e75ec4e75ec4e75ec4e75ec4e75ec4e75ec4"
+// Real devices mine in a scaled world, where these hashes are difficulties.
+#define REAL_LINK_BITS    0x1f03fffcu // 16384
+#define REAL_BLOCK_BITS   0x1f00ffffu // 65536
+#define DIFFICULTY_MIN    1e-9
+#define SOLO_COINBASE_MAX 255
+#define SECRET            "5ec4e75ec4e75ec4e75ec4e75ec4e75ec4e75ec4e75ec4e75ec4e75ec4e75ec4"
 
 static struct coin_daemon *add_daemon(const struct stage *stage, const char *owner, enum coin coin)
 {
@@ -27,7 +31,9 @@ static struct coin_daemon *add_daemon(const struct stage *stage, const char *own
         return coin_daemon_new_built_in(world, name, &stage->pool);
     switch (stage->plan->coin) {
     case PLAN_BITCOIN:
-        return coin_daemon_new_bits(world, name, "devchain", SHA256D_BLOCK_BITS);
+        return coin_daemon_new_bits(world, name, "devchain",
+                                    stage->plan->has_real_devices ? REAL_BLOCK_BITS
+                                                                  : SHA256D_BLOCK_BITS);
     case PLAN_LITECOIN:
         return coin_daemon_new_bits(world, name, "devchain-scrypt", SCRYPT_BLOCK_BITS);
     case PLAN_CASH:
@@ -41,6 +47,8 @@ static void found_club(struct stage *stage)
     struct pool_error error;
     stage->pool = coin_daemon_pool(stage->networks[COIN_OWN]);
     stage->pool.window_multiple = 1000000000; // of a block's work, which is tiny here
+    if (stage->plan->has_real_devices)
+        stage->pool.easiest_bits = REAL_LINK_BITS;
     if (stage->coins == 2) {
         stage->pool.aux_chain = aux_chain_by_name("devchain-aux");
         stage->pool.easiest_bits = SCRYPT_LINK_BITS;
@@ -111,7 +119,7 @@ static double difficulty(const struct stage *stage)
 {
     struct u256 target;
     if (stage->plan->has_real_devices)
-        return ldexp(STAGE_SHARE_HASHES, -32);
+        return STAGE_SHARE_HASHES;
     assert_true(target_expand(stage->pool.easiest_bits, &target));
     return fmax(target_to_difficulty(&target, pow_algorithm(stage->pool.chain->pow)),
                 DIFFICULTY_MIN);
@@ -121,8 +129,9 @@ static double difficulty(const struct stage *stage)
 static struct device_model model_of(const struct stage *stage, const struct plan_device *drawn)
 {
     if (drawn->kind == NULL)
-        return (struct device_model){.name = "plain"};
+        return (struct device_model){.name = "plain", .habits = drawn->habits};
     struct device_model model = *device_model_get(drawn->kind->model);
+    model.habits = drawn->habits;
     if (drawn->kind->is_closed) {
         model.coinbase_max = drawn->coinbase_max;
         model.overflow = drawn->overflow;
@@ -137,15 +146,14 @@ static void add_device(struct stage *stage, struct site *site, unsigned part)
     if (!drawn->is_present)
         return;
     const struct device_model model = model_of(stage, drawn);
-    // The node rounds a wish to three digits, which must not lift it above a fall-back pool's.
-    double wish = difficulty(stage) * (drawn->kind != NULL ? 0.998 : 1);
     // Its host is the node's, which no router separates from it.
     const struct rig_options options = {
         .name = world_text(stage->world, "%s%u.%s", site->name, part + 1,
                            drawn->fails ? STAGE_FAILING_WORKER : "rig"),
         .host = site->name,
         .protocol = drawn->protocol,
-        .password = world_text(stage->world, "d=%.12f%s", wish, drawn->is_solo ? ",solo" : ""),
+        .password =
+            world_text(stage->world, "d=%.12f%s", difficulty(stage), drawn->is_solo ? ",solo" : ""),
         .keeps_extranonce = drawn->keeps_extranonce,
         .has_vardiff = drawn->has_vardiff,
         .model = &model};
@@ -218,6 +226,8 @@ struct stage *stage_new(struct world *world, const struct plan *plan)
     world_at_end(world, end, stage);
     if (plan->activation != ACTIVATION_NEVER)
         world_set_start(world, CASH_ACTIVATION_TIME - plan->activation_ms / SECOND);
+    if (plan->has_real_devices)
+        world_scale_difficulty(world);
     add_pool(stage);
     for (size_t i = 0; i < PLAN_FALL_BACKS; i++) {
         stage->fall_backs[i] = foreign_pool_new(world, world_text(world, "fall-back-%zu", i + 1));
@@ -226,6 +236,7 @@ struct stage *stage_new(struct world *world, const struct plan *plan)
         settings->difficulty = difficulty(stage) * plan->terms[i].difficulty_factor;
         settings->extranonce2_size = plan->terms[i].extranonce2_size;
         settings->padding = plan->terms[i].padding;
+        settings->resends = plan->terms[i].resends;
     }
     for (unsigned number = 0; number < PLAN_SITES_MAX; number++) {
         if (plan->sites[number].is_present)

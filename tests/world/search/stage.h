@@ -11,10 +11,10 @@
 
 #define STAGE_STEP_MS       (5 * SECOND) // between two looks of the judge
 #define STAGE_DEVICES_MAX   (PLAN_SITES_MAX * PLAN_DEVICES_MAX)
-#define STAGE_PLACES        6  // for miners at each node; as many guests come
-#define STAGE_NEWCOMERS_MAX 36 // with the devices, they fit into a message of Stratum V2 of 2 KiB
-#define STAGE_PAYOUT_SIZE   31 // bytes in the coinbase, for each address of a story on Bitcoin
-#define STAGE_SHARE_HASHES  16 // of the difficulty that a real device asks for
+#define STAGE_PLACES        6    // for miners at each node; as many guests come
+#define STAGE_NEWCOMERS_MAX 36   // with the devices, they fit into a message of Stratum V2 of 2 KiB
+#define STAGE_PAYOUT_SIZE   31   // bytes in the coinbase, for each address of a story on Bitcoin
+#define STAGE_SHARE_HASHES  1024 // the difficulty that a real device asks for
 
 #define STAGE_FAILING_WORKER "frail" // messages tell it from the others by this name
 
@@ -67,7 +67,7 @@ struct device {
     struct device_model model;      // its true needs
     double hashes;                  // that a real one has done since its last share
     int64_t tried_ms;               // when its owner chose "Try it anyway"; 0: that is not in force
-    int64_t disturbed_ms;           // when an event last paused or disconnected it
+    int64_t disturbed_ms;           // when it was last silent, or disconnected by an event
     int64_t shared_ms;              // when the node last accepted a share
     int64_t known_ms;    // of its first share that the node cannot have forgotten; 0: none
     const char *refusal; // of a valid share for a job that it still has; NULL: none

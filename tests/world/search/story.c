@@ -28,6 +28,19 @@ static void print_kind(const struct plan_device *device)
         printf(", %s above %zu bytes", overflows[device->overflow], device->coinbase_max);
 }
 
+static void print_habits(const struct device_habits *habits)
+{
+    print_if(habits->keeps_counter, "keeps its counter");
+    print_if(habits->rolled_s > 0, "rolls the time");
+    print_if(habits->fails_below_one, "fails below 1");
+    if (habits->ticket_mask > 0)
+        printf(", mask %u", habits->ticket_mask);
+    if (habits->warm_up_s > 0)
+        printf(", warms up for %u s", habits->warm_up_s);
+    if (habits->return_s > 0)
+        printf(", returns after %u s", habits->return_s);
+}
+
 static void print_site(const struct plan *plan, unsigned number)
 {
     static const char *const protocols[] = {
@@ -58,6 +71,7 @@ static void print_site(const struct plan *plan, unsigned number)
         print_if(device->keeps_extranonce, "fixed extranonce");
         if (device->kind != NULL)
             print_kind(device);
+        print_habits(&device->habits);
     }
     printf("\n");
 }
@@ -99,6 +113,8 @@ void story_print(const struct plan *plan)
         printf("  fall-back pool %u: leaves %zu bytes, %g times the difficulty%s\n", i + 1,
                plan->terms[i].extranonce2_size, plan->terms[i].difficulty_factor,
                plan->terms[i].padding > 0 ? ", long coinbase" : "");
+    printf("  the fall-back pools send each job %u and %u times\n", plan->terms[0].resends + 1,
+           plan->terms[1].resends + 1);
     for (unsigned i = 0; i < PLAN_SITES_MAX; i++) {
         if (plan->sites[i].is_present)
             print_site(plan, i);

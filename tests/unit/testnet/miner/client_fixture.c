@@ -29,7 +29,7 @@ void client_set_up(struct client_fixture *f)
                                        .stats = &f->stats,
                                        .print = keep_message,
                                        .context = f};
-    f->client = miner_client_new(&f->config, 0, 41);
+    f->client = miner_client_new(&f->config, 0);
 }
 
 void client_connect(struct client_fixture *f)

@@ -136,7 +136,7 @@ static void error_on_configure_means_no_rolling(void **state)
     assert_int_equal(task.version, 0x20000000);
     miner_client_found(f.client, &task, &hit, f.now_us);
     assert_sent(&f, "{\"id\":101,\"method\":\"mining.submit\",\"params\":[\"address.worker\",\"a\","
-                    "\"2a000000\",\"504e86ed\",\"00000007\"]}");
+                    "\"00000000\",\"504e86ed\",\"00000007\"]}");
     client_tear_down(&f);
 }
 
@@ -157,7 +157,7 @@ static void share_is_submitted_with_all_that_makes_its_header(void **state)
     char expected[300];
     snprintf(expected, sizeof expected,
              "{\"id\":101,\"method\":\"mining.submit\",\"params\":[\"address.worker\",\"j1\","
-             "\"2a000000\",\"504e86ed\",\"b2957c02\",\"%08x\"]}",
+             "\"00000000\",\"504e86ed\",\"b2957c02\",\"%08x\"]}",
              task.version & 0x1fffe000);
     assert_sent(&f, expected);
     assert_int_equal(miner_client_pending(f.client), 1);
@@ -166,10 +166,24 @@ static void share_is_submitted_with_all_that_makes_its_header(void **state)
     header_decode(task.work.header, &header);
     assert_int_equal(header.version, task.version);
     assert_int_equal(header.time, 0x504e86ed);
-    uint8_t coinbase[] = {1, 0, 0, 0, 1, 8, 0, 0, 2, 42, 0, 0, 0, 7, 0x2f};
+    uint8_t coinbase[] = {1, 0, 0, 0, 1, 8, 0, 0, 2, 0, 0, 0, 0, 7, 0x2f};
     struct hash256 root;
     sha256d(coinbase, sizeof coinbase, &root);
     assert_true(hash_equal(&root, &header.merkle_root));
+    client_tear_down(&f);
+}
+
+static void counter_restarts_with_each_job(void **state)
+{
+    (void)state;
+    struct client_fixture f;
+    struct client_task first, again;
+    client_set_up_mining(&f);
+    assert_true(miner_client_take(f.client, 1, &first));
+    pool_notifies(&f, "j2", false);
+    assert_true(miner_client_take(f.client, 1, &again));
+    assert_string_equal(again.job_id, "j2");
+    assert_memory_equal(again.work.header, first.work.header, HEADER_SIZE);
     client_tear_down(&f);
 }
 
@@ -379,6 +393,7 @@ int main(void)
         cmocka_unit_test(silence_on_configure_is_no_obstacle),
         cmocka_unit_test(error_on_configure_means_no_rolling),
         cmocka_unit_test(share_is_submitted_with_all_that_makes_its_header),
+        cmocka_unit_test(counter_restarts_with_each_job),
         cmocka_unit_test(no_nonce_is_handed_out_twice),
         cmocka_unit_test(difficulty_counts_from_the_next_job_on),
         cmocka_unit_test(extranonce_counts_from_the_next_job_on),

@@ -50,7 +50,7 @@ static void set_up(struct fixture *f, size_t channels)
     miner_client_free(f->client.client);
     f->client.settings.channels = channels;
     f->client.settings.hashrate = 5000;
-    f->client.client = miner_client_new(&f->client.config, 1, 41);
+    f->client.client = miner_client_new(&f->client.config, 1);
     f->pool = *unconnected_pool();
     f->client.pool.is_v2 = true;
     f->client.pool.has_authority = true;

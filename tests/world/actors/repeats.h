@@ -1,0 +1,32 @@
+// Measures how long a device hashes headers that it has hashed before. A world computes too few
+// hashes to show that, so it follows from the jobs: the device counts its extranonce2 at a steady
+// rate, and tries all its times with each. This uses only what the device has received.
+#ifndef SHOAL_TESTS_WORLD_ACTORS_REPEATS_H
+#define SHOAL_TESTS_WORLD_ACTORS_REPEATS_H
+
+#include "testnet/miner/channel.h"
+
+#define REPEATS_JOBS 64 // many more than the node keeps
+
+struct hashing_time {
+    double all_ms, repeated_ms;
+};
+
+// Begins zeroed, except for `rolled_s`.
+struct repeats {
+    uint32_t rolled_s; // that the device adds to the time of a job, at most
+    struct hashing_time time;
+    size_t jobs_count;
+    struct hashed_job {
+        struct header first;
+        bool restarts;
+        int64_t hashed_ms;
+    } jobs[REPEATS_JOBS]; // a ring
+};
+
+// The device changes to the channel's job.
+void repeats_begin_job(struct repeats *repeats, const struct device_channel *channel);
+// It has hashed that job for so much longer.
+void repeats_add_time(struct repeats *repeats, int64_t ms);
+
+#endif
