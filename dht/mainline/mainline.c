@@ -18,15 +18,16 @@
 #define RESOLVE_MS      10000 // a round waits this long for bootstrap addresses
 #define KNOCK_AGAIN_MS  20000 // routers close a path for UDP after 30 s or more
 #define NAMERS_MIN      2     // DHT nodes that must name an address for repeated knocks
-#define LOOKUPS_MAX     (2 * MAINLINE_KEYS)
+#define LOOKUPS_MAX     (MAINLINE_ANNOUNCED + MAINLINE_KEYS)
 
 struct mainline_round {
     bool announces;
     bool knocks;
     size_t count;                                // of look-ups; 0: no round is running
-    struct mainline_id info_hashes[LOOKUPS_MAX]; // those of the current block first
+    struct mainline_id info_hashes[LOOKUPS_MAX]; // the fixed one, then by block
     struct mainline_lookup *lookups[LOOKUPS_MAX];
-    struct mainline_found *found;
+    // Values under the fixed key are kept apart, so that a siege of it displaces no others.
+    struct mainline_found *found, *found_fixed;
     struct mono_time give_up_at; // MONO_NEVER until bootstrap addresses were requested
 };
 
@@ -74,6 +75,7 @@ static void round_clear(struct mainline_round *round)
     for (size_t i = 0; i < round->count; i++)
         mainline_lookup_free(round->lookups[i]);
     mainline_found_free(round->found);
+    mainline_found_free(round->found_fixed);
     *round = (struct mainline_round){0};
 }
 
@@ -116,6 +118,11 @@ struct mainline_id mainline_info_hash(const struct membership *membership,
     sodium_memzero(&state, sizeof state);
     memcpy(info_hash.bytes, hash, MAINLINE_ID_SIZE);
     return info_hash;
+}
+
+struct mainline_id mainline_fixed_info_hash(const struct membership *membership)
+{
+    return mainline_info_hash(membership, &(struct hash256){{0}}, 0);
 }
 
 static void send_query(struct mainline *mainline, const struct endpoint *to,
@@ -178,7 +185,7 @@ static void knock(struct mainline *mainline, unsigned namers_min, struct now now
     for (size_t i = 0; i < mainline->results_count; i++) {
         const struct mainline_result *result = &mainline->results[i];
         if (result->namers < namers_min)
-            return;
+            continue;
         events->knock(events->context, &result->endpoint, now);
         mainline->stats.knocks++;
         mainline->knock_at = mono_after(now.mono, KNOCK_AGAIN_MS);
@@ -193,8 +200,8 @@ static void end_round(struct mainline *mainline, struct now now)
     struct endpoint own = mainline->standing.own;
     if (own.address.family == IP_NONE)
         own.address = mainline->returned;
-    size_t count = mainline_found_rank(round->found, &own, results);
-    for (size_t i = 0; i < MAINLINE_KEYS; i++) {
+    size_t count = mainline_found_rank_both(round->found, round->found_fixed, &own, results);
+    for (size_t i = 0; i < MAINLINE_ANNOUNCED; i++) {
         if (round->announces && mainline->standing.own.port != 0)
             announce(mainline, i);
     }
@@ -252,14 +259,18 @@ static void begin_round(struct mainline *mainline, size_t blocks_count, bool ann
 {
     const struct mainline_config *config = &mainline->config;
     struct mainline_round *round = &mainline->round;
-    *round = (struct mainline_round){.announces = announces,
-                                     .knocks = knocks,
-                                     .count = blocks_count * MAINLINE_KEYS,
-                                     .found = mainline_found_new(mainline->env, config->scope),
-                                     .give_up_at = MONO_NEVER};
-    for (size_t i = 0; i < round->count; i++) {
-        round->info_hashes[i] = mainline_info_hash(
+    *round =
+        (struct mainline_round){.announces = announces,
+                                .knocks = knocks,
+                                .count = 1 + blocks_count * MAINLINE_KEYS,
+                                .found = mainline_found_new(mainline->env, config->scope),
+                                .found_fixed = mainline_found_new(mainline->env, config->scope),
+                                .give_up_at = MONO_NEVER};
+    round->info_hashes[0] = mainline_fixed_info_hash(config->membership);
+    for (size_t i = 0; i < blocks_count * MAINLINE_KEYS; i++)
+        round->info_hashes[1 + i] = mainline_info_hash(
             config->membership, &mainline->blocks[i / MAINLINE_KEYS], (uint8_t)(i % MAINLINE_KEYS));
+    for (size_t i = 0; i < round->count; i++) {
         round->lookups[i] = mainline_lookup_new(&round->info_hashes[i], config->scope);
         for (size_t n = 0; n < mainline->saved.count; n++)
             mainline_lookup_add(round->lookups[i], &mainline->saved.nodes[n].node);
@@ -385,6 +396,10 @@ void mainline_receive(struct mainline *mainline, const struct endpoint *from, co
     if (!answer.is_error) {
         mainline->stats.answers++;
         mainline_saved_add(&mainline->saved, &(struct mainline_node){answer.id, *from});
+        if (i == 0) {
+            mainline_found_add(round->found_fixed, from, &answer);
+            answer.values_count = 0; // `found` still counts the DHT node
+        }
         mainline_found_add(round->found, from, &answer);
     }
     continue_round(mainline, now);

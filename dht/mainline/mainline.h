@@ -16,7 +16,8 @@
 #include "node/base/env.h"
 #include "node/base/time.h"
 
-#define MAINLINE_KEYS          2 // info hashes of one block
+#define MAINLINE_KEYS          2                   // info hashes of one block
+#define MAINLINE_ANNOUNCED     (1 + MAINLINE_KEYS) // the fixed one, and those of the current block
 #define MAINLINE_BOOTSTRAP_MAX 16
 
 struct mainline;
@@ -80,6 +81,8 @@ struct mono_time mainline_next_deadline(const struct mainline *mainline);
 // Info hash i < MAINLINE_KEYS of a pool and block.
 struct mainline_id mainline_info_hash(const struct membership *membership,
                                       const struct hash256 *block, uint8_t i);
+// The info hash for nodes that lack a recent block: without a daemon, headers come only from peers.
+struct mainline_id mainline_fixed_info_hash(const struct membership *membership);
 
 struct mainline_stats {
     // Since the start:

@@ -4,7 +4,7 @@
 #include "node/base/memory.h"
 
 #define ENTRIES_MAX 1024
-#define NAMERS_MAX  448 // more than a round has queries
+#define NAMERS_MAX  512 // more than a round has queries
 #define DRAWN_MAX   (MAINLINE_RESULTS_MAX / 2)
 
 enum entry_choice { ENTRY_OPEN, ENTRY_CHOSEN, ENTRY_PASSED_OVER };
@@ -221,6 +221,44 @@ size_t mainline_found_rank(struct mainline_found *found, const struct endpoint *
     for (size_t i = 0; i < found->count; i++) {
         if (found->entries[i].choice == ENTRY_CHOSEN)
             results[count++] = found->entries[i].result;
+    }
+    return count;
+}
+
+struct result_list {
+    struct mainline_result items[MAINLINE_RESULTS_MAX];
+    size_t count;
+};
+
+// Moves a random item of the list to `count` results, within the limits. Returns their new number.
+static size_t move_one(const struct env *env, struct result_list *list,
+                       struct mainline_result *results, size_t count)
+{
+    size_t drawn = (size_t)env_random_below(env, list->count);
+    const struct mainline_result item = list->items[drawn];
+    list->items[drawn] = list->items[--list->count];
+    for (size_t i = 0; i < count; i++) {
+        if (endpoint_equal(&results[i].endpoint, &item.endpoint)) {
+            results[i].namers = item.namers > results[i].namers ? item.namers : results[i].namers;
+            return count;
+        }
+    }
+    if (count < MAINLINE_RESULTS_MAX && has_room(results, count, &item.endpoint.address))
+        results[count++] = item;
+    return count;
+}
+
+size_t mainline_found_rank_both(struct mainline_found *a, struct mainline_found *b,
+                                const struct endpoint *own,
+                                struct mainline_result results[MAINLINE_RESULTS_MAX])
+{
+    struct result_list lists[2];
+    size_t count = 0;
+    lists[0].count = mainline_found_rank(a, own, lists[0].items);
+    lists[1].count = mainline_found_rank(b, own, lists[1].items);
+    for (size_t turn = 0; turn < 2 * MAINLINE_RESULTS_MAX; turn++) {
+        if (lists[turn % 2].count > 0)
+            count = move_one(a->env, &lists[turn % 2], results, count);
     }
     return count;
 }

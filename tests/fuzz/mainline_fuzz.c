@@ -11,7 +11,7 @@
 #include "tests/support/mainline_model.h"
 #include "tests/support/seeded.h"
 
-#define QUERIES_MAX (MAINLINE_KEYS * MAINLINE_QUERIES_MAX)
+#define QUERIES_MAX (MAINLINE_ANNOUNCED * MAINLINE_QUERIES_MAX)
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
@@ -95,7 +95,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     mainline_set_standing(mainline, &standing, start);
     mainline_add_bootstrap(mainline, &bootstrap, start);
     run_round(mainline, &sent, reader_init(data, size));
-    assert(sent.announcements <= MAINLINE_KEYS * MAINLINE_HOLDERS_MAX);
+    assert(sent.announcements <= MAINLINE_ANNOUNCED * MAINLINE_HOLDERS_MAX);
     assert(sent.knocks <= MAINLINE_RESULTS_MAX);
     mainline_load(mainline, data, size);
     mainline_free(mainline);

@@ -244,7 +244,7 @@ static void public_port_is_announced(void **state)
         for (size_t n = 0; n < rig->model.nodes[i].stored_count; n++)
             announced += rig->model.nodes[i].stored[n].endpoint.port == 18400;
     }
-    assert_int_equal(announced, 16);
+    assert_int_equal(announced, 8 * MAINLINE_ANNOUNCED);
     end(rig);
 }
 

@@ -12,10 +12,11 @@
 #include "tests/support/seeded.h"
 #include "tests/unit/dht/mainline/mainline_fixture.h"
 
-#define SECOND 1000ll
-#define MINUTE (60 * SECOND)
-#define HOUR   (60 * MINUTE)
-#define NODES  200
+#define SECOND  1000ll
+#define MINUTE  (60 * SECOND)
+#define HOUR    (60 * MINUTE)
+#define NODES   200
+#define HOLDERS 24 // of all announcements of a round
 
 struct datagram {
     struct endpoint to;
@@ -42,6 +43,8 @@ struct rig {
     bool is_offline;
     uint64_t knocks;
     struct endpoint knocked; // the latest one
+    struct endpoint sought;
+    uint64_t sought_knocks;
 };
 
 static const struct hash256 blocks[3] = {{{1}}, {{2}}, {{3}}};
@@ -66,6 +69,7 @@ static void on_knock(void *context, const struct endpoint *to, struct now now)
     assert_true(rig->scope == MAINLINE_TEST || ip_is_public(&to->address));
     rig->knocks++;
     rig->knocked = *to;
+    rig->sought_knocks += endpoint_equal(to, &rig->sought);
 }
 
 static void on_bootstrap_wanted(void *context, struct now now)
@@ -205,6 +209,9 @@ static void info_hash_depends_on_pool_secret_block_and_number(void **state)
     hash = mainline_info_hash(&membership, &blocks[0], 0);
     hex_encode(hash.bytes, MAINLINE_ID_SIZE, text);
     assert_string_equal(text, "5969e2cb446dea60c1f81d36ebcf50c8b4c8deeb");
+    hash = mainline_fixed_info_hash(&membership);
+    hex_encode(hash.bytes, MAINLINE_ID_SIZE, text);
+    assert_string_equal(text, "5503e4e341c0a916899519f1ab4c0922a12dabb7");
 }
 
 static void searching_node_announces_after_0_1_2_4_and_8_minutes_then_every_15(void **state)
@@ -215,7 +222,7 @@ static void searching_node_announces_after_0_1_2_4_and_8_minutes_then_every_15(v
     begin(&rig, MAINLINE_PUBLIC);
     for (size_t i = 0; i < sizeof minutes / sizeof minutes[0]; i++) {
         assert_round_at(&rig, minutes[i] * MINUTE);
-        assert_int_equal(stats_of(&rig).announcements, 16 * (i + 1));
+        assert_int_equal(stats_of(&rig).announcements, HOLDERS * (i + 1));
     }
     assert_true(count_announced(&rig, &blocks[1]) >= 16);
     assert_int_equal(count_announced(&rig, &blocks[0]), 0);
@@ -267,12 +274,12 @@ static void other_nodes_knock_every_six_hours_and_announce_only_if_reachable(voi
     stand(&rig, false, false);
     assert_round_at(&rig, 6 * HOUR);
     assert_int_equal(rig.knocks, 2);
-    assert_int_equal(stats_of(&rig).announcements, 16);
+    assert_int_equal(stats_of(&rig).announcements, HOLDERS);
     rig.standing.population = 50;
     stand(&rig, false, true);
     for (int64_t i = 1; i <= 24; i++) {
         assert_round_at(&rig, 6 * HOUR + i * 15 * MINUTE);
-        assert_int_equal(stats_of(&rig).announcements, 16 * (i + 1));
+        assert_int_equal(stats_of(&rig).announcements, HOLDERS * (i + 1));
         assert_int_equal(rig.knocks, i < 24 ? 2 : 3);
     }
     end(&rig);
@@ -286,7 +293,7 @@ static void about_50_nodes_of_a_large_pool_announce(void **state)
     rig.standing.population = 500;
     stand(&rig, false, true);
     run_until(&rig, 250 * HOUR);
-    assert_in_range(stats_of(&rig).announcements / 16, 70, 130);
+    assert_in_range(stats_of(&rig).announcements / HOLDERS, 70, 130);
     end(&rig);
 }
 
@@ -355,7 +362,7 @@ static void bootstrap_hosts_are_wanted_only_if_no_saved_node_answers(void **stat
     restart(&rig);
     assert_int_equal(stats_of(&rig).saved_nodes, 64);
     run_until(&rig, 10 * SECOND);
-    assert_int_equal(stats_of(&rig).announcements, 16);
+    assert_int_equal(stats_of(&rig).announcements, HOLDERS);
     assert_int_equal(rig.resolutions, 1);
     restart(&rig);
     rig.is_offline = true;
@@ -368,7 +375,7 @@ static void bootstrap_hosts_are_wanted_only_if_no_saved_node_answers(void **stat
     // The first query to the bootstrap host was lost as well.
     rig.is_offline = false;
     run_until(&rig, rig.now.mono.ms + 2 * SECOND);
-    assert_int_equal(stats_of(&rig).announcements, 16);
+    assert_int_equal(stats_of(&rig).announcements, HOLDERS);
     end(&rig);
 }
 
@@ -380,7 +387,7 @@ static void round_without_any_answer_ends_and_the_next_one_succeeds(void **state
     rig.is_offline = true;
     assert_round_at(&rig, 10 * SECOND);
     assert_int_equal(stats_of(&rig).nodes_answered, 0);
-    assert_int_equal(stats_of(&rig).queries, 4 * 3);
+    assert_int_equal(stats_of(&rig).queries, 5 * 3);
     rig.is_offline = false;
     assert_round_at(&rig, MINUTE);
     assert_true(stats_of(&rig).nodes_answered >= 8);
@@ -419,8 +426,8 @@ static void dht_of_liars_causes_bounded_traffic(void **state)
     const struct mainline_stats stats = stats_of(&rig);
     assert_int_equal(stats.addresses_found, 32);
     assert_in_range(stats.rounds, 1, 5);
-    assert_true(stats.queries <= stats.rounds * 4 * 100);
-    assert_true(stats.announcements <= stats.rounds * 2 * 16);
+    assert_true(stats.queries <= stats.rounds * 5 * 100);
+    assert_true(stats.announcements <= stats.rounds * 3 * 16);
     assert_true(rig.knocks <= 32 * (stats.rounds + 20 * 3));
     end(&rig);
 }
@@ -465,7 +472,7 @@ static void engine_without_a_block_waits_and_the_same_block_starts_no_round(void
     run_until(&rig, MINUTE - 1);
     assert_int_equal(stats_of(&rig).rounds, 1);
     mainline_tick(rig.mainline, (struct now){.mono = {MINUTE}});
-    assert_int_equal(rig.sent_count, MAINLINE_KEYS * MAINLINE_PARALLEL);
+    assert_int_equal(rig.sent_count, MAINLINE_ANNOUNCED * MAINLINE_PARALLEL);
     end(&rig);
 }
 
@@ -482,7 +489,7 @@ static void latest_sixteen_bootstrap_addresses_of_ipv4_are_kept_each_once(void *
         mainline_add_bootstrap(rig.mainline, &v6, rig.now);
     }
     mainline_tick(rig.mainline, rig.now);
-    assert_int_equal(rig.sent_count, 2 * MAINLINE_KEYS * MAINLINE_PARALLEL);
+    assert_int_equal(rig.sent_count, (MAINLINE_ANNOUNCED + MAINLINE_KEYS) * MAINLINE_PARALLEL);
     for (size_t i = 0; i < rig.sent_count; i++)
         assert_int_equal(rig.sent[i].to.port, 6016 + i % MAINLINE_PARALLEL);
     end(&rig);
@@ -538,6 +545,49 @@ static void search_that_goes_on_does_not_start_again(void **state)
     end(&rig);
 }
 
+static void nodes_without_a_common_block_meet_under_the_fixed_key(void **state)
+{
+    (void)state;
+    for (unsigned is_searching = 0; is_searching < 2; is_searching++) {
+        struct rig rig;
+        begin(&rig, MAINLINE_PUBLIC);
+        const struct endpoint member = rig.own;
+        stand(&rig, is_searching, true);
+        run_until(&rig, HOUR);
+        rig.own = endpoint_at("40.0.0.1", 8400);
+        restart(&rig);
+        mainline_set_block(rig.mainline, &blocks[2], NULL, rig.now);
+        run_until(&rig, HOUR);
+        assert_true(endpoint_equal(&rig.knocked, &member));
+        end(&rig);
+    }
+}
+
+static void siege_of_the_fixed_key_hides_no_node_with_the_same_block(void **state)
+{
+    (void)state;
+    struct rig rig;
+    begin(&rig, MAINLINE_PUBLIC);
+    rig.sought = rig.own;
+    run_until(&rig, 0);
+    const struct mainline_id fixed = mainline_fixed_info_hash(&rig.membership);
+    for (struct model_node *node = rig.model.nodes; node < rig.model.nodes + NODES; node++) {
+        for (size_t i = 0; i < node->stored_count; i++) {
+            if (memcmp(&node->stored[i].info_hash, &fixed, sizeof fixed) == 0)
+                node->stored[i].endpoint = public_endpoint(999);
+        }
+        for (size_t i = 0; i < 100; i++)
+            model_node_store(
+                node, &(struct model_announcement){fixed, public_endpoint(1000 + i), MONO_NEVER});
+    }
+    rig.own = endpoint_at("40.0.0.1", 8400);
+    restart(&rig);
+    run_until(&rig, 0);
+    assert_int_equal(rig.knocks, 32);
+    assert_int_equal(rig.sought_knocks, 1);
+    end(&rig);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -560,6 +610,8 @@ int main(void)
         cmocka_unit_test(answer_to_no_query_is_not_counted),
         cmocka_unit_test(only_a_returned_knock_at_the_own_port_removes_a_result),
         cmocka_unit_test(search_that_goes_on_does_not_start_again),
+        cmocka_unit_test(nodes_without_a_common_block_meet_under_the_fixed_key),
+        cmocka_unit_test(siege_of_the_fixed_key_hides_no_node_with_the_same_block),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
