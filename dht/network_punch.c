@@ -1,9 +1,9 @@
 // Hole punching: connects two nodes that are both behind routers (docs/protocol/wire.md, Two nodes
 // behind routers).
 //
-// A node that answered a knock and has no address in its record is dialled from our listening port,
-// again and again. It does the same. A router that keeps ports then takes the other node's SYN for
-// the answer to ours. network_streams.c decides which side begins the handshake.
+// A node that answered a knock at an address that its record lacks is dialled from our listening
+// port, again and again. It does the same. A router that keeps ports then takes the other node's
+// SYN for the answer to ours. network_streams.c decides which side begins the handshake.
 #include <string.h>
 #include "dht/network_state.h"
 
@@ -48,7 +48,10 @@ void network_knock_answered(void *context, const struct endpoint *knocked,
                            .begins =
                                memcmp(own->bytes, record->dht_key.bytes, sizeof own->bytes) < 0,
                            .until = mono_after(now.mono, PUNCH_MS)};
-    if ((record->flags & (RECORD_HAS_IPV4 | RECORD_HAS_IPV6)) != 0) {
+    // A node cannot learn its new address while it has no peer, so its record may name the old one.
+    if (is_seed ? (record->flags & (RECORD_HAS_IPV4 | RECORD_HAS_IPV6)) != 0
+                : ip_equal(&record->ipv4.address, &knocked->address) ||
+                      ip_equal(&record->ipv6.address, &knocked->address)) {
         if (is_seed)
             network_seed_answered(network, knocked, record, now);
         return; // it is in the book

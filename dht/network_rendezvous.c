@@ -53,17 +53,20 @@ static bool is_found(const struct stream *stream, struct now now)
     return stream->kind == STREAM_OUTBOUND && stream->phase == STREAM_OPEN && stream->has_address;
 }
 
-static bool is_searching(const struct network *network)
+static size_t count_found(const struct network *network)
 {
     struct stream *found[STREAMS_MAX];
-    return network_witnesses(network, is_found, network->now, found) < VOTERS_MIN;
+    return network_witnesses(network, is_found, network->now, found);
 }
 
 static void update_standing(struct network *network, struct now now)
 {
     // The mainline DHT stores the IPv4 address from which an announcement comes.
     const struct endpoint *own = &network->addresses[0].current;
-    struct mainline_standing standing = {.is_searching = is_searching(network),
+    size_t found = count_found(network);
+    struct mainline_standing standing = {.is_searching = found < VOTERS_MIN,
+                                         .ties = (found < VOTERS_MIN ? found : VOTERS_MIN) +
+                                                 network_has_peer(network),
                                          .is_reachable = own->address.family != IP_NONE,
                                          .population = dht_population(network->dht),
                                          .own = *own};
@@ -112,5 +115,5 @@ void network_rendezvous(const struct network *network, struct rendezvous_view *v
         return;
     mainline_stats(network->mainline, &view->stats);
     view->state = state_of(network, &view->stats);
-    view->is_searching = is_searching(network);
+    view->is_searching = count_found(network) < VOTERS_MIN;
 }

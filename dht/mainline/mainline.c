@@ -1,4 +1,13 @@
-// The schedule of rendezvous, and the course of a round.
+// The schedule of rendezvous, and the course of a round. The timers of a searching node:
+//
+//   search_at   a round at the start, 1, 2, 4 and 8 minutes after it, and then every 15 minutes
+//   block_at    a round soon after a new block
+//   heal.at     a round at once and then every 90 s, after it has lost a tie, got a new address,
+//               or reached the DHT again; until the ties are back, for 12 minutes at most
+//   probe.at    in place of these, one query a minute while the DHT does not answer
+//   knock_at    knocks at the last results, every 20 s
+//
+// Any other node has a round at look_up_at, and perhaps one at announce_at.
 #include "dht/mainline/mainline.h"
 
 #include <sodium.h>
@@ -7,6 +16,7 @@
 #include "dht/mainline/mainline_found.h"
 #include "dht/mainline/mainline_lookup.h"
 #include "node/base/memory.h"
+#include "node/base/token_bucket.h"
 
 #define SEARCH_FIRST_MS 60000  // from the start of a search to its second round; doubles up to:
 #define SEARCH_LAST_MS  480000 // and from then on:
@@ -18,7 +28,27 @@
 #define RESOLVE_MS      10000 // a round waits this long for bootstrap addresses
 #define KNOCK_AGAIN_MS  20000 // routers close a path for UDP after 30 s or more
 #define NAMERS_MIN      2     // DHT nodes that must name an address for repeated knocks
+#define HEAL_AGAIN_MS   90000
+#define HEAL_MS         720000
+#define PROBE_MS        60000
 #define LOOKUPS_MAX     (MAINLINE_ANNOUNCED + MAINLINE_KEYS)
+
+// Peers that come and go add at most a third to the 96 rounds of a day.
+static const struct token_limit heal_rounds = {.count = 1, .per_ms = 5400000, .burst = 16};
+
+struct mainline_heal {
+    struct mono_time at; // MONO_NEVER: nothing is to heal
+    struct mono_time until;
+    size_t ties; // that end it
+    struct token_bucket rounds;
+};
+
+struct mainline_probe {
+    struct mono_time at; // MONO_NEVER: the DHT answers
+    size_t count;        // chooses the next node to ask
+    struct endpoint to;
+    struct krpc_transaction transaction;
+};
 
 struct mainline_round {
     bool announces;
@@ -26,8 +56,7 @@ struct mainline_round {
     size_t count;                                // of look-ups; 0: no round is running
     struct mainline_id info_hashes[LOOKUPS_MAX]; // the fixed one, then by block
     struct mainline_lookup *lookups[LOOKUPS_MAX];
-    // Values under the fixed key are kept apart, so that a siege of it displaces no others.
-    struct mainline_found *found, *found_fixed;
+    struct mainline_found *found;
     struct mono_time give_up_at; // MONO_NEVER until bootstrap addresses were requested
 };
 
@@ -51,6 +80,8 @@ struct mainline {
     struct mono_time look_up_at;   // next round of another node, as is the next
     struct mono_time announce_at;
     struct mono_time knock_at;
+    struct mainline_heal heal;
+    struct mainline_probe probe;
     struct mainline_result results[MAINLINE_RESULTS_MAX]; // of the latest round that knocked
     size_t results_count;
     struct mainline_stats stats;
@@ -65,6 +96,8 @@ struct mainline *mainline_new(const struct env *env, const struct mainline_confi
     mainline->search_since = MONO_NEVER;
     mainline->block_at = MONO_NEVER;
     mainline->knock_at = MONO_NEVER;
+    mainline->heal.at = MONO_NEVER;
+    mainline->probe.at = MONO_NEVER;
     mainline->stats.found_since = MONO_NEVER;
     env_random_bytes(env, mainline->id.bytes, MAINLINE_ID_SIZE);
     return mainline;
@@ -75,7 +108,6 @@ static void round_clear(struct mainline_round *round)
     for (size_t i = 0; i < round->count; i++)
         mainline_lookup_free(round->lookups[i]);
     mainline_found_free(round->found);
-    mainline_found_free(round->found_fixed);
     *round = (struct mainline_round){0};
 }
 
@@ -185,11 +217,27 @@ static void knock(struct mainline *mainline, unsigned namers_min, struct now now
     for (size_t i = 0; i < mainline->results_count; i++) {
         const struct mainline_result *result = &mainline->results[i];
         if (result->namers < namers_min)
-            continue;
+            return;
         events->knock(events->context, &result->endpoint, now);
         mainline->stats.knocks++;
         mainline->knock_at = mono_after(now.mono, KNOCK_AGAIN_MS);
     }
+}
+
+static bool is_offline(const struct mainline *mainline)
+{
+    return mainline->probe.at.ms != MONO_NEVER.ms;
+}
+
+// One of two parted nodes must announce its new address before the other one looks it up.
+static void begin_healing(struct mainline *mainline, size_t ties, struct now now)
+{
+    struct mainline_heal *heal = &mainline->heal;
+    if (heal->at.ms == MONO_NEVER.ms || ties > heal->ties)
+        heal->ties = ties;
+    heal->at = now.mono;
+    heal->until = mono_after(now.mono, HEAL_MS);
+    mainline->probe.at = MONO_NEVER;
 }
 
 static void end_round(struct mainline *mainline, struct now now)
@@ -200,7 +248,7 @@ static void end_round(struct mainline *mainline, struct now now)
     struct endpoint own = mainline->standing.own;
     if (own.address.family == IP_NONE)
         own.address = mainline->returned;
-    size_t count = mainline_found_rank_both(round->found, round->found_fixed, &own, results);
+    size_t count = mainline_found_rank(round->found, &own, results);
     for (size_t i = 0; i < MAINLINE_ANNOUNCED; i++) {
         if (round->announces && mainline->standing.own.port != 0)
             announce(mainline, i);
@@ -212,6 +260,7 @@ static void end_round(struct mainline *mainline, struct now now)
     }
     stats->rounds++;
     stats->nodes_answered = mainline_found_nodes(round->found);
+    mainline->probe.at = stats->nodes_answered > 0 ? MONO_NEVER : mono_after(now.mono, PROBE_MS);
     stats->addresses_found = count;
     stats->found_since = count == 0 ? MONO_NEVER : mono_min(stats->found_since, now.mono);
     round_clear(round);
@@ -259,13 +308,11 @@ static void begin_round(struct mainline *mainline, size_t blocks_count, bool ann
 {
     const struct mainline_config *config = &mainline->config;
     struct mainline_round *round = &mainline->round;
-    *round =
-        (struct mainline_round){.announces = announces,
-                                .knocks = knocks,
-                                .count = 1 + blocks_count * MAINLINE_KEYS,
-                                .found = mainline_found_new(mainline->env, config->scope),
-                                .found_fixed = mainline_found_new(mainline->env, config->scope),
-                                .give_up_at = MONO_NEVER};
+    *round = (struct mainline_round){.announces = announces,
+                                     .knocks = knocks,
+                                     .count = 1 + blocks_count * MAINLINE_KEYS,
+                                     .found = mainline_found_new(mainline->env, config->scope),
+                                     .give_up_at = MONO_NEVER};
     round->info_hashes[0] = mainline_fixed_info_hash(config->membership);
     for (size_t i = 0; i < blocks_count * MAINLINE_KEYS; i++)
         round->info_hashes[1 + i] = mainline_info_hash(
@@ -277,7 +324,6 @@ static void begin_round(struct mainline *mainline, size_t blocks_count, bool ann
     }
 }
 
-// A search has rounds at its start, 1, 2, 4 and 8 minutes after it, and then every 15 minutes.
 static void begin_search_round(struct mainline *mainline, struct now now)
 {
     mainline->search_since = mono_min(mainline->search_since, now.mono);
@@ -289,7 +335,53 @@ static void begin_search_round(struct mainline *mainline, struct now now)
     mainline->search_at = next_ms <= SEARCH_LAST_MS ? mono_after(mainline->search_since, next_ms)
                                                     : mainline->announce_at;
     mainline->block_at = MONO_NEVER;
+    struct mainline_heal *heal = &mainline->heal;
+    bool heals_on = mainline->standing.ties < heal->ties && !mono_is_due(heal->until, now);
+    heal->at =
+        heal->at.ms != MONO_NEVER.ms && heals_on ? mono_after(now.mono, HEAL_AGAIN_MS) : MONO_NEVER;
     begin_round(mainline, mainline->blocks_count, true, true);
+}
+
+// Asks the saved nodes and the bootstrap hosts in turn.
+static void probe(struct mainline *mainline, struct now now)
+{
+    const struct mainline_events *events = &mainline->config.events;
+    size_t turn = mainline->probe.count++, saved = mainline->saved.count;
+    mainline->probe.at = mono_after(now.mono, PROBE_MS);
+    if (bootstrap_count(mainline) == 0)
+        events->bootstrap_wanted(events->context, now);
+    if (saved > 0 && (turn % 2 == 0 || bootstrap_count(mainline) == 0))
+        mainline->probe.to =
+            mainline->saved.nodes[env_random_below(mainline->env, saved)].node.endpoint;
+    else if (bootstrap_count(mainline) > 0)
+        mainline->probe.to =
+            mainline->bootstrap[(saved > 0 ? turn / 2 : turn) % bootstrap_count(mainline)];
+    else
+        return;
+    struct krpc_query query = make_query(mainline, 0);
+    query.info_hash = mainline_fixed_info_hash(mainline->config.membership);
+    mainline->probe.transaction = query.transaction;
+    send_query(mainline, &mainline->probe.to, &query);
+    mainline->stats.queries++;
+}
+
+static bool answers_probe(const struct mainline *mainline, const struct endpoint *from,
+                          const struct krpc_answer *answer)
+{
+    return is_offline(mainline) && endpoint_equal(from, &mainline->probe.to) && !answer->is_error &&
+           memcmp(&answer->transaction, &mainline->probe.transaction, sizeof answer->transaction) ==
+               0;
+}
+
+static void search(struct mainline *mainline, struct now now)
+{
+    bool is_regular = mono_is_due(mono_min(mainline->search_at, mainline->block_at), now);
+    if (!is_regular && is_offline(mainline))
+        probe(mainline, now);
+    else if (is_regular || token_bucket_take(&mainline->heal.rounds, &heal_rounds, 1, now.mono))
+        begin_search_round(mainline, now);
+    else
+        mainline->heal.at = MONO_NEVER;
 }
 
 // In a large pool a few announcers are enough, and DHT nodes have room for only some hundred.
@@ -318,7 +410,8 @@ static struct mono_time next_round_at(const struct mainline *mainline)
     if (mainline->blocks_count == 0 || mainline->round.count > 0)
         return MONO_NEVER;
     if (mainline->standing.is_searching)
-        return mono_min(mainline->search_at, mainline->block_at);
+        return mono_min(mono_min(mainline->search_at, mainline->block_at),
+                        is_offline(mainline) ? mainline->probe.at : mainline->heal.at);
     return mono_min(mainline->look_up_at, mainline->announce_at);
 }
 
@@ -337,6 +430,15 @@ void mainline_set_block(struct mainline *mainline, const struct hash256 *block,
         mainline->blocks[mainline->blocks_count++] = *before;
 }
 
+// True if the announcements may no longer lead here. A node that only learns its address has not
+// moved, but a router that reports one again has its line back.
+static bool has_moved(const struct mainline *mainline, const struct endpoint *own)
+{
+    const struct endpoint *before = &mainline->standing.own;
+    return own->address.family != IP_NONE && before->port != 0 && !endpoint_equal(own, before) &&
+           (before->address.family != IP_NONE || own->port != before->port || is_offline(mainline));
+}
+
 void mainline_set_standing(struct mainline *mainline, const struct mainline_standing *standing,
                            struct now now)
 {
@@ -346,6 +448,13 @@ void mainline_set_standing(struct mainline *mainline, const struct mainline_stan
         mainline->search_since = MONO_NEVER;
         mainline->search_at = now.mono;
     }
+    if (standing->ties < mainline->standing.ties &&
+        (mainline->standing.is_searching || standing->ties == 0))
+        begin_healing(mainline, mainline->standing.ties, now);
+    else if (standing->ties > mainline->standing.ties && standing->ties >= mainline->heal.ties)
+        mainline->heal.at = MONO_NEVER;
+    if (has_moved(mainline, &standing->own))
+        begin_healing(mainline, 0, now);
     mainline->standing = *standing;
 }
 
@@ -386,8 +495,10 @@ void mainline_receive(struct mainline *mainline, const struct endpoint *from, co
 {
     struct mainline_round *round = &mainline->round;
     struct krpc_answer answer;
-    if (round->count == 0 || !krpc_answer_decode(data, size, &answer))
+    if ((round->count == 0 && !is_offline(mainline)) || !krpc_answer_decode(data, size, &answer))
         return;
+    if (answers_probe(mainline, from, &answer))
+        begin_healing(mainline, 1, now);
     size_t i = 0;
     while (i < round->count && !mainline_lookup_receive(round->lookups[i], from, &answer))
         i++;
@@ -396,10 +507,6 @@ void mainline_receive(struct mainline *mainline, const struct endpoint *from, co
     if (!answer.is_error) {
         mainline->stats.answers++;
         mainline_saved_add(&mainline->saved, &(struct mainline_node){answer.id, *from});
-        if (i == 0) {
-            mainline_found_add(round->found_fixed, from, &answer);
-            answer.values_count = 0; // `found` still counts the DHT node
-        }
         mainline_found_add(round->found, from, &answer);
     }
     continue_round(mainline, now);
@@ -422,7 +529,7 @@ void mainline_tick(struct mainline *mainline, struct now now)
         expire_queries(mainline, mainline->round.lookups[i], now);
     if (mono_is_due(next_round_at(mainline), now)) {
         if (mainline->standing.is_searching)
-            begin_search_round(mainline, now);
+            search(mainline, now);
         else
             begin_routine_round(mainline, now);
     }

@@ -42,6 +42,7 @@ struct mainline_config {
 struct mainline_standing {
     bool is_searching; // it has reachable outbound peers in fewer than three networks
     bool is_reachable;
+    size_t ties;         // the number of those networks, and one more if it has any peer
     size_t population;   // reachable nodes of the pool
     struct endpoint own; // the address, if known, and the public peer port; port 0: never announce
 };

@@ -34,9 +34,5 @@ size_t mainline_found_nodes(const struct mainline_found *found);
 // report as ours.
 size_t mainline_found_rank(struct mainline_found *found, const struct endpoint *own,
                            struct mainline_result results[MAINLINE_RESULTS_MAX]);
-// Joins the results of both, in no order. Of too many, the longer list loses random ones.
-size_t mainline_found_rank_both(struct mainline_found *a, struct mainline_found *b,
-                                const struct endpoint *own,
-                                struct mainline_result results[MAINLINE_RESULTS_MAX]);
 
 #endif

@@ -295,8 +295,9 @@ static bool add(struct peers *peers, struct book_node *node)
     return true;
 }
 
-// Updates a known node. If its endpoint is unchanged, our measurements stay valid. Failures always
-// stay, or its owner could make us dial again and again.
+// Updates a known node. If its endpoint is unchanged, our measurements stay valid. Failures end
+// with an address at which it was reached. Others stay, or its owner could make us dial again and
+// again.
 static bool renew(struct peers *peers, struct book_node *known, struct book_node *node)
 {
     struct book_node new = *node;
@@ -308,7 +309,7 @@ static bool renew(struct peers *peers, struct book_node *known, struct book_node
         if (found.near >= PEERS_BOOK_NEAR_MAX || found.wide >= PEERS_BOOK_WIDE_MAX)
             return false;
     }
-    new.failures = known->failures;
+    new.failures = has_moved && known->is_reached ? 0 : known->failures;
     new.kept_rank = known->kept_rank;
     if (!has_moved) {
         new.next_dial = known->next_dial;
@@ -318,6 +319,8 @@ static bool renew(struct peers *peers, struct book_node *known, struct book_node
         new.is_lost = known->is_lost;
         new.called = known->called;
     }
+    for (size_t i = 0; has_moved && i < peers->dials_count; i++)
+        peers->dials[i].has_moved |= id_equal(&peers->dials[i].id, &old->id);
     if (has_moved)
         peers_look_again(peers);
     put_at(peers, (size_t)(known - peers->book), &new);

@@ -503,7 +503,7 @@ void peers_failed(struct peers *peers, const struct transport_key *key, struct n
     if (dial.role == PEER_ROLE_NONE)
         return;
     // The node that was dialled; other records may claim the same key.
-    struct book_node *node = book_find(peers, &dial.id);
+    struct book_node *node = dial.has_moved ? NULL : book_find(peers, &dial.id);
     if (node != NULL) {
         node->is_lost = node->is_reached;
         node->called = now.mono;

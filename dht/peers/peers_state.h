@@ -92,6 +92,7 @@ struct peer_dial {
     enum peer_role role;
     struct address_group wide;
     struct mono_time held_until; // of its connection
+    bool has_moved;              // the node has another address by now, so a failure does not count
 };
 
 struct fixed_peer {

@@ -98,6 +98,13 @@ void host_add_router(struct host *host, bool keeps_ports);
 void host_block_udp(struct host *host);
 // The router lets everything for this port in.
 void host_forward_port(struct host *host, uint16_t port);
+// The router maps a port for a node with `upnp = 1`, unless the host is cut from all others.
+void host_offer_upnp(struct host *host);
+// The router forgets its flows and its mapping. The host's streams to other hosts stall for good.
+void host_reset_router(struct host *host);
+// The provider gives the host an address in another network. Its name follows, and its mapping
+// stays. Flows and streams end as above.
+void host_change_address(struct host *host);
 // A new loop on the host. The world runs it and frees it.
 struct net_loop *host_loop(struct host *host);
 // From now on, the host's wall clock is ahead of the true time by this much.

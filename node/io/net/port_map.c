@@ -2,18 +2,17 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include "node/base/backoff.h"
 #include "node/io/net/lane.h"
 #include "node/io/net/router.h"
 #include "node/base/memory.h"
 
-#define RETRY_MIN_S 60
-#define RETRY_MAX_S 1800
-#define TALK_MS     120000 // longer than all time limits of an exchange together
+#define CHECK_MS 60000
+#define TALK_MS  120000 // longer than all time limits of an exchange together
 
 // An exchange with the router, owned by its thread until it is done.
 struct talk {
     bool is_removal;
+    bool is_check;    // changes nothing if the mapping stands; cleared if it does not
     char *router_url; // NULL: search the local network
     struct router router;
     struct router_mapping mapping; // to be added or removed
@@ -27,6 +26,7 @@ struct net_port_map {
     char *router_url;
     uint16_t port;
     uint32_t lease_s;
+    int64_t check_ms;
     struct net_lane *talks;
     struct net_timer *timer;
     bool is_talking;
@@ -35,7 +35,7 @@ struct net_port_map {
     bool is_stopping;
     struct net_address outside;
     struct error reason; // reported last
-    int64_t retry_s;
+    struct mono_time renew_at;
 };
 
 static void talk_free(void *data)
@@ -55,18 +55,22 @@ static void talk_run(void *data, struct net_call *call)
         router_unmap(&talk->router, talk->mapping.wanted);
         return;
     }
-    // Try the last router first.
+    talk->is_check = talk->is_check && router_has_mapping(&talk->router, &talk->mapping.outside);
+    talk->is_mapped = talk->is_check;
+    if (talk->is_mapped)
+        return;
+    // After a restart, the router may have another URL, and this machine another address. If the
+    // search gets no answer, the last router may still work.
+    struct router found;
+    if (router_find(&found, talk->router_url, &talk->reason))
+        talk->router = found;
     talk->is_mapped = talk->router.control_url[0] != '\0' &&
                       router_map(&talk->router, &talk->mapping, &talk->reason);
-    if (!talk->is_mapped && router_find(&talk->router, talk->router_url, &talk->reason))
-        talk->is_mapped = router_map(&talk->router, &talk->mapping, &talk->reason);
 }
 
 static void retry_later(struct net_port_map *map)
 {
-    map->retry_s = backoff_next(map->retry_s, RETRY_MIN_S, RETRY_MAX_S);
-    struct mono_time now = net_loop_now(map->loop).mono;
-    net_timer_start(map->timer, mono_after(now, map->retry_s * 1000));
+    net_timer_start(map->timer, mono_after(net_loop_now(map->loop).mono, map->check_ms));
 }
 
 static void on_talk_done(void *context, void *data);
@@ -81,7 +85,9 @@ static void begin_talk(struct net_port_map *map, bool is_removal)
                                   .data = talk,
                                   .limit_ms = TALK_MS};
     talk->is_removal = is_removal;
+    talk->is_check = map->is_mapped && !mono_is_due(map->renew_at, net_loop_now(map->loop));
     talk->router = map->router;
+    talk->mapping.outside = map->outside;
     talk->mapping.port = map->port;
     talk->mapping.wanted = map->is_mapped ? map->outside.port : map->port;
     talk->mapping.lease_s = map->lease_s;
@@ -97,15 +103,15 @@ static void begin_talk(struct net_port_map *map, bool is_removal)
 static void receive_mapping(struct net_port_map *map, const struct talk *talk)
 {
     bool is_news = !map->is_mapped || !net_address_equal(&map->outside, &talk->mapping.outside);
-    // A mapping without expiry is checked as often, since a restart of the router deletes it.
     uint32_t lease_s = talk->mapping.lease_s > 0 ? talk->mapping.lease_s : NET_PORT_MAP_LEASE_S;
     map->is_mapped = true;
     map->router = talk->router;
     map->outside = talk->mapping.outside;
     error_clear(&map->reason);
-    map->retry_s = 0;
     struct mono_time now = net_loop_now(map->loop).mono;
-    net_timer_start(map->timer, mono_after(now, (int64_t)lease_s * 500));
+    if (!talk->is_check)
+        map->renew_at = mono_after(now, (int64_t)lease_s * 500);
+    net_timer_start(map->timer, mono_min(map->renew_at, mono_after(now, map->check_ms)));
     if (is_news)
         map->events.mapped(map->events.context, &map->outside);
 }
@@ -163,6 +169,7 @@ struct net_port_map *net_port_map_new(struct net_loop *loop,
     map->events = options->events;
     map->port = options->port;
     map->lease_s = options->lease_s > 0 ? options->lease_s : NET_PORT_MAP_LEASE_S;
+    map->check_ms = options->check_ms > 0 ? options->check_ms : CHECK_MS;
     if (options->router_url != NULL)
         map->router_url = memory_copy(options->router_url, strlen(options->router_url) + 1);
     map->talks = net_lane_new(&(struct net_lane_options){.loop = loop, .load_max = 1});

@@ -2,7 +2,8 @@
 // connect: TCP and UDP, the same port number, IPv4 only.
 //
 // The router is contacted on a separate thread, because it may never answer. The mapping is renewed
-// at half its lease, retried after failures and removed at the end.
+// at half its lease and removed at the end. It is checked or retried each minute, because a router
+// does not report a restart or a new address.
 #ifndef SHOAL_NODE_IO_NET_PORT_MAP_H
 #define SHOAL_NODE_IO_NET_PORT_MAP_H
 
@@ -29,6 +30,7 @@ struct net_port_map_options {
     // Local port; also the requested outside port, replaced by the next free one
     uint16_t port;
     uint32_t lease_s;       // 0: NET_PORT_MAP_LEASE_S
+    int64_t check_ms;       // 0: a minute
     const char *router_url; // URL of its description, copied; NULL: search the local network
     struct net_port_map_events events;
 };

@@ -153,6 +153,21 @@ bool router_map(const struct router *router, struct router_mapping *mapping, str
                      text == NULL ? "no reason" : text, result);
 }
 
+bool router_has_mapping(const struct router *router, const struct net_address *outside)
+{
+    struct net_address present;
+    struct error reason;
+    char port[8];
+    // The sizes that upnpcommands.h demands.
+    char client[16] = "", inside[6], description[80], enabled[4], lease[16];
+    snprintf(port, sizeof(port), "%u", (unsigned)outside->port);
+    return request_outside(router, &present, &reason) && ip_equal(&present.ip, &outside->ip) &&
+           UPNP_GetSpecificPortMappingEntry(router->control_url, router->service, port, "TCP", NULL,
+                                            client, inside, description, enabled,
+                                            lease) == UPNPCOMMAND_SUCCESS &&
+           strcmp(client, router->own_address) == 0;
+}
+
 void router_unmap(const struct router *router, uint16_t outside_port)
 {
     char outside[8];

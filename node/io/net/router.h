@@ -32,6 +32,8 @@ struct router_mapping {
 };
 // False with the reason.
 bool router_map(const struct router *router, struct router_mapping *mapping, struct error *reason);
+// True if the router still has this outside address, and forwards its TCP port to this machine.
+bool router_has_mapping(const struct router *router, const struct net_address *outside);
 void router_unmap(const struct router *router, uint16_t outside_port);
 
 #endif

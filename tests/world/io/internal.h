@@ -24,7 +24,9 @@ struct router_flow {
 };
 
 struct host_router {
-    bool is_there, keeps_ports, blocks_udp;
+    bool is_there, keeps_ports, blocks_udp, has_upnp;
+    uint16_t mapped_port; // by UPnP
+    int64_t mapped_until_ms;
     size_t forwarded_count;
     uint16_t forwarded[ROUTER_FORWARDED_MAX];
     struct router_flow flows[ROUTER_FLOWS_MAX];
@@ -41,6 +43,7 @@ struct host {
     uint16_t last_port; // of those that the system selects
     bool is_cut_from[WORLD_HOSTS_MAX];
     bool is_cut_from_all;
+    unsigned breaks; // how often its router has lost all flows
     struct host_router router;
     bool has_contacted[WORLD_HOSTS_MAX], has_contacted_unknown; // see host_contacts
     size_t lookups_count;
@@ -142,6 +145,7 @@ struct route {
     struct host *from, *to;    // to: NULL if no host has the address
     struct net_address source; // as the receiver sees it, without a port
     int64_t delay_ms;
+    unsigned breaks; // of both hosts; a further one closes the route
 };
 struct route route_to(struct host *from, const struct net_address *address);
 bool route_is_open(const struct route *route);

@@ -115,6 +115,7 @@ struct route route_to(struct host *from, const struct net_address *address)
         if (ip_equal(&the_world->hosts[i].ip, &address->ip))
             route.to = &the_world->hosts[i];
     }
+    route.breaks = from->breaks + (route.to != NULL ? route.to->breaks : 0);
     route.delay_ms = route.to == from ? 0 : WORLD_DELAY;
     *(route.to != NULL ? &from->has_contacted[route.to->number] : &from->has_contacted_unknown) =
         true;
@@ -156,8 +157,9 @@ void host_forget_contacts(struct host *host)
 bool route_is_open(const struct route *route)
 {
     const struct host *from = route->from, *to = route->to;
-    return to == from || (to != NULL && !from->is_cut_from_all && !to->is_cut_from_all &&
-                          !from->is_cut_from[to->number]);
+    return to == from ||
+           (to != NULL && !from->is_cut_from_all && !to->is_cut_from_all &&
+            !from->is_cut_from[to->number] && route->breaks == from->breaks + to->breaks);
 }
 
 // "1.2.3.4:5", "[::1]:5" or "*:5"

@@ -1,6 +1,7 @@
 // Routers before hosts: which datagrams they let in, and from which ports packets leave. tcp.c lets
-// two dials meet. A host keeps its one address, which stands for that of its router.
+// two dials meet. A host's one address stands for that of its router.
 #include <assert.h>
+#include <string.h>
 #include "tests/world/io/internal.h"
 
 #define FLOW_MS 30000 // Linux forgets an unanswered datagram after this time
@@ -21,6 +22,31 @@ void host_forward_port(struct host *host, uint16_t port)
     host->router.forwarded[host->router.forwarded_count++] = port;
 }
 
+void host_offer_upnp(struct host *host)
+{
+    host->router.has_upnp = true;
+}
+
+static void break_flows(struct host *host)
+{
+    memset(host->router.flows, 0, sizeof(host->router.flows));
+    host->breaks++;
+    connections_check_routes();
+}
+
+void host_reset_router(struct host *host)
+{
+    host->router.mapped_until_ms = 0;
+    break_flows(host);
+}
+
+void host_change_address(struct host *host)
+{
+    host->ip.bytes[1]++;
+    host->ip_text = world_text(the_world, "%u.%u.1.1", host->ip.bytes[0], host->ip.bytes[1]);
+    break_flows(host);
+}
+
 bool router_admits(const struct route *route, uint16_t port)
 {
     const struct host_router *router = &route->to->router;
@@ -28,7 +54,8 @@ bool router_admits(const struct route *route, uint16_t port)
         if (router->forwarded[i] == port)
             return true;
     }
-    return !router->is_there || route->to == route->from;
+    return !router->is_there || route->to == route->from ||
+           (router->mapped_port == port && router->mapped_until_ms > the_world->elapsed_ms);
 }
 
 uint16_t router_source_port(const struct route *route, uint16_t port)

@@ -577,14 +577,90 @@ static void siege_of_the_fixed_key_hides_no_node_with_the_same_block(void **stat
                 node->stored[i].endpoint = public_endpoint(999);
         }
         for (size_t i = 0; i < 100; i++)
-            model_node_store(
-                node, &(struct model_announcement){fixed, public_endpoint(1000 + i), MONO_NEVER});
+            model_node_store(node, &(struct model_announcement){
+                                       fixed, public_endpoint(1000 + i), {MODEL_KEEP_MS}});
     }
     rig.own = endpoint_at("40.0.0.1", 8400);
     restart(&rig);
     run_until(&rig, 0);
     assert_int_equal(rig.knocks, 32);
     assert_int_equal(rig.sought_knocks, 1);
+    end(&rig);
+}
+
+static void set_ties(struct rig *rig, size_t ties)
+{
+    rig->standing.ties = ties;
+    stand(rig, true, false);
+}
+
+static void lost_tie_brings_rounds_until_it_is_back_or_for_twelve_minutes(void **state)
+{
+    (void)state;
+    struct rig rig;
+    begin(&rig, MAINLINE_PUBLIC);
+    set_ties(&rig, 2);
+    run_until(&rig, HOUR);
+    set_ties(&rig, 1);
+    assert_round_at(&rig, HOUR);
+    assert_round_at(&rig, HOUR + 90 * SECOND);
+    set_ties(&rig, 2);
+    assert_round_at(&rig, HOUR + 90 * SECOND + 15 * MINUTE);
+    run_until(&rig, 2 * HOUR);
+    set_ties(&rig, 0);
+    for (int64_t i = 0; i <= 8; i++)
+        assert_round_at(&rig, 2 * HOUR + i * 90 * SECOND);
+    assert_round_at(&rig, 2 * HOUR + 27 * MINUTE);
+    end(&rig);
+}
+
+static void new_address_is_announced_at_once(void **state)
+{
+    (void)state;
+    struct rig rig;
+    begin(&rig, MAINLINE_PUBLIC);
+    run_until(&rig, 10 * MINUTE);
+    rig.standing.own = rig.own; // it only learns this one
+    stand(&rig, true, true);
+    assert_round_at(&rig, 23 * MINUTE);
+    run_until(&rig, 25 * MINUTE);
+    rig.standing.own = rig.own = endpoint_at("40.0.0.1", 8400);
+    stand(&rig, true, true);
+    assert_round_at(&rig, 25 * MINUTE);
+    assert_int_equal(count_announced(&rig, &blocks[1]), 16);
+    assert_round_at(&rig, 40 * MINUTE);
+    end(&rig);
+}
+
+static void line_that_returns_is_noticed_by_one_query_a_minute(void **state)
+{
+    (void)state;
+    for (int64_t lost_ms = -1; lost_ms < HOUR; lost_ms += HOUR) { // without and with saved nodes
+        struct rig rig;
+        begin(&rig, MAINLINE_PUBLIC);
+        run_until(&rig, lost_ms);
+        rig.is_offline = true;
+        run_until(&rig, 10 * HOUR + 10 * MINUTE);
+        const struct mainline_stats before = stats_of(&rig);
+        run_until(&rig, 10 * HOUR + 15 * MINUTE);
+        assert_int_equal(stats_of(&rig).queries, before.queries + 5);
+        rig.is_offline = false;
+        run_until(&rig, 10 * HOUR + 16 * MINUTE);
+        assert_int_equal(stats_of(&rig).announcements, before.announcements + HOLDERS);
+        end(&rig);
+    }
+}
+
+static void peer_that_comes_and_goes_adds_at_most_a_third_to_the_rounds(void **state)
+{
+    (void)state;
+    struct rig rig;
+    begin(&rig, MAINLINE_PUBLIC);
+    for (int64_t ms = 0; ms < 24 * HOUR; ms += MINUTE) {
+        set_ties(&rig, (size_t)(ms / MINUTE % 2));
+        run_until(&rig, ms + MINUTE);
+    }
+    assert_in_range(stats_of(&rig).rounds, 101, 100 + 32);
     end(&rig);
 }
 
@@ -612,6 +688,10 @@ int main(void)
         cmocka_unit_test(search_that_goes_on_does_not_start_again),
         cmocka_unit_test(nodes_without_a_common_block_meet_under_the_fixed_key),
         cmocka_unit_test(siege_of_the_fixed_key_hides_no_node_with_the_same_block),
+        cmocka_unit_test(lost_tie_brings_rounds_until_it_is_back_or_for_twelve_minutes),
+        cmocka_unit_test(new_address_is_announced_at_once),
+        cmocka_unit_test(line_that_returns_is_noticed_by_one_query_a_minute),
+        cmocka_unit_test(peer_that_comes_and_goes_adds_at_most_a_third_to_the_rounds),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

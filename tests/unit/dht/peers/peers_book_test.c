@@ -327,6 +327,32 @@ static void other_family_is_tried_a_second_later_and_then_both_wait(void **state
     pool_close(&pool);
 }
 
+static void failures_at_a_replaced_address_do_not_delay_the_new_one(void **state)
+{
+    (void)state;
+    struct pool pool;
+    struct peers_dial dial;
+    uint32_t peer;
+    const struct endpoint moved = apart(2);
+    pool_open(&pool, NULL);
+    assert_true(hear(&pool, 1, 1, apart(1)));
+    assert_true(dial_one(&pool, &dial, &peer));
+    peers_closed(pool.peers, peer, pool.now);
+    for (unsigned i = 0; i < 5; i++) {
+        pool_wait(&pool, PEERS_RETRY_MIN_MS << i);
+        assert_true(peers_next_dial(pool.peers, pool.now, &dial));
+        if (i == 4) // while this dial is under way
+            assert_true(hear(&pool, 1, 2, moved));
+        peers_failed(pool.peers, &dial.key, pool.now);
+    }
+    assert_true(peers_next_dial(pool.peers, pool.now, &dial));
+    assert_true(endpoint_equal(&dial.endpoint, &moved));
+    peers_failed(pool.peers, &dial.key, pool.now);
+    pool_wait(&pool, PEERS_RETRY_MIN_MS);
+    assert_true(peers_next_dial(pool.peers, pool.now, &dial));
+    pool_close(&pool);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -346,6 +372,7 @@ int main(void)
         cmocka_unit_test(failed_node_is_told_again_only_when_it_answers),
         cmocka_unit_test(other_family_is_tried_after_a_failure),
         cmocka_unit_test(other_family_is_tried_a_second_later_and_then_both_wait),
+        cmocka_unit_test(failures_at_a_replaced_address_do_not_delay_the_new_one),
     };
     return sodium_init() < 0 ? 1 : cmocka_run_group_tests(tests, NULL, NULL);
 }

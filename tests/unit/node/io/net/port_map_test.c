@@ -30,10 +30,11 @@ struct home_network {
     struct fake_http *router;
     struct net_port_map *map;
     char url[64];
+    int64_t check_ms;
     // Router
     struct mapping mappings[MAPPINGS_MAX];
     size_t mappings_count;
-    unsigned added_count, removed_count;
+    unsigned added_count, removed_count, checks_count;
     unsigned taken_port;    // already mapped
     unsigned udp_error;     // for every mapping of UDP; 0: none
     bool is_only_permanent; // refuses leases
@@ -138,6 +139,20 @@ static void take_away(struct home_network *home, struct fake_http_exchange *exch
         net_loop_stop(home->loop);
 }
 
+static void look_up(struct home_network *home, struct fake_http_exchange *exchange,
+                    const char *body)
+{
+    if (home->mappings_count == 0 || home->mappings[0].outside != mapping_of(body).outside) {
+        refuse(exchange, 714);
+        return;
+    }
+    answer(
+        exchange, "GetSpecificPortMappingEntry",
+        "<NewInternalPort>8400</NewInternalPort><NewInternalClient>127.0.0.1</NewInternalClient>");
+    if (++home->checks_count == 2)
+        net_loop_stop(home->loop);
+}
+
 static void on_request(void *context, struct fake_http_exchange *exchange,
                        const struct fake_http_request *request)
 {
@@ -163,6 +178,8 @@ static void on_request(void *context, struct fake_http_exchange *exchange,
         add(home, exchange, request->body);
     else if (strstr(request->body, "DeletePortMapping") != NULL)
         take_away(home, exchange, request->body);
+    else if (strstr(request->body, "GetSpecificPortMappingEntry") != NULL)
+        look_up(home, exchange, request->body);
     else
         refuse(exchange, 401);
 }
@@ -212,6 +229,7 @@ static void begin(struct home_network *home, uint32_t lease_s)
     struct net_port_map_options options = {
         .port = 8400,
         .lease_s = lease_s,
+        .check_ms = home->check_ms,
         .router_url = home->url,
         .events = {.context = home, .mapped = on_mapped, .failed = on_failed},
     };
@@ -374,6 +392,24 @@ static void machine_without_a_route_is_not_searched(void **state)
     assert_int_equal(WEXITSTATUS(status), 0);
 }
 
+static void check_maps_again_only_after_a_new_address_or_a_restart(void **state)
+{
+    struct home_network *home = *state;
+    home->check_ms = 1;
+    begin(home, 0);
+    run_until_stopped(home);
+    run_until_stopped(home); // after two checks
+    assert_int_equal(home->added_count, 2);
+    home->outside = "203.0.113.78";
+    run_until_stopped(home);
+    assert_outside(home, "203.0.113.78:8400");
+    home->mappings_count = 0;
+    home->stop_when_added = 6;
+    run_until_stopped(home);
+    assert_int_equal(home->mappings_count, 2);
+    assert_int_equal(home->failed_count, 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -390,6 +426,8 @@ int main(void)
                                         tear_down),
         cmocka_unit_test_setup_teardown(router_that_is_not_there_is_said, set_up, tear_down),
         cmocka_unit_test_setup_teardown(nobody_waits_for_a_router_that_hangs, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(check_maps_again_only_after_a_new_address_or_a_restart,
+                                        set_up, tear_down),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
