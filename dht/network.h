@@ -275,12 +275,13 @@ enum rendezvous_state {
     RENDEZVOUS_CONNECTED,      // the node has a peer
     RENDEZVOUS_LOOKING,        // the first look-ups or the first knocks are under way
     RENDEZVOUS_NO_DHT,         // no DHT node answered the latest look-ups
-    RENDEZVOUS_NONE_FOUND,     // no other node is announced
-    RENDEZVOUS_NONE_REACHABLE, // addresses were found, but no connection came of them
+    RENDEZVOUS_NONE_FOUND,     // no node answers; the DHT may still name addresses, also false ones
+    RENDEZVOUS_NONE_REACHABLE, // nodes answer knocks, but no connection comes of it
 };
 struct rendezvous_view {
     enum rendezvous_state state;
     bool is_searching; // it has reachable outbound peers in fewer than three networks
+    bool has_address;  // of IPv4, in its record
     struct mainline_stats stats;
 };
 void network_rendezvous(const struct network *network, struct rendezvous_view *view);

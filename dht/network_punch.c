@@ -48,6 +48,7 @@ void network_knock_answered(void *context, const struct endpoint *knocked,
                            .begins =
                                memcmp(own->bytes, record->dht_key.bytes, sizeof own->bytes) < 0,
                            .until = mono_after(now.mono, PUNCH_MS)};
+    network_rendezvous_answered(network, now);
     // A node cannot learn its new address while it has no peer, so its record may name the old one.
     if (is_seed ? (record->flags & (RECORD_HAS_IPV4 | RECORD_HAS_IPV6)) != 0
                 : ip_equal(&record->ipv4.address, &knocked->address) ||

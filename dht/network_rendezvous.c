@@ -3,7 +3,8 @@
 #include "dht/network_state.h"
 
 #define STANDING_MS     1000  // least time between two looks at the peers
-#define CONNECT_WAIT_MS 10000 // from the first knocks until their nodes count as not reachable
+#define CONNECT_WAIT_MS 10000 // for a knock to be answered, and then for a connection
+#define ANSWER_KEPT_MS  70000 // a node that has missed three knocks is gone
 
 static void on_send(void *context, const struct endpoint *to, const uint8_t *data, size_t size)
 {
@@ -72,6 +73,8 @@ static void update_standing(struct network *network, struct now now)
                                          .own = *own};
     if (!standing.is_reachable)
         standing.own.port = network->config.port;
+    if (network_has_peer(network))
+        network->answered_at = (struct mono_time){0};
     mainline_set_standing(network->mainline, &standing, now);
     network->standing_at = mono_after(now.mono, STANDING_MS);
 }
@@ -92,6 +95,20 @@ struct mono_time network_rendezvous_deadline(const struct network *network)
     return network->mainline == NULL ? MONO_NEVER : mainline_next_deadline(network->mainline);
 }
 
+static bool is_answered(const struct network *network, struct now now)
+{
+    return network->answered_at.ms != 0 &&
+           !mono_is_due(mono_after(network->answered_at, ANSWER_KEPT_MS), now);
+}
+
+void network_rendezvous_answered(struct network *network, struct now now)
+{
+    if (!is_answered(network, now))
+        network->answered_since = now.mono;
+    network->answered_at = now.mono;
+}
+
+// Any DHT node can invent addresses, so only an answer to a knock shows that a node exists.
 static enum rendezvous_state state_of(const struct network *network,
                                       const struct mainline_stats *stats)
 {
@@ -101,11 +118,14 @@ static enum rendezvous_state state_of(const struct network *network,
         return RENDEZVOUS_LOOKING;
     if (stats->nodes_answered == 0)
         return RENDEZVOUS_NO_DHT;
-    if (stats->addresses_found == 0)
-        return RENDEZVOUS_NONE_FOUND;
-    return mono_is_due(mono_after(stats->found_since, CONNECT_WAIT_MS), network->now)
-               ? RENDEZVOUS_NONE_REACHABLE
-               : RENDEZVOUS_LOOKING;
+    if (is_answered(network, network->now))
+        return network->answered_at.ms - network->answered_since.ms >= CONNECT_WAIT_MS
+                   ? RENDEZVOUS_NONE_REACHABLE
+                   : RENDEZVOUS_LOOKING;
+    bool awaits_answers =
+        stats->rounds == 1 && stats->addresses_found > 0 &&
+        !mono_is_due(mono_after(stats->found_since, CONNECT_WAIT_MS), network->now);
+    return awaits_answers ? RENDEZVOUS_LOOKING : RENDEZVOUS_NONE_FOUND;
 }
 
 void network_rendezvous(const struct network *network, struct rendezvous_view *view)
@@ -115,5 +135,6 @@ void network_rendezvous(const struct network *network, struct rendezvous_view *v
         return;
     mainline_stats(network->mainline, &view->stats);
     view->state = state_of(network, &view->stats);
+    view->has_address = network->addresses[0].current.address.family != IP_NONE;
     view->is_searching = count_found(network) < VOTERS_MIN;
 }

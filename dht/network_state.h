@@ -299,6 +299,8 @@ struct network {
     struct mono_time knock_at;    // next look at the doors of the seeds
     struct mono_time request_at;  // earliest next request for records
     struct mono_time standing_at; // from then on, a tick updates the standing for rendezvous
+    // Without a peer: the latest answer to a knock, and the first of its series. Zero: none.
+    struct mono_time answered_at, answered_since;
     struct switch_votes switch_votes;
     struct discovery discovery;
     struct address_check check;
@@ -484,6 +486,8 @@ struct mono_time network_punch_deadline(const struct network *network);
 // network_rendezvous.c.
 void network_make_rendezvous(struct network *network);
 void network_knock_returned(void *context, const struct endpoint *knocked);
+// A node has answered a knock.
+void network_rendezvous_answered(struct network *network, struct now now);
 void network_rendezvous_tick(struct network *network, struct now now);
 struct mono_time network_rendezvous_deadline(const struct network *network);
 

@@ -14,7 +14,14 @@ static bool has_reached(const struct view *view, enum first first)
     return firsts_has(&view->mining->firsts, first);
 }
 
-enum peer_search { SEARCH_RUNS, SEARCH_KNOCKS, SEARCH_POOL_IS_EMPTY, SEARCH_FOUND, SEARCH_FAILS };
+enum peer_search {
+    SEARCH_RUNS,
+    SEARCH_KNOCKS, // at addresses that may be false
+    SEARCH_CONNECTS,
+    SEARCH_POOL_IS_EMPTY,
+    SEARCH_FOUND,
+    SEARCH_FAILS
+};
 
 // Only a built-in pool can be empty: any other one has its founder.
 static enum peer_search search_of(const struct view *view)
@@ -29,13 +36,15 @@ static enum peer_search search_of(const struct view *view)
         return SEARCH_FAILS;
     if (!discovery.has_identity || discovery.rendezvous.state == RENDEZVOUS_LOOKING)
         return SEARCH_RUNS;
-    if (discovery.rendezvous.state == RENDEZVOUS_NONE_REACHABLE &&
-        !mono_is_due(mono_after(discovery.rendezvous.stats.found_since, MEETING_MS),
-                     view_now(view)))
-        return SEARCH_KNOCKS;
-    return view->core->is_built_in && discovery.rendezvous.state == RENDEZVOUS_NONE_FOUND
-               ? SEARCH_POOL_IS_EMPTY
-               : SEARCH_FAILS;
+    const struct mainline_stats *stats = &discovery.rendezvous.stats;
+    bool is_early = stats->addresses_found > 0 &&
+                    !mono_is_due(mono_after(stats->found_since, MEETING_MS), view_now(view));
+    if (discovery.rendezvous.state == RENDEZVOUS_NONE_REACHABLE && is_early)
+        return SEARCH_CONNECTS;
+    if (discovery.rendezvous.state != RENDEZVOUS_NONE_FOUND ||
+        !(view->core->is_built_in || is_early))
+        return SEARCH_FAILS;
+    return stats->addresses_found > 0 ? SEARCH_KNOCKS : SEARCH_POOL_IS_EMPTY;
 }
 
 static bool is_in_first_sync(const struct view *view)
@@ -144,8 +153,10 @@ static void describe_peers(const struct view *view, const struct view_network *n
     else if (network->is_first)
         set(step, "done", "You have started this pool", "");
     else if (search == SEARCH_KNOCKS)
-        set(step, "active", "Connecting to another node",
-            "This takes up to 15 minutes if both are behind routers.");
+        set(step, "active", "No other node has answered yet",
+            "Two nodes behind routers can need 15 minutes to meet.");
+    else if (search == SEARCH_CONNECTS)
+        set(step, "active", "Connecting to another node", "");
     else if (search == SEARCH_POOL_IS_EMPTY)
         set(step, "active", "You are first in this pool", "The next node will find yours.");
     else

@@ -96,6 +96,8 @@ const char *host_ip(const struct host *host);
 void host_add_router(struct host *host, bool keeps_ports);
 // No datagram leaves or reaches the host.
 void host_block_udp(struct host *host);
+// No other host can open a connection to the host, as with a firewall on it.
+void host_block_tcp(struct host *host, bool is_blocked);
 // The router lets everything for this port in.
 void host_forward_port(struct host *host, uint16_t port);
 // The router maps a port for a node with `upnp = 1`, unless the host is cut from all others.

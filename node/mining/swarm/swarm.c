@@ -350,6 +350,7 @@ static void on_mapped(void *context, const struct net_address *outside)
              is_public ? "" : ", but is not public: the router is behind another one");
     log_event(swarm->core->log, is_public ? LOG_INFO : LOG_WARN, "network",
               "port mapped by the router", LOG_TEXT("mapping", swarm->mapping));
+    swarm->is_behind_two_routers = !is_public;
     swarm->mapped = is_public ? endpoint : (struct endpoint){.port = 0};
     if (is_public && swarm->network != NULL)
         network_set_endpoint(swarm->network, &endpoint, net_loop_now(swarm->core->loop));
@@ -363,6 +364,7 @@ static void on_unmapped(void *context, const char *reason)
               LOG_TEXT("reason", reason),
               LOG_TEXT("what_to_do", "none needed if this machine has a public address; otherwise "
                                      "forward the port manually, or set upnp = 0"));
+    swarm->is_behind_two_routers = false;
     bool was_mapped = swarm->mapped.address.family != IP_NONE;
     swarm->mapped = (struct endpoint){.port = 0};
     if (was_mapped && swarm->network != NULL)

@@ -12,6 +12,13 @@ static const char *const public_hosts[] = {"dht.libtorrent.org:25401",
 #define PUBLIC_HOSTS_COUNT (sizeof(public_hosts) / sizeof(public_hosts[0]))
 
 #define OTHER_WAY "Or join with the invitation (\"shoal invite\") of a node of the pool."
+#define NONE_IN_PUBLIC                                                                             \
+    "No other node of this pool has answered. The node keeps searching, and nodes that start "     \
+    "later find it."
+#define NONE_IN_CLUB                                                                               \
+    "No other node of this pool has answered. The node keeps searching. Check that the other "     \
+    "nodes are findable without an open port (rendezvous = 1), and have the same pool file and, "  \
+    "in a private pool, the same secret. " OTHER_WAY
 
 bool swarm_wants_rendezvous(const struct config *config, const struct pool *pool)
 {
@@ -39,13 +46,15 @@ static void word_unreachable(struct swarm *swarm)
                  "and forward it, TCP and UDP, on the router to this machine.");
         return;
     }
+    snprintf(swarm->unanswered_advice, sizeof(swarm->unanswered_advice),
+             "%s If you know that another node runs, it may help to forward port %u, TCP and UDP, "
+             "on the router.",
+             swarm->core->is_built_in ? NONE_IN_PUBLIC : NONE_IN_CLUB, outer);
     snprintf(text, sizeof(swarm->unreachable_text), "nodes found, none reachable: forward port %u",
              outer);
     snprintf(advice, sizeof(swarm->unreachable_advice),
              "On the router, forward port %u, TCP and UDP, to port %u of this machine, and open it "
-             "in the firewall. One reachable node is enough for the whole pool. If the port is "
-             "open already, wait: the other nodes search at least every 15 minutes, or they have "
-             "stopped.",
+             "in the firewall. One reachable node is enough for the whole pool.",
              outer, inner);
 }
 
@@ -147,15 +156,29 @@ static const char *no_dht_advice(const struct swarm *swarm)
            "firewall blocks outgoing UDP or BitTorrent. " OTHER_WAY;
 }
 
-static const char *none_found_advice(const struct swarm *swarm)
+// The router or a peer has confirmed any address but that of peer-public.
+static bool could_forwarding_help(const struct swarm *swarm, const struct rendezvous_view *view)
 {
-    if (swarm->core->is_built_in)
-        return "The mainline DHT answers, but no other node of this pool is announced there. The "
-               "node keeps searching, and nodes that start later find it.";
-    return "The mainline DHT answers, but no other node of this pool is announced there. The node "
-           "keeps searching. Check that the other nodes are findable without an open port "
-           "(rendezvous = 1), and have the same pool "
-           "file and, in a private pool, the same secret. " OTHER_WAY;
+    return !swarm->is_behind_two_routers &&
+           (!view->has_address || swarm->public_ipv4.address.family != IP_NONE);
+}
+
+// A router that changes ports also keeps the knocks of a true node from being answered.
+static const char *none_found_advice(const struct swarm *swarm, const struct rendezvous_view *view)
+{
+    if (view->stats.addresses_found > 0 && swarm->listen_port != 0 &&
+        could_forwarding_help(swarm, view))
+        return swarm->unanswered_advice;
+    return swarm->core->is_built_in ? NONE_IN_PUBLIC : NONE_IN_CLUB;
+}
+
+static const char *forwarded_advice(const struct swarm *swarm)
+{
+    if (swarm->is_behind_two_routers)
+        return "The router is behind another one, perhaps that of the internet provider. Unless "
+               "you control both, another member of the pool has to open the peer port.";
+    return "The router needs no change. Check that the firewall of this machine lets TCP "
+           "connections to the peer port in.";
 }
 
 struct swarm_problem swarm_rendezvous_problem(const struct swarm *swarm, bool stops_work)
@@ -175,8 +198,11 @@ struct swarm_problem swarm_rendezvous_problem(const struct swarm *swarm, bool st
         if (swarm_is_first(swarm))
             break;
         return (struct swarm_problem){
-            .text = text, .advice = none_found_advice(swarm), .stops_work = stops_work};
+            .text = text, .advice = none_found_advice(swarm, &view), .stops_work = stops_work};
     case RENDEZVOUS_NONE_REACHABLE:
+        if (!could_forwarding_help(swarm, &view))
+            return (struct swarm_problem){
+                .text = text, .advice = forwarded_advice(swarm), .stops_work = stops_work};
         return (struct swarm_problem){.text = swarm->unreachable_text,
                                       .advice = swarm->unreachable_advice,
                                       .stops_work = stops_work};

@@ -128,7 +128,8 @@ struct swarm {
     // Public addresses
     struct endpoint public_ipv4, public_ipv6; // as configured
     struct net_port_map *port_map;
-    struct endpoint mapped; // by the router; no family: not mapped
+    struct endpoint mapped;     // by the router; no family: not mapped
+    bool is_behind_two_routers; // the mapped address is not public
     char mapping[200];
     // Seeds
     struct swarm_seed seeds[CONFIG_LIST_MAX];
@@ -147,7 +148,7 @@ struct swarm {
     bool has_rendezvous;
     struct swarm_bootstrap bootstrap[CONFIG_LIST_MAX];
     size_t bootstrap_count;
-    char unreachable_text[64], unreachable_advice[320];
+    char unreachable_text[64], unreachable_advice[320], unanswered_advice[512];
     // The share-chain
     bool proves_work; // peer-proof at the start
     uint8_t work_salt[RECORD_SALT_SIZE];

@@ -71,6 +71,12 @@ void mainline_dht_add(struct mainline_dht *dht, const char *name, uint16_t port)
     mainline_model_aim(&dht->model, NULL, 0);
 }
 
+void mainline_dht_invent_peers(struct mainline_dht *dht, size_t count)
+{
+    for (size_t i = 0; i < count; i++)
+        dht->hosts[MAINLINE_DHT_NODES - 1 - i].node->role = MODEL_FORGER;
+}
+
 uint64_t mainline_dht_received(const struct mainline_dht *dht, const char *name)
 {
     uint64_t count = 0;

@@ -24,7 +24,7 @@ struct router_flow {
 };
 
 struct host_router {
-    bool is_there, keeps_ports, blocks_udp, has_upnp;
+    bool is_there, keeps_ports, blocks_udp, blocks_tcp, has_upnp;
     uint16_t mapped_port; // by UPnP
     int64_t mapped_until_ms;
     size_t forwarded_count;

@@ -16,6 +16,11 @@ void host_block_udp(struct host *host)
     host->router.blocks_udp = true;
 }
 
+void host_block_tcp(struct host *host, bool is_blocked)
+{
+    host->router.blocks_tcp = is_blocked;
+}
+
 void host_forward_port(struct host *host, uint16_t port)
 {
     assert(host->router.forwarded_count < ROUTER_FORWARDED_MAX);

@@ -305,7 +305,7 @@ static void dial(struct net_connection *connection)
     struct route route = route_to(connection->loop->host, &connection->peer);
     route.source.port = connection->own_port;
     struct net_connection *arrived = find_opposite(connection, &route);
-    if (!route_is_open(&route) ||
+    if (!route_is_open(&route) || (route.to != route.from && route.to->router.blocks_tcp) ||
         (arrived == NULL && !router_admits(&route, connection->peer.port))) {
         wait_for_route(connection, DIAL_AGAIN_MS);
         return;

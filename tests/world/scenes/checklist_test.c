@@ -214,7 +214,7 @@ WORLD_TEST(friend_behind_a_router_waits_calmly_until_a_meeting_is_overdue)
         shoal_start(friend);
         world_advance(world, 10 * MINUTE);
         assert_string_equal(alerts(friend), "");
-        assert_contains(steps(friend), "peers:Connecting to another node");
+        assert_contains(steps(friend), "peers:No other node has answered");
         world_advance(world, 8 * MINUTE);
         assert_string_equal(alerts(friend), can_meet ? "" : "network:warning ");
         assert_int_equal(truth_at(shoal_ask(friend, "status"), "stratum.is_paused"), !can_meet);

@@ -89,21 +89,49 @@ WORLD_TEST(status_names_the_port_if_no_found_node_is_reachable)
     mainline_dht_new(world);
     struct shoal *ann = stranger(&scene, "ann"), *ben = stranger(&scene, "ben");
     struct shoal *cho = stranger(&scene, "cho");
-    world_cut(world, shoal_host(ann), shoal_host(ben));
-    world_cut(world, shoal_host(ann), shoal_host(cho));
-    world_cut(world, shoal_host(ben), shoal_host(cho));
+    struct shoal *dan = stranger(&scene, "dan"), *all[] = {ann, ben, cho, dan};
+    shoal_configure(dan, "upnp =");
+    host_offer_upnp(shoal_host(dan));
     shoal_configure(ben, "peer-listen = 0.0.0.0:8401");
     shoal_configure(cho, "peer-public = %s:9000", host_ip(shoal_host(cho)));
-    shoal_start(ann);
-    shoal_start(ben);
-    shoal_start(cho);
+    for (size_t i = 0; i < 4; i++) {
+        host_block_tcp(shoal_host(all[i]), true);
+        shoal_start(all[i]);
+    }
     await_problem(ann, "nodes found, none reachable: forward port 8400", "TCP and UDP");
     await_problem(ben, "nodes found, none reachable: forward port 8401", "to port 8401");
     await_problem(cho, "nodes found, none reachable: forward port 9000", "to port 8400");
-    assert_int_equal(figure(ann, "addresses_found"), 2);
-    assert_int_equal(figure(ann, "knocks_answered"), 0);
-    world_heal(world);
+    await_problem(dan, "nodes found, none reachable", "firewall");
+    assert_int_equal(figure(ann, "addresses_found"), 3);
+    host_block_tcp(shoal_host(ann), false);
     world_until(world, node_peers(ann) > 0, 30 * SECOND);
+}
+
+WORLD_TEST(invented_addresses_raise_no_alert_and_blame_no_mapped_port)
+{
+    for (int has_upnp = 0; has_upnp < 2; has_upnp++) {
+        struct scene scene = {.world = world,
+                              .daemon = coin_daemon_new_main(world, "daemon", MAIN_BITCOIN, 0)};
+        assert_true(pool_built_in_find("bitcoin", &scene.pool));
+        mainline_dht_invent_peers(mainline_dht_new(world), 3);
+        struct shoal *ann = stranger(&scene, "ann");
+        shoal_give_identity(ann);
+        shoal_configure(ann, "upnp =");
+        host_add_router(shoal_host(ann), true);
+        if (has_upnp)
+            host_offer_upnp(shoal_host(ann));
+        shoal_start(ann);
+        for (int minutes = 0; minutes < 25; minutes++) {
+            world_advance(world, MINUTE);
+            assert_true(has_problem(ann, "no other node found"));
+            assert_null(strstr(json_as_text(world, value_at(shoal_ask(ann, "status"), "alerts")),
+                               "\"network\""));
+        }
+        assert_true(figure(ann, "addresses_found") > 0);
+        assert_int_equal(strstr(text_at(shoal_ask(ann, "chain"), "problem"), "8400") == NULL,
+                         has_upnp);
+        world = world_begin_again(world);
+    }
 }
 
 WORLD_TEST(first_node_reports_a_blocked_dht_but_not_an_empty_pool)
