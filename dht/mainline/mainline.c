@@ -3,8 +3,10 @@
 //   search_at   a round at the start, 1, 2, 4 and 8 minutes after it, and then every 15 minutes
 //   block_at    a round soon after a new block
 //   heal.at     a round at once and then every 90 s, after it has lost a tie, got a new address,
-//               or reached the DHT again; until the ties are back, for 12 minutes at most
-//   probe.at    in place of these, one query a minute while the DHT does not answer
+//               or reached the DHT again; until the ties are back, for 6 minutes at most
+//   poll_at     a look-up of the fixed key 3 minutes after any other, while neither this node nor
+//               a peer is reachable: a newcomer cannot knock through its router
+//   probe.at    in place of these two, one query a minute while the DHT does not answer
 //   knock_at    knocks at the last results, every 20 s
 //
 // Any other node has a round at look_up_at, and perhaps one at announce_at.
@@ -29,12 +31,14 @@
 #define KNOCK_AGAIN_MS  20000 // routers close a path for UDP after 30 s or more
 #define NAMERS_MIN      2     // DHT nodes that must name an address for repeated knocks
 #define HEAL_AGAIN_MS   90000
-#define HEAL_MS         720000
+#define HEAL_MS         360000
+#define POLL_MS         180000
+#define BEFORE_MS       3600000 // until announcements under the block before have expired
 #define PROBE_MS        60000
 #define LOOKUPS_MAX     (MAINLINE_ANNOUNCED + MAINLINE_KEYS)
 
-// Peers that come and go add at most a third to the 96 rounds of a day.
-static const struct token_limit heal_rounds = {.count = 1, .per_ms = 5400000, .burst = 16};
+// Peers that come and go add at most a quarter to the 96 rounds of a day.
+static const struct token_limit heal_rounds = {.count = 1, .per_ms = 7200000, .burst = 12};
 
 struct mainline_heal {
     struct mono_time at; // MONO_NEVER: nothing is to heal
@@ -68,6 +72,7 @@ struct mainline {
     struct ip returned;       // our address, as a knock that came back has shown it
     struct hash256 blocks[2]; // the current one, and the one before
     size_t blocks_count;
+    struct mono_time before_until; // the block before is looked up until then
     struct mainline_saved saved;
     struct endpoint bootstrap[MAINLINE_BOOTSTRAP_MAX];
     size_t bootstrap_added;
@@ -79,11 +84,13 @@ struct mainline {
     struct mono_time block_since;  // first new block after the latest round
     struct mono_time look_up_at;   // next round of another node, as is the next
     struct mono_time announce_at;
+    struct mono_time poll_at;
     struct mono_time knock_at;
     struct mainline_heal heal;
     struct mainline_probe probe;
     struct mainline_result results[MAINLINE_RESULTS_MAX]; // of the latest round that knocked
     size_t results_count;
+    size_t round_results_count; // those after them are of the latest poll
     struct mainline_stats stats;
 };
 
@@ -217,11 +224,20 @@ static void knock(struct mainline *mainline, unsigned namers_min, struct now now
     for (size_t i = 0; i < mainline->results_count; i++) {
         const struct mainline_result *result = &mainline->results[i];
         if (result->namers < namers_min)
-            return;
+            continue;
         events->knock(events->context, &result->endpoint, now);
         mainline->stats.knocks++;
         mainline->knock_at = mono_after(now.mono, KNOCK_AGAIN_MS);
     }
+}
+
+// results_count if there is none.
+static size_t find_result(const struct mainline *mainline, const struct endpoint *endpoint)
+{
+    size_t i = 0;
+    while (i < mainline->results_count && !endpoint_equal(&mainline->results[i].endpoint, endpoint))
+        i++;
+    return i;
 }
 
 static bool is_offline(const struct mainline *mainline)
@@ -240,6 +256,24 @@ static void begin_healing(struct mainline *mainline, size_t ties, struct now now
     mainline->probe.at = MONO_NEVER;
 }
 
+// The results of the last round stay, as far as there is room: they may be nodes of releases that
+// lack the fixed key.
+static void add_polled(struct mainline *mainline, const struct mainline_result *polled,
+                       size_t count)
+{
+    struct mainline_result *results = mainline->results;
+    size_t *kept = &mainline->round_results_count;
+    mainline->results_count = *kept;
+    for (size_t i = 0; i < count; i++) {
+        if (find_result(mainline, &polled[i].endpoint) < mainline->results_count)
+            continue;
+        if (mainline->results_count < MAINLINE_RESULTS_MAX)
+            results[mainline->results_count++] = polled[i];
+        else if (*kept > MAINLINE_RESULTS_MAX / 2)
+            results[--*kept] = polled[i];
+    }
+}
+
 static void end_round(struct mainline *mainline, struct now now)
 {
     struct mainline_round *round = &mainline->round;
@@ -253,12 +287,17 @@ static void end_round(struct mainline *mainline, struct now now)
         if (round->announces && mainline->standing.own.port != 0)
             announce(mainline, i);
     }
-    if (round->knocks) {
+    bool is_poll = round->count == 1;
+    if (is_poll) {
+        add_polled(mainline, results, count);
+        count = mainline->results_count;
+    } else if (round->knocks) {
         memcpy(mainline->results, results, count * sizeof results[0]);
-        mainline->results_count = count;
-        knock(mainline, 1, now);
+        mainline->results_count = mainline->round_results_count = count;
     }
-    stats->rounds++;
+    if (round->knocks)
+        knock(mainline, 1, now);
+    stats->rounds += !is_poll;
     stats->nodes_answered = mainline_found_nodes(round->found);
     mainline->probe.at = stats->nodes_answered > 0 ? MONO_NEVER : mono_after(now.mono, PROBE_MS);
     stats->addresses_found = count;
@@ -339,7 +378,23 @@ static void begin_search_round(struct mainline *mainline, struct now now)
     bool heals_on = mainline->standing.ties < heal->ties && !mono_is_due(heal->until, now);
     heal->at =
         heal->at.ms != MONO_NEVER.ms && heals_on ? mono_after(now.mono, HEAL_AGAIN_MS) : MONO_NEVER;
-    begin_round(mainline, mainline->blocks_count, true, true);
+    mainline->poll_at = mono_after(now.mono, POLL_MS);
+    begin_round(mainline, mono_is_due(mainline->before_until, now) ? 1 : mainline->blocks_count,
+                true, true);
+}
+
+static void begin_poll(struct mainline *mainline, struct now now)
+{
+    mainline->poll_at = mono_after(now.mono, POLL_MS);
+    begin_round(mainline, 0, false, true);
+}
+
+// A node that has only the pool's anchor has nothing to give a newcomer, and saves this traffic.
+static struct mono_time next_poll_at(const struct mainline *mainline)
+{
+    const struct mainline_standing *standing = &mainline->standing;
+    bool polls = !standing->is_reachable && standing->ties <= 1 && mainline->blocks_count > 1;
+    return polls ? mainline->poll_at : MONO_NEVER;
 }
 
 // Asks the saved nodes and the bootstrap hosts in turn.
@@ -378,6 +433,8 @@ static void search(struct mainline *mainline, struct now now)
     bool is_regular = mono_is_due(mono_min(mainline->search_at, mainline->block_at), now);
     if (!is_regular && is_offline(mainline))
         probe(mainline, now);
+    else if (!is_regular && !mono_is_due(mainline->heal.at, now))
+        begin_poll(mainline, now);
     else if (is_regular || token_bucket_take(&mainline->heal.rounds, &heal_rounds, 1, now.mono))
         begin_search_round(mainline, now);
     else
@@ -411,7 +468,8 @@ static struct mono_time next_round_at(const struct mainline *mainline)
         return MONO_NEVER;
     if (mainline->standing.is_searching)
         return mono_min(mono_min(mainline->search_at, mainline->block_at),
-                        is_offline(mainline) ? mainline->probe.at : mainline->heal.at);
+                        is_offline(mainline) ? mainline->probe.at
+                                             : mono_min(mainline->heal.at, next_poll_at(mainline)));
     return mono_min(mainline->look_up_at, mainline->announce_at);
 }
 
@@ -424,6 +482,8 @@ void mainline_set_block(struct mainline *mainline, const struct hash256 *block,
         mainline->block_at = mono_min(mono_after(now.mono, BLOCK_SETTLE_MS),
                                       mono_after(mainline->block_since, BLOCK_WAIT_MS));
     }
+    if (mainline->blocks_count == 0 || !hash_equal(block, &mainline->blocks[0]))
+        mainline->before_until = mono_after(now.mono, BEFORE_MS);
     mainline->blocks[0] = *block;
     mainline->blocks_count = 1;
     if (before != NULL && !hash_equal(before, block))
@@ -478,12 +538,11 @@ void mainline_knock_returned(struct mainline *mainline, const struct endpoint *k
 {
     struct mainline_stats *stats = &mainline->stats;
     struct mainline_result *results = mainline->results;
-    size_t i = 0;
-    while (i < mainline->results_count && !endpoint_equal(&results[i].endpoint, knocked))
-        i++;
+    size_t i = find_result(mainline, knocked);
     if (i == mainline->results_count || knocked->port != mainline->standing.own.port)
         return;
     mainline->returned = knocked->address;
+    mainline->round_results_count -= i < mainline->round_results_count;
     memmove(&results[i], &results[i + 1], (--mainline->results_count - i) * sizeof results[0]);
     stats->addresses_found = mainline->results_count;
     if (stats->addresses_found == 0)

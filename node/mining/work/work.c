@@ -198,18 +198,15 @@ static void stop_if_stale(struct node_work *work, const char *reason)
     work->facts.no_jobs = reason;
 }
 
-// Only the header of prev tells whether the daemon disagrees. So it is also fetched if no job needs
-// it: a good one can end a disagreement, and a refused one ends the wait for a sync.
-static void fetch_header_for_verdict(struct node_work *work)
+// The header of prev is also fetched if no job needs it. Only it tells whether the daemon
+// disagrees, and a node that waits for its first peer needs it for the keys of rendezvous.
+static void fetch_daemon_header(struct node_work *work)
 {
     const struct coin_sources *sources = &work->coins[COIN_OWN].sources;
     const struct block_template *own = sources->own;
-    uint32_t fast_time = work->core->pool->chain->fast_time;
-    if (fast_time == 0 || own == NULL || own != work->block_template || work->is_fetching_headers)
+    if (own == NULL || own != work->block_template || work->is_fetching_headers)
         return;
-    bool waits_for_sync = work->plan.reason == REASON_NOT_SYNCED && own->min_time > fast_time;
-    if ((work_disagrees(work) || waits_for_sync) &&
-        header_chain_find(sharechain_headers(work->core->sharechain), &own->prev) == NULL &&
+    if (header_chain_find(sharechain_headers(work->core->sharechain), &own->prev) == NULL &&
         !hash_equal(&own->prev, &sources->agreement.refused_tip))
         work_fetch_headers(work, &own->prev);
 }
@@ -451,7 +448,7 @@ void work_make(struct node_work *work)
     look_at_node(work);
     struct node_workbase *base = try_plan(work);
     work->plan = plan_choose(&work->facts);
-    fetch_header_for_verdict(work);
+    fetch_daemon_header(work);
     log_plan(work);
     feeds_follow(work->feeds, &work->plan);
     // A template expires only after it has been of doubtful use for this long.

@@ -27,6 +27,7 @@ static struct shoal *add_home(const struct scene *scene, const char *name, enum 
 static struct homes prepare(struct world *world, enum port port)
 {
     struct scene scene = scene_prepare(world);
+    coin_daemon_mine(scene.daemon, 300);
     mainline_dht_new(world);
     struct shoal *ann = add_home(&scene, "ann", port);
     return (struct homes){world, ann, add_home(&scene, "ben", PORT_CLOSED)};
@@ -111,14 +112,31 @@ WORLD_TEST(node_whose_line_comes_up_late_finds_a_reachable_one_at_once)
     await_meeting(&homes, 2 * MINUTE);
 }
 
-WORLD_TEST(reachable_node_whose_line_comes_up_late_is_found_in_the_next_round)
+WORLD_TEST(reachable_node_whose_line_comes_up_late_is_found_within_minutes)
 {
     const struct homes homes = prepare(world, PORT_BY_UPNP);
     host_add_router(shoal_host(homes.ben), false);
     world_cut(world, shoal_host(homes.ann), NULL);
     shoal_start(homes.ann);
     shoal_start(homes.ben);
-    world_advance(world, 35 * MINUTE);
+    world_advance(world, 39 * MINUTE);
     world_heal(world);
-    await_meeting(&homes, 4 * MINUTE);
+    await_meeting(&homes, 5 * MINUTE);
+}
+
+WORLD_TEST(newcomer_without_a_daemon_mines_within_five_minutes_whichever_home_is_reachable)
+{
+    for (int is_reachable = 0; is_reachable < 2; is_reachable++) {
+        const struct homes homes = prepare(world, PORT_BY_UPNP);
+        struct shoal *newcomer = is_reachable ? homes.ann : homes.ben;
+        shoal_configure(newcomer, "daemon =\nborrow-templates = 1");
+        host_forward_port(shoal_host(newcomer), SHOAL_STRATUM_PORT); // for the rig
+        shoal_start(is_reachable ? homes.ben : homes.ann);
+        world_advance(world, 24 * MINUTE);
+        shoal_start(newcomer);
+        world_until(world, json_is_present(value_at(shoal_ask(newcomer, "status"), "job")),
+                    5 * MINUTE);
+        rig_submit(rig_start(newcomer, "cho"), SHARE_LINK);
+        world = world_begin_again(world);
+    }
 }

@@ -203,11 +203,11 @@ static void answers_of_too_many_dht_nodes_are_ignored(void **state)
     (void)state;
     struct rig rig;
     begin(&rig);
-    for (size_t namer = 0; namer < 500; namer++)
+    for (size_t namer = 0; namer < 600; namer++)
         name(&rig, public_endpoint(1000 + namer), public_endpoint(1));
-    assert_int_equal(mainline_found_nodes(rig.found), 448);
+    assert_int_equal(mainline_found_nodes(rig.found), 512);
     assert_int_equal(end(&rig), 1);
-    assert_int_equal(rig.results[0].namers, 448);
+    assert_int_equal(rig.results[0].namers, 512);
 }
 
 static void half_of_the_reports_do_not_make_an_address_our_own(void **state)

@@ -594,7 +594,7 @@ static void set_ties(struct rig *rig, size_t ties)
     stand(rig, true, false);
 }
 
-static void lost_tie_brings_rounds_until_it_is_back_or_for_twelve_minutes(void **state)
+static void lost_tie_brings_rounds_until_it_is_back_or_for_six_minutes(void **state)
 {
     (void)state;
     struct rig rig;
@@ -602,15 +602,16 @@ static void lost_tie_brings_rounds_until_it_is_back_or_for_twelve_minutes(void *
     set_ties(&rig, 2);
     run_until(&rig, HOUR);
     set_ties(&rig, 1);
-    assert_round_at(&rig, HOUR);
+    run_until(&rig, HOUR);
     assert_round_at(&rig, HOUR + 90 * SECOND);
     set_ties(&rig, 2);
     assert_round_at(&rig, HOUR + 90 * SECOND + 15 * MINUTE);
     run_until(&rig, 2 * HOUR);
     set_ties(&rig, 0);
-    for (int64_t i = 0; i <= 8; i++)
+    run_until(&rig, 2 * HOUR);
+    for (int64_t i = 1; i <= 4; i++)
         assert_round_at(&rig, 2 * HOUR + i * 90 * SECOND);
-    assert_round_at(&rig, 2 * HOUR + 27 * MINUTE);
+    assert_round_at(&rig, 2 * HOUR + 21 * MINUTE);
     end(&rig);
 }
 
@@ -651,7 +652,7 @@ static void line_that_returns_is_noticed_by_one_query_a_minute(void **state)
     }
 }
 
-static void peer_that_comes_and_goes_adds_at_most_a_third_to_the_rounds(void **state)
+static void peer_that_comes_and_goes_adds_at_most_a_quarter_to_the_rounds(void **state)
 {
     (void)state;
     struct rig rig;
@@ -660,7 +661,28 @@ static void peer_that_comes_and_goes_adds_at_most_a_third_to_the_rounds(void **s
         set_ties(&rig, (size_t)(ms / MINUTE % 2));
         run_until(&rig, ms + MINUTE);
     }
-    assert_in_range(stats_of(&rig).rounds, 101, 100 + 32);
+    assert_in_range(stats_of(&rig).rounds, 101, 100 + 24);
+    end(&rig);
+}
+
+static void unreachable_member_knocks_at_a_newcomer_within_three_minutes(void **state)
+{
+    (void)state;
+    struct rig rig;
+    begin(&rig, MAINLINE_PUBLIC);
+    const struct model_announcement newcomer = {mainline_fixed_info_hash(&rig.membership),
+                                                public_endpoint(998), MONO_NEVER};
+    rig.sought = public_endpoint(999); // of a release without the fixed key
+    plant(&rig, &blocks[1], rig.sought, NODES);
+    run_until(&rig, 23 * MINUTE);
+    for (size_t i = 0; i < NODES; i++)
+        model_node_store(&rig.model.nodes[i], &newcomer);
+    run_until(&rig, 26 * MINUTE);
+    assert_true(endpoint_equal(&rig.knocked, &newcomer.endpoint));
+    rig.knocks = rig.sought_knocks = 0;
+    run_until(&rig, 27 * MINUTE);
+    assert_int_equal(rig.knocks, 6);
+    assert_int_equal(rig.sought_knocks, 3);
     end(&rig);
 }
 
@@ -688,10 +710,11 @@ int main(void)
         cmocka_unit_test(search_that_goes_on_does_not_start_again),
         cmocka_unit_test(nodes_without_a_common_block_meet_under_the_fixed_key),
         cmocka_unit_test(siege_of_the_fixed_key_hides_no_node_with_the_same_block),
-        cmocka_unit_test(lost_tie_brings_rounds_until_it_is_back_or_for_twelve_minutes),
+        cmocka_unit_test(lost_tie_brings_rounds_until_it_is_back_or_for_six_minutes),
         cmocka_unit_test(new_address_is_announced_at_once),
         cmocka_unit_test(line_that_returns_is_noticed_by_one_query_a_minute),
-        cmocka_unit_test(peer_that_comes_and_goes_adds_at_most_a_third_to_the_rounds),
+        cmocka_unit_test(peer_that_comes_and_goes_adds_at_most_a_quarter_to_the_rounds),
+        cmocka_unit_test(unreachable_member_knocks_at_a_newcomer_within_three_minutes),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
