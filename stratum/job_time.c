@@ -4,7 +4,7 @@
 // the most that the chips of an Avalon Nano 3S can report.
 #define ROLLED_S     40
 #define ROLLED_MAX_S 255
-// Over the present time. With rolling, it stays within the 600 s that btcpool allows.
+// Over the present time. With rolling, a new job stays within the 600 s that btcpool allows.
 #define LEAD_MAX_S 300
 // The coin allows 720 s. The rest is for the differences between clocks.
 #define FAST_AHEAD_S 600

@@ -34,6 +34,7 @@
 #include "node/base/json.h"
 #include "node/base/memory.h"
 #include "node/base/ring.h"
+#include "node/coin/pow/sha256.h"
 
 #define UPSTREAM_LINE_MAX   (4 * UPSTREAM_COINBASE_MAX + 8192) // a job with both parts as hex
 #define UPSTREAM_JOB_ID_MAX 128
@@ -107,6 +108,7 @@ struct upstream {
 
     struct upstream_job job; // id 0: none. Its coinbase is in `coinbase`
     uint8_t *coinbase;
+    struct hash256 notice; // see hash_notice
     uint64_t jobs_count;
     struct upstream_old_job jobs[UPSTREAM_JOBS]; // by id, modulo their number
 
@@ -621,6 +623,27 @@ static const char *read_job(struct upstream *upstream, const struct json_value *
     return read_coinbase(upstream, params[2], params[3], job) ? NULL : "coinbase";
 }
 
+// Covers a job as it was sent, except for its last parameter, and the terms that apply to it.
+static struct hash256 hash_notice(const struct upstream *upstream, const struct json_value *params)
+{
+    const struct upstream_extranonce *extranonce = &upstream->extranonce;
+    struct sha256 sha;
+    struct hash256 hash;
+    sha256_init(&sha);
+    for (size_t i = 0; i < NOTIFY_PARAMS - 1; i++) {
+        const char *text;
+        size_t size;
+        json_raw(params[i], &text, &size);
+        sha256_update(&sha, &size, sizeof(size));
+        sha256_update(&sha, text, size);
+    }
+    sha256_update(&sha, &upstream->difficulty, sizeof(upstream->difficulty));
+    sha256_update(&sha, &extranonce->second_size, sizeof(extranonce->second_size));
+    sha256_update(&sha, extranonce->first, extranonce->first_size);
+    sha256_final(&sha, &hash);
+    return hash;
+}
+
 static void on_notify(struct upstream *upstream, struct json_value params)
 {
     char name[UPSTREAM_JOB_ID_MAX + 1];
@@ -639,8 +662,17 @@ static void on_notify(struct upstream *upstream, struct json_value params)
     job.difficulty = upstream->difficulty > 0 ? upstream->difficulty : 1;
     for (size_t i = 0; i < UPSTREAM_JOBS && job.is_clean; i++)
         upstream->jobs[i].is_stale = true;
+    // An unchanged job would only make the miners begin again, with a time further ahead.
+    const struct hash256 notice = hash_notice(upstream, values);
+    bool is_unchanged =
+        upstream->step == STEP_WORKING && !job.is_clean && hash_equal(&notice, &upstream->notice);
+    job.id = upstream->job.id;
     upstream->job = job;
-    announce(upstream, name);
+    upstream->notice = notice;
+    if (is_unchanged)
+        upstream->job_by = mono_after(upstream->now.mono, upstream->options.job_ms);
+    else
+        announce(upstream, name);
 }
 
 // A difficulty applies from the next job on. The first one also applies to a job that came before

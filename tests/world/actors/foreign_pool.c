@@ -51,7 +51,7 @@ struct foreign_session {
     char user[USER_SIZE]; // empty before the login
     char password[USER_SIZE];
     size_t jobs_sent;
-    struct foreign_job last_job;
+    struct foreign_job last_job;        // as it is resent: with another difficulty
     struct foreign_job jobs[JOBS_KEPT]; // by number
 };
 
@@ -158,6 +158,7 @@ static void send_job(struct foreign_session *session, bool is_clean)
     session->jobs[job.number % JOBS_KEPT] = job;
     session->jobs_sent++;
     session->last_job = job;
+    session->last_job.difficulty *= 1 + 1e-9;
     write_job(session, &job, is_clean);
 }
 
