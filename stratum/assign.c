@@ -74,6 +74,8 @@ static struct job *hold_job(struct channel *channel)
     bool is_made = events->job_commitment(events->context, &request, &commitment, &own_prefix);
     struct job *job = NULL;
     if (is_made && !own_prefix.failed) {
+        if (work->feed != stratum->own)
+            commitment.surge_shift = floor_foreign_shift(channel, &commitment.grain_target);
         const struct job wanted = {.work = work,
                                    .is_early = channel->is_early,
                                    .is_complete = channel->is_standard,

@@ -1,5 +1,7 @@
 #include "stratum/floor.h"
 
+#include <math.h>
+#include "node/coin/pow/target.h"
 #include "stratum/engine.h"
 
 #define ASIC_FLOOR 512
@@ -89,6 +91,16 @@ bool floor_update(struct channel *channel)
     uint16_t before = channel->floor.difficulty;
     channel->floor.difficulty = choose(channel);
     return channel->floor.difficulty != before;
+}
+
+uint8_t floor_foreign_shift(const struct channel *channel, const struct u256 *target)
+{
+    const struct stratum *stratum = channel->session->engine;
+    bool is_asic = channel->session->kind->hardware == MINER_ASIC || mines_as_asic(channel);
+    if (!is_asic || channel->floor.difficulty == 0 || chain_has_cheap_blocks(stratum->config.chain))
+        return 0;
+    int exponent = ilogb(target_to_difficulty(target, stratum->algorithm));
+    return exponent < 0 ? (uint8_t)-exponent : 0;
 }
 
 // The margin outlasts the rounding of a stored hashrate.

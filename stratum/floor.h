@@ -21,6 +21,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 #include "node/base/time.h"
+#include "node/base/u256.h"
 
 struct channel;
 
@@ -39,6 +40,9 @@ void floor_presume(struct channel *channel);
 void floor_note_share(struct channel *channel, double reached);
 // Applies the table above. Returns true if the floor has changed.
 bool floor_update(struct channel *channel);
+// How often the target of another pool must be halved so that an ASIC on a main chain gets
+// difficulty 1. Its chips report no easier share anyway, so the pool misses none.
+uint8_t floor_foreign_shift(const struct channel *channel, const struct u256 *target);
 // The least hashrate that the miner's last shares prove, however long it has been silent since.
 double floor_hashrate(const struct channel *channel);
 

@@ -127,9 +127,9 @@ static const struct miner_kind kinds[] = {
      70e3, LATE, PROCESSOR, ROLLS_2_4_8},
     // These begin like the ASICs below. Their names and versions suggest forks of NerdMiner.
     {"NerdMiner",          MINER_PREFIX,   "Nerd Miner",    PRESUMED(0),     PRESUMED(2), 8,
-     70e3, LATE, PROCESSOR, ROLLS_2_4_8, .devices = "Nerd Miner"},
+     0, LATE, ROLLS_2_4_8, .devices = "Nerd Miner"},
     {"LuckyMiner",         MINER_PREFIX,   "LuckyMiner/V1.",PRESUMED(0),     PRESUMED(2), 8,
-     70e3, LATE, PROCESSOR, ROLLS_2_4_8, .devices = "LuckyMiner without an ASIC"},
+     0, LATE, ROLLS_2_4_8, .devices = "LuckyMiner without an ASIC"},
     // NerdMiner firmware with an ASIC.
     {"NerdNOS",            MINER_PREFIX,   "NerdNOS",       PRESUMED(255),   PRESUMED(2), 8,
      2e11, LATE, ASIC, ROLLS_2_4_8},
@@ -165,7 +165,7 @@ static const struct miner_kind kinds[] = {
     {"cpuminer",           MINER_PREFIX,   "cpuminer",      READ(0),         READ(1),     8,
      20e6, LATE, PROCESSOR},
     {"minerd",             MINER_PREFIX,   "minerd",        READ(0),         READ(1),     8,
-     20e6, LATE, ASIC, .devices = "cpuminer"},
+     20e6, LATE, PROCESSOR, .devices = "cpuminer"},
     {"ccminer",            MINER_PREFIX,   "ccminer",       PRESUMED(0),     PRESUMED(2), 8,
      1e9, LATE, PROCESSOR},
     {"MiningRigRentals",   MINER_PREFIX,   "MiningRigRentals/Test", PRESUMED(0), PRESUMED(3), 8,

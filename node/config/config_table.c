@@ -205,7 +205,8 @@ static const struct config_row rows[] = {
     {"stratum-difficulty-min", "stratum", CONFIG_NUMBER, FIELD(stratum_difficulty_min), "0",
      .min = 1e-9, .max = 1e15, .zero_means = "chosen by coin and device", .value_name = "NUMBER",
      .range = "0 or 1e-9 to 1e15",
-     .help = "Lowest difficulty assigned to a miner. A lower value does not take an ASIC below 512",
+     .help = "Lowest difficulty assigned to a miner. ASICs get at least 512, even if this value is "
+             "lower",
      .reload = CONFIG_AT_ONCE},
     {"stratum-shares-per-minute", "stratum", CONFIG_NUMBER, FIELD(stratum_shares_per_minute), "15",
      .min = 0.1, .max = 600, .value_name = "NUMBER", .range = "0.1 to 600",

@@ -14,6 +14,7 @@
 // After an outage of the node, miners return from their backup pools one by one: they have this
 // multiple of the limit.
 #define RETURN_FACTOR 3
+#define ASIC_BEST     8192 // a difficulty that an ASIC reaches within minutes
 #define NAME_CLASSES  16384
 #define TROUBLES_MAX  16
 // The state is one record. A restart forgets further workers.
@@ -238,6 +239,14 @@ static struct watched *add(struct watch_workers *watch, const struct script *pay
     return watched;
 }
 
+// After each login, an unknown device has the difficulty of an ASIC for 15 minutes
+// (stratum/floor.h).
+static bool may_await_easier_job(const struct view_worker *worker)
+{
+    return worker->is_silent && worker->book.figures.best_difficulty < ASIC_BEST &&
+           strcmp(worker->book.facts->device, "unknown") == 0;
+}
+
 // Time without work counts from the end of an outage of the node on.
 static bool is_away(const struct workers_check *look, const struct view_worker *worker)
 {
@@ -245,8 +254,9 @@ static bool is_away(const struct workers_check *look, const struct view_worker *
     int64_t away_ms = look->now.wall.ms - worker->book.since.ms;
     int64_t served_ms = look->now.mono.ms - watch->serving_since.ms;
     bool is_after_outage = away_ms >= served_ms;
-    int64_t limit_ms =
-        is_after_outage || worker->is_sent_away ? RETURN_FACTOR * look->away_ms : look->away_ms;
+    int64_t limit_ms = is_after_outage || worker->is_sent_away || may_await_easier_job(worker)
+                           ? RETURN_FACTOR * look->away_ms
+                           : look->away_ms;
     int64_t counted_ms = is_after_outage ? served_ms : away_ms;
     // The second half of the limit collects others.
     return !worker->is_mining && worker->book.since.ms >= watch->began_at.ms &&

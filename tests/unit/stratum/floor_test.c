@@ -7,7 +7,7 @@
 #include <cmocka.h>
 #include "node/coin/pow/target.h"
 #include "stratum/engine.h"
-#include "tests/unit/stratum/rig.h"
+#include "tests/unit/stratum/rig_feed.h"
 
 #define MINUTE  INT64_C(60000)
 #define ADDRESS "bc1qw508d6qejxtdg4y5r3zarvary0c5xw7kv8f3t4"
@@ -88,7 +88,7 @@ static void silence_ends_at_the_floor_of_each_kind(void **state)
         {BITAXE, ADDRESS "+md=700", 700, 700},
         {BITAXE, ADDRESS "+d=0.5", 0.5, 0.5},
         {"NerdMinerV2/V1.7.0", ADDRESS, LEAST, LEAST},
-        {"LuckyMiner/V1.8.3", ADDRESS, LEAST, LEAST},
+        {"LuckyMiner/V1.8.3", ADDRESS "+sd=0.0001", LEAST, LEAST},
         {"cpuminer/2.5.1", ADDRESS, LEAST, LEAST},
         {UNKNOWN, ADDRESS, 512, LEAST},
         {UNKNOWN, ADDRESS "+sd=64", 512, LEAST},
@@ -209,6 +209,25 @@ static void miners_of_an_earlier_release_get_their_floor(void **state)
     rig_free(rig);
 }
 
+static void other_pool_takes_no_asic_below_one(void **state)
+{
+    (void)state;
+    struct rig *rig = on_chain("bitcoin");
+    struct rig_feed pool;
+    struct rig_miner asic = log_in(rig, "bmminer/2.0.0", ADDRESS),
+                     unknown = log_in(rig, UNKNOWN, ADDRESS);
+    rig_feed_open(&pool, rig, 12);
+    rig_feed_work(&pool, 0x33, true);
+    rig_feed_assign(&asic, &pool);
+    rig_feed_assign(&unknown, &pool);
+    assert_true(after_silence(&asic, 0) == 1);
+    assert_true(after_silence(&unknown, 0) <= RIG_FEED_DIFFICULTY);
+    send_shares(&asic, 1, 64);
+    assert_int_equal(pool.shares_count, 1);
+    stratum_feed_close(rig->stratum, pool.feed, rig->now);
+    rig_free(rig);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -220,6 +239,7 @@ int main(void)
         cmocka_unit_test(slow_device_keeps_its_difficulty_in_an_upgrade_and_a_resumed_session),
         cmocka_unit_test(unknown_esp32_miner_need_not_wait),
         cmocka_unit_test(miners_of_an_earlier_release_get_their_floor),
+        cmocka_unit_test(other_pool_takes_no_asic_below_one),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -98,6 +98,9 @@ static void every_row_can_be_reached_and_fits_the_own_work(void **state)
                                     : miner_kind_find(agent, false),
                          row);
         assert_in_range(row->extranonce2_min, 1, row->extranonce2_size);
+        if (row->hashrate_typical > 0)
+            assert_int_equal(row->hardware,
+                             row->hashrate_typical > 1e10 ? MINER_ASIC : MINER_PROCESSOR);
         assert_true(!row->drops_long_jobs || row->coinbase_basis == MINER_READ);
     }
 }

@@ -2,6 +2,7 @@
 #include <math.h>
 #include "sharechain/pool/pool_built_in.h"
 #include "tests/world/actors/foreign_pool.h"
+#include "tests/world/actors/inbox.h"
 #include "tests/world/actors/scene.h"
 #include "tests/world/scale.h"
 
@@ -213,6 +214,15 @@ WORLD_TEST_V1(no_model_repeats_work_at_a_pool_that_resends_jobs, OWN_PROTOCOL)
     assert_no_repeats_in_split(world, 100);
 }
 
+WORLD_TEST_V1(rolled_time_stays_valid_at_a_pool_that_resends_a_job_for_five_minutes, OWN_PROTOCOL)
+{
+    struct hall hall = prepare_split(world, 100);
+    foreign_pool_settings(hall.other)->resends = 9;
+    add_machine(&hall, (struct machine_type){"Avalon", RIG_V1, 2e12}, "");
+    assert_no_repeats(&hall);
+    assert_int_equal(foreign_pool_counts(hall.other).rejected, 0);
+}
+
 WORLD_TEST_V1(no_model_repeats_work_with_merged_mining, OWN_PROTOCOL)
 {
     struct hall hall = prepare_pool(world, true);
@@ -284,7 +294,10 @@ WORLD_TEST_V1(unknown_slow_device_has_a_share_within_twenty_minutes, "it states 
 {
     struct hall hall = prepare_alone(world);
     struct rig *rig = add_machine(&hall, (struct machine_type){"unknown", RIG_V1, 0}, "")->rig;
+    const struct inbox *phone = inbox_new(world, "phone");
+    shoal_configure(hall.scene.node, "notify = http://phone/");
     start(&hall);
+    world_advance(world, HOUR);
     assert_true(rig_connect(rig));
     for (int64_t ms = 0; rig_stats(rig)->accepted == 0; ms += SECOND) {
         world_advance(world, SECOND);
@@ -293,4 +306,6 @@ WORLD_TEST_V1(unknown_slow_device_has_a_share_within_twenty_minutes, "it states 
         if (rig_difficulty(rig) < 0.01)
             rig_mine(rig, 50e3);
     }
+    assert_int_equal(inbox_count(phone, "worker_away"), 0);
+    world_until(world, inbox_count(phone, "worker_away") == 1, HOUR);
 }
