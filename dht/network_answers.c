@@ -15,7 +15,6 @@
 
 #define ROUND_MS 200  // minimum time between two evaluations
 #define PAUSE_MS 2000 // after a pause this long, old pings do not count
-#define LATE_MS  60   // a ping this much slower than the fastest of its connection is late
 #define BURST_MS 50   // of the rate, available at once
 #define DISK_MS  1000 // without network_disk_answered, as while a damaged header is fetched
 #define RATE_MIN (64 << 10)
@@ -39,10 +38,9 @@ static enum uplink judge(struct stream *const *witnesses, size_t all, struct now
     size_t late = 0;
     size_t quick = 0;
     for (size_t i = 0; i < all; i++) {
-        const struct transport *transport = witnesses[i]->transport;
-        bool is_late = transport_delay_ms(transport, now) > LATE_MS;
-        late += is_late;
-        quick += !is_late && !transport_awaits_pong(transport);
+        enum gossip_pong pong = gossip_pong_of(witnesses[i]->transport, now);
+        late += pong == GOSSIP_PONG_LATE;
+        quick += pong == GOSSIP_PONG_QUICK;
     }
     if (4 * quick >= all)
         return UPLINK_FREE;

@@ -44,6 +44,17 @@ static void on_block(void *context, const struct hash256 *id, const struct chain
     network->events.block_arrived(network->events.context, id, block);
 }
 
+static enum gossip_pong ping(void *context, uint32_t peer, struct now now)
+{
+    struct stream *stream = network_stream(context, peer);
+    if (stream == NULL)
+        return GOSSIP_PONG_AWAITED;
+    enum gossip_pong pong = gossip_pong_of(stream->transport, now);
+    transport_ping(stream->transport, now);
+    network_touch(stream);
+    return pong;
+}
+
 void network_make_gossip(struct network *network)
 {
     const struct gossip_config config = {.chain = network->config.chain,
@@ -51,7 +62,8 @@ void network_make_gossip(struct network *network)
                                                     .send = network_send_shared,
                                                     .fault = network_fault,
                                                     .delivered = on_delivered,
-                                                    .block_arrived = on_block},
+                                                    .block_arrived = on_block,
+                                                    .ping = ping},
                                          .seen_max = network->config.gossip_seen_max};
     network->gossip = gossip_new(&network->env, &config);
 }

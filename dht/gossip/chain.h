@@ -133,6 +133,8 @@ struct network_chain {
     // received.
     MUST_USE enum found (*awaits_block)(void *context, const struct hash256 *share_id,
                                         enum coin coin);
+    // Whether this block of the pool's own coin is the tip of our working daemon. May be NULL.
+    bool (*is_daemon_tip)(void *context, const struct hash256 *id);
     // A body without its share, charged to the source until a share uses it. is_sync: as in struct
     // share_arrival.
     void (*add_body)(void *context, uint32_t source, const uint8_t *bytes, size_t size,

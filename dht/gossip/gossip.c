@@ -11,6 +11,7 @@
 #define RESERVE     500 // tokens beyond GOSSIP_BURST, for links and blocks
 #define PEERS_USUAL 16  // typical number of connections of a node
 #define YOUNG_BURST 4   // shares treated as young in a row
+#define LATE_MS     60  // a ping this much slower than the fastest of its connection is late
 
 _Static_assert(GOSSIP_PEERS_MAX <= PEER_SET_SLOTS, "each peer has a slot");
 
@@ -149,6 +150,13 @@ void gossip_peer_round_trip(struct gossip *gossip, uint32_t number, uint32_t ms)
         return;
     peer->round_trip_ms = ms;
     peer->has_round_trip = true;
+}
+
+enum gossip_pong gossip_pong_of(const struct transport *transport, struct now now)
+{
+    if (transport_delay_ms(transport, now) > LATE_MS)
+        return GOSSIP_PONG_LATE;
+    return transport_awaits_pong(transport) ? GOSSIP_PONG_AWAITED : GOSSIP_PONG_QUICK;
 }
 
 // Shares, links and blocks of peers.

@@ -41,6 +41,10 @@
 
 struct gossip;
 
+// The latest ping of a connection, compared with its fastest one. An unanswered ping can be late.
+enum gossip_pong { GOSSIP_PONG_AWAITED, GOSSIP_PONG_QUICK, GOSSIP_PONG_LATE };
+enum gossip_pong gossip_pong_of(const struct transport *transport, struct now now);
+
 // Called from inside the functions below. Handlers may queue bytes and record events, but must not
 // close peers; the caller does that afterwards.
 struct gossip_events {
@@ -55,6 +59,9 @@ struct gossip_events {
     // it. Submit it to the daemons without further checks (docs/protocol/protocol.md, section 9).
     // On Litecoin, several different copies of one block may come.
     void (*block_arrived)(void *context, const struct hash256 *id, const struct chain_block *block);
+    // Returns the state of the peer's latest ping, and sends another if that one is answered.
+    // NULL: the up-link is never full.
+    enum gossip_pong (*ping)(void *context, uint32_t peer, struct now now);
 };
 
 struct gossip_config {

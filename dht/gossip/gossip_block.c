@@ -12,6 +12,12 @@
 #define BLOCK_LOOK_MS 10   // interval of checks whether it has
 #define BLOCK_SMALL   65536 // total size of the copies sent at once; larger blocks go one at a time
 
+#define THIN_BYTES_PER_MS 100  // a little less than an up-link of 1 Mbit/s carries
+#define FULL_WAIT_MAX_MS  8000 // for a free up-link, as other traffic may keep it full
+#define REST_FACTOR       3    // spare copies take one part in this many of a thin up-link
+#define REST_MAX_MS       30000
+#define LOCAL_MS          5 // a peer with a shorter round trip may be on our side of the router
+
 #define RELAYED_MAX   3  // copies of one block that a node relays, and so accepts from one peer
 #define SUBMITTED_MAX 16 // copies of one block; the second half only from peers that we unchoke
 
@@ -21,11 +27,17 @@ struct relayed_copy {
     struct mono_time patience;   // deadline of the connection that got it last
     size_t slow_count;           // connections that were too slow to wait for
     unsigned first_slot;         // slot of the first receiver
+    struct peer_set present;     // peers that were connected before the copy came
+    struct mono_time sent_at;    // to the last receiver; MONO_NEVER before the first
+    bool has_pinged;             // since sent_at, like the next
+    bool is_thin;                // the up-link has seemed full, BLOCK_WAIT_MS or more later
 };
 
 struct gossip_block {
     struct hash256 id;
-    bool is_final; // no other copy is needed
+    bool is_final;    // no other copy is needed
+    bool is_accepted; // it is the tip of our daemon
+    enum coin coin;
     size_t submitted_count;
     struct hash256 submitted[SUBMITTED_MAX]; // hashes of the copies, unless is_final
     size_t relayed_count;
@@ -62,6 +74,7 @@ static struct gossip_block *add_block(struct gossip *gossip, const struct hash25
     free_block(*place); // three newer blocks are being sent
     *place = memory_new(1, sizeof **place);
     (*place)->id = *id;
+    (*place)->coin = coin;
     return *place;
 }
 
@@ -84,8 +97,15 @@ static unsigned best_relay(const struct gossip *gossip)
 static void relay(struct gossip *gossip, struct gossip_block *entry,
                   const struct peer_message *message, unsigned first_slot, struct now now)
 {
-    entry->relayed[entry->relayed_count++] = (struct relayed_copy){
-        .unsent = peer_message_pack(message), .patience = MONO_NEVER, .first_slot = first_slot};
+    struct relayed_copy *copy = &entry->relayed[entry->relayed_count++];
+    *copy = (struct relayed_copy){.unsent = peer_message_pack(message),
+                                  .patience = MONO_NEVER,
+                                  .first_slot = first_slot,
+                                  .sent_at = MONO_NEVER};
+    for (unsigned i = 0; i < gossip->slots_used; i++) {
+        if (gossip->slots[i] != NULL)
+            peer_set_add(&copy->present, i);
+    }
     gossip_due(gossip, now.mono);
 }
 
@@ -183,53 +203,129 @@ void gossip_announce_block(struct gossip *gossip, const struct new_share *share,
     relay(gossip, entry, &message, best_relay(gossip), now);
 }
 
+// Pings the peers until one answers at its usual speed. A single answer is enough, so peers that
+// stall or delay their pongs cannot make an honest one wait.
+static bool probe_uplink(struct gossip *gossip, struct relayed_copy *copy, struct now now)
+{
+    const struct gossip_events *events = &gossip->events;
+    bool are_all_late = true;
+    for (unsigned i = 0; i < gossip->slots_used; i++) {
+        const struct gossip_peer *peer = gossip->slots[i];
+        if (peer == NULL || (peer->round_trip_ms < LOCAL_MS && peer_set_has(&copy->has, i)))
+            continue;
+        enum gossip_pong pong = events->ping(events->context, peer->number, now);
+        if (pong == GOSSIP_PONG_QUICK && copy->has_pinged)
+            return true;
+        are_all_late &= pong == GOSSIP_PONG_LATE;
+    }
+    copy->is_thin |= are_all_late && copy->has_pinged &&
+                     mono_is_due(mono_after(copy->sent_at, BLOCK_WAIT_MS), now);
+    copy->has_pinged = true;
+    return false;
+}
+
+// Our daemon spreads the block itself, and needs a thin up-link for that. The remaining copies
+// matter only if it is cut off, which no peer can be trusted to rule out.
+static bool is_spare(const struct gossip_block *entry, const struct relayed_copy *copy)
+{
+    return entry->is_accepted && copy->is_thin;
+}
+
 // Sends a large block to one peer after the other. All copies share one up-link, so the first peer
 // has the block soonest if it is sent alone, and forwards it while the others wait. This also keeps
 // the other connections free for shares.
-static bool may_send_block(struct relayed_copy *copy, struct now now)
+static bool may_send_block(struct gossip *gossip, const struct gossip_block *entry,
+                           struct relayed_copy *copy, struct now now)
 {
-    copy->slow_count += mono_is_due(copy->patience, now);
+    if (copy->sent_at.ms == MONO_NEVER.ms)
+        return true;
     size_t small_count = BLOCK_SMALL / copy->unsent->size;
-    return copy->unsent->references_count <= 1 + copy->slow_count + small_count;
+    if (mono_is_due(copy->patience, now)) {
+        copy->slow_count++;
+        copy->patience = MONO_NEVER;
+        // A router with a short queue delays no ping, but a second copy is slow behind it, too.
+        copy->is_thin |= small_count == 0 && copy->unsent->references_count > 2;
+    }
+    if (copy->unsent->references_count > 1 + copy->slow_count + small_count)
+        return false;
+    if (small_count > 0 || gossip->events.ping == NULL)
+        return true;
+    // The last copy may still be in the socket or the router, or be slow because of our own line.
+    int64_t waited_ms = now.mono.ms - copy->sent_at.ms;
+    int64_t thin_ms = (int64_t)copy->unsent->size / THIN_BYTES_PER_MS;
+    if (is_spare(entry, copy))
+        return waited_ms >= REST_FACTOR * thin_ms || waited_ms >= REST_MAX_MS;
+    return waited_ms >= thin_ms || waited_ms >= FULL_WAIT_MAX_MS || probe_uplink(gossip, copy, now);
 }
 
-static void send_block(struct gossip *gossip, struct relayed_copy *copy,
-                       enum peer_message_type type, struct now now)
+static void send_copy(struct gossip *gossip, const struct gossip_peer *peer,
+                      struct relayed_copy *copy, enum coin coin, struct now now)
 {
-    for (unsigned n = 0; n < gossip->slots_used; n++) {
-        unsigned i = (copy->first_slot + n) % gossip->slots_used;
+    size_t busy_count = copy->unsent->references_count - 1;
+    if (!gossip->events.send(gossip->events.context, peer->number, TRANSPORT_LANE_URGENT,
+                             coin == COIN_AUX ? PEER_AUX_BLOCK : PEER_BLOCK, copy->unsent))
+        return;
+    peer_set_add(&copy->has, peer->slot);
+    if (busy_count < copy->slow_count)
+        copy->slow_count = busy_count;
+    copy->patience = mono_after(now.mono, BLOCK_WAIT_MS);
+    copy->sent_at = now.mono;
+    copy->has_pinged = copy->is_thin = false;
+}
+
+// Returns whether peers still wait. New connections come in a second round: otherwise a peer that
+// keeps reconnecting would take every turn.
+static bool send_copies(struct gossip *gossip, const struct gossip_block *entry,
+                        struct relayed_copy *copy, struct now now)
+{
+    const unsigned slots = gossip->slots_used;
+    for (unsigned n = 0; slots > 0 && n < 2 * slots; n++) {
+        unsigned i = (copy->first_slot + n) % slots;
         const struct gossip_peer *peer = gossip->slots[i];
-        if (peer == NULL || peer_set_has(&copy->has, i))
+        bool is_first_round = n < slots;
+        if (peer == NULL || peer_set_has(&copy->has, i) ||
+            peer_set_has(&copy->present, i) != is_first_round)
             continue;
-        if (!may_send_block(copy, now)) {
-            gossip_due(gossip, mono_after(now.mono, BLOCK_LOOK_MS));
-            return;
-        }
-        if (!gossip->events.send(gossip->events.context, peer->number, TRANSPORT_LANE_URGENT, type,
-                                 copy->unsent))
-            continue;
-        peer_set_add(&copy->has, i);
-        copy->patience = mono_after(now.mono, BLOCK_WAIT_MS);
+        if (!may_send_block(gossip, entry, copy, now))
+            return true;
+        send_copy(gossip, peer, copy, entry->coin, now);
+    }
+    return false;
+}
+
+static void send_block(struct gossip *gossip, struct gossip_block *entry, struct relayed_copy *copy,
+                       struct now now)
+{
+    const struct network_chain *chain = gossip->chain;
+    bool was_spare = is_spare(entry, copy);
+    entry->is_accepted = entry->coin == COIN_OWN && chain->is_daemon_tip != NULL &&
+                         chain->is_daemon_tip(chain->context, &entry->id);
+    // Spare copies end with the next block, but become urgent again if the daemon has failed.
+    bool is_old = was_spare && !entry->is_accepted &&
+                  chain->awaits_block(chain->context, &entry->id, entry->coin) == FOUND_NO;
+    if (!is_old && send_copies(gossip, entry, copy, now)) {
+        gossip_due(gossip, mono_after(now.mono, BLOCK_LOOK_MS));
+        return;
     }
     shared_bytes_release(copy->unsent);
     copy->unsent = NULL;
 }
 
-static void send_blocks(struct gossip *gossip, enum peer_message_type type, struct now now)
+static void send_blocks(struct gossip *gossip, enum coin coin, struct now now)
 {
     for (size_t i = 0; i < GOSSIP_BLOCKS_MAX; i++) {
-        struct gossip_block *entry = gossip->blocks[peer_block_coin(type)].entries[i];
+        struct gossip_block *entry = gossip->blocks[coin].entries[i];
         for (size_t k = 0; entry != NULL && k < entry->relayed_count; k++) {
             if (entry->relayed[k].unsent != NULL)
-                send_block(gossip, &entry->relayed[k], type, now);
+                send_block(gossip, entry, &entry->relayed[k], now);
         }
     }
 }
 
 void gossip_block_flush(struct gossip *gossip, struct now now)
 {
-    send_blocks(gossip, PEER_BLOCK, now);
-    send_blocks(gossip, PEER_AUX_BLOCK, now);
+    send_blocks(gossip, COIN_OWN, now);
+    send_blocks(gossip, COIN_AUX, now);
 }
 
 static void forget_slot(struct gossip_block *entry, unsigned slot)
@@ -238,8 +334,10 @@ static void forget_slot(struct gossip_block *entry, unsigned slot)
         return;
     entry->received[slot] = 0;
     peer_set_remove(&entry->sources, slot);
-    for (size_t i = 0; i < entry->relayed_count; i++)
+    for (size_t i = 0; i < entry->relayed_count; i++) {
         peer_set_remove(&entry->relayed[i].has, slot);
+        peer_set_remove(&entry->relayed[i].present, slot);
+    }
 }
 
 void gossip_block_peer_closed(struct gossip *gossip, const struct gossip_peer *peer)

@@ -255,7 +255,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     trial.env = seeded_env(&trial.seeded);
     toy_chain_init(&trial.chain, &trial.env);
     struct gossip_config config = {.chain = &trial.chain.table,
-                                   .events = {&trial, take, blame, note_delivery, note_block},
+                                   .events = {&trial, take, blame, note_delivery, note_block, NULL},
                                    .seen_max = 1024};
     trial.gossip = gossip_new(&trial.env, &config);
     assert(trial.gossip != NULL);

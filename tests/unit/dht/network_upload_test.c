@@ -136,6 +136,30 @@ static void who_asks_rarely_is_answered_first(void **state)
     network_toynet_free(toynet);
 }
 
+// The sockets take each copy at once, so only a pong shows that the up-link is free.
+static void next_copy_of_a_large_block_waits_for_a_quick_pong(void **state)
+{
+    (void)state;
+    static const uint8_t block[545000];
+    struct network_toynet *toynet = lonely_toynet(46);
+    struct net_node *node = &toynet->nodes[0];
+    struct net_attacker *first = greeted(node);
+    struct net_attacker *second = greeted(node);
+    struct new_share share = {.id = net_mine(node, false), .size = PLAIN_SHARE_SIZE};
+    share.bytes = node->chain.shares[node->chain.count - 1].bytes;
+    network_block_found(node->network, &share, &(struct chain_block){COIN_OWN, block, sizeof block},
+                        toynet->now);
+    net_run(toynet, 3000);
+    assert_true(first->bytes_to_us > sizeof block);
+    assert_true(second->bytes_to_us < FRAME_PAYLOAD_MAX);
+    for (unsigned i = 0; i < 10; i++) {
+        net_attacker_say(second, &(struct peer_message){.type = PEER_CHOKE}); // and its PONG
+        net_run(toynet, TURN_MS);
+    }
+    assert_true(second->bytes_to_us > sizeof block);
+    network_toynet_free(toynet);
+}
+
 // A process that is about to be replaced gets no further tick.
 static void shares_wait_for_a_flush_or_the_next_tick(void **state)
 {
@@ -222,6 +246,7 @@ int main(void)
         cmocka_unit_test(peer_who_is_late_now_and_then_does_not_slow_answers),
         cmocka_unit_test(who_asks_rarely_is_answered_first),
         cmocka_unit_test(answer_leaves_as_soon_as_the_disk_answers),
+        cmocka_unit_test(next_copy_of_a_large_block_waits_for_a_quick_pong),
         cmocka_unit_test(shares_wait_for_a_flush_or_the_next_tick),
         cmocka_unit_test(proven_work_is_seen_when_the_disk_answers),
     };

@@ -1,4 +1,5 @@
-foreach(name gossip gossip_block gossip_mesh gossip_seen gossip_want peer_message serve)
+foreach(name gossip gossip_block gossip_mesh gossip_seen gossip_uplink gossip_want peer_message
+    serve)
   shoal_test(dht_${name}_test SOURCES ${name}_test.c LINKS shoal_gossip)
 endforeach()
 target_link_libraries(dht_gossip_mesh_test PRIVATE flights)

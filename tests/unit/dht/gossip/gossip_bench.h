@@ -103,7 +103,7 @@ static inline struct bench *bench_new(size_t seen_max)
     bench->env = seeded_env(&bench->seeded);
     toy_chain_init(&bench->chain, &bench->env);
     struct gossip_config config = {.chain = &bench->chain.table,
-                                   .events = {bench, take, blame, note_delivery, note_block},
+                                   .events = {bench, take, blame, note_delivery, note_block, NULL},
                                    .seen_max = seen_max};
     bench->gossip = gossip_new(&bench->env, &config);
     assert_non_null(bench->gossip);

@@ -141,9 +141,10 @@ static struct mesh *mesh_new(unsigned nodes_count, uint64_t seed)
         node->seeded.state = seed + 1000 + i;
         node->env = seeded_env(&node->seeded);
         toy_chain_init(&node->chain, &node->env);
-        struct gossip_config config = {.chain = &node->chain.table,
-                                       .events = {node, post, blame, note_delivery, note_block},
-                                       .seen_max = 1024};
+        struct gossip_config config = {
+            .chain = &node->chain.table,
+            .events = {node, post, blame, note_delivery, note_block, NULL},
+            .seen_max = 1024};
         node->gossip = gossip_new(&node->env, &config);
         assert_non_null(node->gossip);
         memset(node->arrived, -1, sizeof node->arrived);
