@@ -93,6 +93,12 @@ void chain_port_set_daemon_tip(struct chain_port *port, const struct hash256 *id
     follow_daemon(port);
 }
 
+static bool is_daemon_tip(void *context, const struct hash256 *id)
+{
+    const struct chain_port *port = context;
+    return hash_equal(id, &port->daemon_tip);
+}
+
 void chain_port_stats(const struct chain_port *port, struct chain_port_stats *stats)
 {
     struct sharechain_changes changes = sharechain_changes(port->chain);
@@ -480,6 +486,7 @@ void chain_port_table(struct chain_port *port, struct network_chain *table)
         .check_block = port_check_block,
         .admit_empty_block = port_admit_empty_block,
         .awaits_block = port_awaits_block,
+        .is_daemon_tip = is_daemon_tip,
         .loose = port_loose,
         .lacking = port_lacking,
         .link_lacking = port_link_lacking,

@@ -292,7 +292,10 @@ static void only_the_mweb_data_of_a_litecoin_block_is_unchecked(void **state)
         assert_int_equal(check(&scene) >= CHAIN_COPY_LIKELY, i >= scene.block_size - mweb_size);
         scene.block[i] ^= 1;
     }
+    const struct network_chain *table = &scene.node.table;
+    assert_false(table->is_daemon_tip(table->context, &scene.id));
     chain_port_set_daemon_tip(scene.node.port, &scene.id);
+    assert_true(table->is_daemon_tip(table->context, &scene.id));
     assert_int_equal(check(&scene), CHAIN_COPY_FINAL);
     scene.txs[1][scene.sizes[1] - 5] ^= 1; // a witness
     make_block(&scene);
