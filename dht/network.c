@@ -510,6 +510,5 @@ void network_set_endpoint(struct network *network, const struct endpoint *endpoi
 {
     begin(network, now);
     network_fix_endpoint(network, endpoint, now);
-    network_announce_record(network, now);
     settle(network, now);
 }

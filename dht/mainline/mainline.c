@@ -4,8 +4,8 @@
 //   block_at    a round soon after a new block
 //   heal.at     a round at once and then every 90 s, after it has lost a tie, got a new address,
 //               or reached the DHT again; until the ties are back, for 6 minutes at most
-//   poll_at     a look-up of the fixed key 3 minutes after any other, while neither this node nor
-//               a peer is reachable: a newcomer cannot knock through its router
+//   poll_at     a look-up of the fixed key 3 minutes after any other, while it has no peer, or
+//               neither it nor a peer is reachable: a newcomer cannot knock through its router
 //   probe.at    in place of these two, one query a minute while the DHT does not answer
 //   knock_at    knocks at the last results, every 20 s
 //
@@ -33,6 +33,7 @@
 #define HEAL_AGAIN_MS   90000
 #define HEAL_MS         360000
 #define POLL_MS         180000
+#define ANCHOR_POLLS_MS 14400000
 #define BEFORE_MS       3600000 // until announcements under the block before have expired
 #define PROBE_MS        60000
 #define LOOKUPS_MAX     (MAINLINE_ANNOUNCED + MAINLINE_KEYS)
@@ -70,6 +71,7 @@ struct mainline {
     struct mainline_id id;
     struct mainline_standing standing;
     struct ip returned;       // our address, as a knock that came back has shown it
+    struct ip seen_as;        // the same, as DHT nodes have last reported it
     struct hash256 blocks[2]; // the current one, and the one before
     size_t blocks_count;
     struct mono_time before_until; // the block before is looked up until then
@@ -216,18 +218,22 @@ static void announce(struct mainline *mainline, size_t i)
     mainline->stats.announcements += count;
 }
 
+static void knock_once(struct mainline *mainline, const struct endpoint *to, struct now now)
+{
+    const struct mainline_events *events = &mainline->config.events;
+    events->knock(events->context, to, now);
+    mainline->stats.knocks++;
+    mainline->knock_at = mono_min(mainline->knock_at, mono_after(now.mono, KNOCK_AGAIN_MS));
+}
+
 // Knocks at the results that enough DHT nodes named.
 static void knock(struct mainline *mainline, unsigned namers_min, struct now now)
 {
-    const struct mainline_events *events = &mainline->config.events;
     mainline->knock_at = MONO_NEVER;
     for (size_t i = 0; i < mainline->results_count; i++) {
         const struct mainline_result *result = &mainline->results[i];
-        if (result->namers < namers_min)
-            continue;
-        events->knock(events->context, &result->endpoint, now);
-        mainline->stats.knocks++;
-        mainline->knock_at = mono_after(now.mono, KNOCK_AGAIN_MS);
+        if (result->namers >= namers_min)
+            knock_once(mainline, &result->endpoint, now);
     }
 }
 
@@ -256,22 +262,33 @@ static void begin_healing(struct mainline *mainline, size_t ties, struct now now
     mainline->probe.at = MONO_NEVER;
 }
 
-// The results of the last round stay, as far as there is room: they may be nodes of releases that
-// lack the fixed key.
+// The results of the last round stay: they may be nodes of releases that lack the fixed key. Those
+// for which there is no room get one knock.
 static void add_polled(struct mainline *mainline, const struct mainline_result *polled,
-                       size_t count)
+                       size_t count, struct now now)
 {
-    struct mainline_result *results = mainline->results;
-    size_t *kept = &mainline->round_results_count;
-    mainline->results_count = *kept;
+    mainline->results_count = mainline->round_results_count;
     for (size_t i = 0; i < count; i++) {
         if (find_result(mainline, &polled[i].endpoint) < mainline->results_count)
             continue;
+        knock_once(mainline, &polled[i].endpoint, now);
         if (mainline->results_count < MAINLINE_RESULTS_MAX)
-            results[mainline->results_count++] = polled[i];
-        else if (*kept > MAINLINE_RESULTS_MAX / 2)
-            results[--*kept] = polled[i];
+            mainline->results[mainline->results_count++] = polled[i];
     }
+}
+
+// Without UPnP or a peer, only the DHT tells a node that its address has changed.
+static size_t count_keys_to_announce(struct mainline *mainline)
+{
+    const struct ip seen_as = mainline_found_seen_as(mainline->round.found);
+    bool is_new = seen_as.family != IP_NONE && !ip_equal(&seen_as, &mainline->seen_as);
+    if (is_new)
+        mainline->seen_as = seen_as;
+    if (mainline->standing.own.port == 0)
+        return 0;
+    if (mainline->round.announces)
+        return MAINLINE_ANNOUNCED;
+    return is_new && mainline->standing.is_searching ? 1 : 0;
 }
 
 static void end_round(struct mainline *mainline, struct now now)
@@ -283,20 +300,17 @@ static void end_round(struct mainline *mainline, struct now now)
     if (own.address.family == IP_NONE)
         own.address = mainline->returned;
     size_t count = mainline_found_rank(round->found, &own, results);
-    for (size_t i = 0; i < MAINLINE_ANNOUNCED; i++) {
-        if (round->announces && mainline->standing.own.port != 0)
-            announce(mainline, i);
-    }
+    for (size_t i = 0, keys = count_keys_to_announce(mainline); i < keys; i++)
+        announce(mainline, i);
     bool is_poll = round->count == 1;
     if (is_poll) {
-        add_polled(mainline, results, count);
+        add_polled(mainline, results, count, now);
         count = mainline->results_count;
     } else if (round->knocks) {
         memcpy(mainline->results, results, count * sizeof results[0]);
         mainline->results_count = mainline->round_results_count = count;
-    }
-    if (round->knocks)
         knock(mainline, 1, now);
+    }
     stats->rounds += !is_poll;
     stats->nodes_answered = mainline_found_nodes(round->found);
     mainline->probe.at = stats->nodes_answered > 0 ? MONO_NEVER : mono_after(now.mono, PROBE_MS);
@@ -389,12 +403,15 @@ static void begin_poll(struct mainline *mainline, struct now now)
     begin_round(mainline, 0, false, true);
 }
 
-// A node that has only the pool's anchor has nothing to give a newcomer, and saves this traffic.
+// A node that has only the pool's anchor saves no look-ups of a block before. Polling all day would
+// more than double its traffic.
 static struct mono_time next_poll_at(const struct mainline *mainline)
 {
     const struct mainline_standing *standing = &mainline->standing;
-    bool polls = !standing->is_reachable && standing->ties <= 1 && mainline->blocks_count > 1;
-    return polls ? mainline->poll_at : MONO_NEVER;
+    if (mainline->blocks_count == 1 &&
+        mainline->poll_at.ms - ANCHOR_POLLS_MS > mainline->search_since.ms)
+        return MONO_NEVER;
+    return standing->ties <= (standing->is_reachable ? 0 : 1) ? mainline->poll_at : MONO_NEVER;
 }
 
 // Asks the saved nodes and the bootstrap hosts in turn.

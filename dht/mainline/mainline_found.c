@@ -152,6 +152,15 @@ static bool is_reported(const struct mainline_found *found, const struct ip *add
     return agreeing > 1 && 2 * agreeing > reports;
 }
 
+struct ip mainline_found_seen_as(const struct mainline_found *found)
+{
+    for (size_t i = 0; i < found->namers_count; i++) {
+        if (found->seen_as[i].family != IP_NONE && is_reported(found, &found->seen_as[i]))
+            return found->seen_as[i];
+    }
+    return (struct ip){.family = IP_NONE};
+}
+
 static bool is_own(const struct mainline_found *found, const struct endpoint *own,
                    const struct endpoint *endpoint)
 {

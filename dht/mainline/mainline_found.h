@@ -27,6 +27,8 @@ void mainline_found_add(struct mainline_found *found, const struct endpoint *fro
                         const struct krpc_answer *answer);
 // Number of different DHT nodes whose answers were added.
 size_t mainline_found_nodes(const struct mainline_found *found);
+// The address that most DHT nodes report as ours; no family if there is none.
+struct ip mainline_found_seen_as(const struct mainline_found *found);
 // Chooses the results within the limits, once, and returns their number. Up to half are drawn from
 // the endpoints that DHT nodes with valid ids named; the others are those that most nodes named.
 // They are ordered by `namers`, highest first, and at random where that is equal.

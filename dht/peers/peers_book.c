@@ -295,8 +295,8 @@ static bool add(struct peers *peers, struct book_node *node)
     return true;
 }
 
-// Updates a known node. If its endpoint is unchanged, our measurements stay valid. Failures end
-// with an address at which it was reached. Others stay, or its owner could make us dial again and
+// Updates a known node. If its endpoint is unchanged, our measurements stay valid. A new address
+// resets the failures only if the old one was reached, or its owner could make us dial again and
 // again.
 static bool renew(struct peers *peers, struct book_node *known, struct book_node *node)
 {

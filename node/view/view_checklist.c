@@ -16,7 +16,8 @@ static bool has_reached(const struct view *view, enum first first)
 
 enum peer_search {
     SEARCH_RUNS,
-    SEARCH_KNOCKS, // at addresses that may be false
+    SEARCH_KNOCKS,         // at addresses that may be false
+    SEARCH_KNOCKS_IN_VAIN, // for so long that a closed port may be the cause
     SEARCH_CONNECTS,
     SEARCH_POOL_IS_EMPTY,
     SEARCH_FOUND,
@@ -44,7 +45,11 @@ static enum peer_search search_of(const struct view *view)
     if (discovery.rendezvous.state != RENDEZVOUS_NONE_FOUND ||
         !(view->core->is_built_in || is_early))
         return SEARCH_FAILS;
-    return stats->addresses_found > 0 ? SEARCH_KNOCKS : SEARCH_POOL_IS_EMPTY;
+    if (stats->addresses_found == 0)
+        return SEARCH_POOL_IS_EMPTY;
+    return !is_early && swarm_could_forwarding_help(view->mining->swarm, &discovery.rendezvous)
+               ? SEARCH_KNOCKS_IN_VAIN
+               : SEARCH_KNOCKS;
 }
 
 static bool is_in_first_sync(const struct view *view)
@@ -155,6 +160,9 @@ static void describe_peers(const struct view *view, const struct view_network *n
     else if (search == SEARCH_KNOCKS)
         set(step, "active", "No other node has answered yet",
             "Two nodes behind routers can need 15 minutes to meet.");
+    else if (search == SEARCH_KNOCKS_IN_VAIN)
+        set(step, "active", "No other node has answered yet",
+            "If you know that one runs, forward the peer port on your router.");
     else if (search == SEARCH_CONNECTS)
         set(step, "active", "Connecting to another node", "");
     else if (search == SEARCH_POOL_IS_EMPTY)

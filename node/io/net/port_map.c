@@ -59,13 +59,14 @@ static void talk_run(void *data, struct net_call *call)
     talk->is_mapped = talk->is_check;
     if (talk->is_mapped)
         return;
-    // After a restart, the router may have another URL, and this machine another address. If the
-    // search gets no answer, the last router may still work.
+    // Search first: after a restart, the router may have given this machine another address.
     struct router found;
-    if (router_find(&found, talk->router_url, &talk->reason))
+    talk->is_mapped = router_find(&found, talk->router_url, &talk->reason) &&
+                      router_map(&found, &talk->mapping, &talk->reason);
+    if (talk->is_mapped)
         talk->router = found;
-    talk->is_mapped = talk->router.control_url[0] != '\0' &&
-                      router_map(&talk->router, &talk->mapping, &talk->reason);
+    else if (talk->router.control_url[0] != '\0')
+        talk->is_mapped = router_map(&talk->router, &talk->mapping, &talk->reason);
 }
 
 static void retry_later(struct net_port_map *map)

@@ -72,6 +72,9 @@ bool router_find(struct router *router, const char *url, struct error *reason)
         if (devices != NULL)
             found = find_connected(devices, &urls, &data, own, sizeof(own));
         freeUPNPDevlist(devices);
+        // miniupnpc also gives this result for a router whose outside address is not public.
+        if (found == IGD_DISCONNECTED && UPNPIGD_IsConnected(&urls, &data))
+            found = IGD_CONNECTED;
     }
     bool is_found = found == IGD_CONNECTED &&
                     copy_text(router->control_url, sizeof(router->control_url), urls.controlURL) &&

@@ -45,6 +45,8 @@ bool swarm_wants_rendezvous(const struct config *config, const struct pool *pool
 void swarm_membership(const struct pool *pool, const char *secret, struct membership *membership);
 // A state of rendezvous, as documents name it.
 const char *swarm_rendezvous_text(enum rendezvous_state state);
+// False if the peer port is known to be forwarded, or the router is behind another one.
+bool swarm_could_forwarding_help(const struct swarm *swarm, const struct rendezvous_view *view);
 
 // Until it is open, the swarm has no peers and refuses no work.
 struct swarm *swarm_new(const struct node_core *core, struct stopwatch *stopwatch,

@@ -157,7 +157,7 @@ static const char *no_dht_advice(const struct swarm *swarm)
 }
 
 // The router or a peer has confirmed any address but that of peer-public.
-static bool could_forwarding_help(const struct swarm *swarm, const struct rendezvous_view *view)
+bool swarm_could_forwarding_help(const struct swarm *swarm, const struct rendezvous_view *view)
 {
     return !swarm->is_behind_two_routers &&
            (!view->has_address || swarm->public_ipv4.address.family != IP_NONE);
@@ -167,7 +167,7 @@ static bool could_forwarding_help(const struct swarm *swarm, const struct rendez
 static const char *none_found_advice(const struct swarm *swarm, const struct rendezvous_view *view)
 {
     if (view->stats.addresses_found > 0 && swarm->listen_port != 0 &&
-        could_forwarding_help(swarm, view))
+        swarm_could_forwarding_help(swarm, view))
         return swarm->unanswered_advice;
     return swarm->core->is_built_in ? NONE_IN_PUBLIC : NONE_IN_CLUB;
 }
@@ -200,7 +200,7 @@ struct swarm_problem swarm_rendezvous_problem(const struct swarm *swarm, bool st
         return (struct swarm_problem){
             .text = text, .advice = none_found_advice(swarm, &view), .stops_work = stops_work};
     case RENDEZVOUS_NONE_REACHABLE:
-        if (!could_forwarding_help(swarm, &view))
+        if (!swarm_could_forwarding_help(swarm, &view))
             return (struct swarm_problem){
                 .text = text, .advice = forwarded_advice(swarm), .stops_work = stops_work};
         return (struct swarm_problem){.text = swarm->unreachable_text,

@@ -200,7 +200,7 @@ static void stop_if_stale(struct node_work *work, const char *reason)
 
 // The header of prev is also fetched if no job needs it. Only it tells whether the daemon
 // disagrees, and a node that waits for its first peer needs it for the keys of rendezvous.
-static void fetch_daemon_header(struct node_work *work)
+static void fetch_daemon_header(struct node_work *work, struct now now)
 {
     const struct coin_sources *sources = &work->coins[COIN_OWN].sources;
     const struct block_template *own = sources->own;
@@ -208,7 +208,7 @@ static void fetch_daemon_header(struct node_work *work)
         return;
     if (header_chain_find(sharechain_headers(work->core->sharechain), &own->prev) == NULL &&
         !hash_equal(&own->prev, &sources->agreement.refused_tip))
-        work_fetch_headers(work, &own->prev);
+        work_fetch_now_and_then(work, &work->daemon_header, &own->prev, now);
 }
 
 static struct mint *make_mint(struct node_work *work, bool is_alone, bool wants_aux)
@@ -448,7 +448,7 @@ void work_make(struct node_work *work)
     look_at_node(work);
     struct node_workbase *base = try_plan(work);
     work->plan = plan_choose(&work->facts);
-    fetch_daemon_header(work);
+    fetch_daemon_header(work, now);
     log_plan(work);
     feeds_follow(work->feeds, &work->plan);
     // A template expires only after it has been of doubtful use for this long.

@@ -7,7 +7,7 @@
 #include "node/mining/stopwatch.h"
 #include "node/mining/work/work.h"
 
-#define LOST_HEADER_EVERY_MS 60000
+#define FETCH_AGAIN_MS 60000
 
 void work_fetch_headers(struct node_work *work, const struct hash256 *tip)
 {
@@ -19,6 +19,7 @@ void work_fetch_headers(struct node_work *work, const struct hash256 *tip)
 void work_daemons_changed(struct node_work *work)
 {
     work->is_fetching_headers = false;
+    work->daemon_header = (struct header_fetch){0};
     work->coins[COIN_OWN].sources.agreement.state = AGREEMENT_UNKNOWN;
     work_want(work);
 }
@@ -141,16 +142,21 @@ bool work_has_header(void *context, const struct hash256 *id)
     return recall_header(context, id) != FOUND_NO;
 }
 
+void work_fetch_now_and_then(struct node_work *work, struct header_fetch *last,
+                             const struct hash256 *id, struct now now)
+{
+    if (hash_equal(id, &last->id) && !mono_is_due(last->again_at, now))
+        return;
+    *last = (struct header_fetch){*id, mono_after(now.mono, FETCH_AGAIN_MS)};
+    work_fetch_headers(work, id);
+}
+
 void work_fetch_lost_header(struct node_work *work, struct now now)
 {
     struct hash256 id;
-    if (work->is_fetching_headers ||
-        !header_chain_lost(sharechain_headers(work->core->sharechain), &id) ||
-        (hash_equal(&id, &work->lost_header) && now.mono.ms < work->lost_header_due.ms))
-        return;
-    work->lost_header = id;
-    work->lost_header_due = mono_after(now.mono, LOST_HEADER_EVERY_MS);
-    work_fetch_headers(work, &id);
+    if (!work->is_fetching_headers &&
+        header_chain_lost(sharechain_headers(work->core->sharechain), &id))
+        work_fetch_now_and_then(work, &work->lost_header, &id, now);
 }
 
 void work_headers_finished(void *context, const struct hash256 *tip, enum headers_result result)

@@ -212,7 +212,7 @@ WORLD_TEST(friend_behind_a_router_waits_calmly_until_a_meeting_is_overdue)
         shoal_start(club.node);
         world_advance(world, 9 * MINUTE); // its look-ups have become rare
         shoal_start(friend);
-        world_advance(world, 10 * MINUTE);
+        world_advance(world, can_meet ? MINUTE : 10 * MINUTE);
         assert_string_equal(alerts(friend), "");
         assert_contains(steps(friend), "peers:No other node has answered");
         world_advance(world, 8 * MINUTE);

@@ -140,3 +140,39 @@ WORLD_TEST(newcomer_without_a_daemon_mines_within_five_minutes_whichever_home_is
         world = world_begin_again(world);
     }
 }
+
+WORLD_TEST(closed_node_without_a_daemon_finds_a_member_that_starts_later)
+{
+    const struct homes homes = prepare(world, PORT_BY_UPNP);
+    shoal_configure(homes.ben, "daemon =\nborrow-templates = 1");
+    shoal_start(homes.ben);
+    world_advance(world, 24 * MINUTE);
+    shoal_start(homes.ann);
+    await_meeting(&homes, 5 * MINUTE);
+}
+
+WORLD_TEST(two_homes_heal_although_both_records_have_the_old_address)
+{
+    const struct homes homes = meet(world, PORT_BY_HAND);
+    host_forward_port(shoal_host(homes.ben), SHOAL_PEER_PORT);
+    world_advance(world, 2 * HOUR);
+    assert_true(truth_at(shoal_ask(homes.ann, "dht"), "own.is_reachable"));
+    assert_true(truth_at(shoal_ask(homes.ben, "dht"), "own.is_reachable"));
+    host_change_address(shoal_host(homes.ann));
+    host_change_address(shoal_host(homes.ben));
+    await_meeting(&homes, HEALED_MS);
+}
+
+WORLD_TEST(forwarding_is_not_advised_behind_a_second_router)
+{
+    world_home_host(world, "ann");
+    const struct homes homes = prepare(world, PORT_BY_UPNP);
+    host_block_tcp(shoal_host(homes.ann), true);
+    host_block_tcp(shoal_host(homes.ben), true);
+    shoal_start(homes.ann);
+    shoal_start(homes.ben);
+    world_advance(world, 5 * MINUTE);
+    assert_string_equal(text_at(shoal_ask(homes.ann, "status"), "network.problem"),
+                        "nodes found, none reachable");
+    assert_contains(text_at(shoal_ask(homes.ben, "status"), "network.problem"), "8400");
+}

@@ -686,6 +686,50 @@ static void unreachable_member_knocks_at_a_newcomer_within_three_minutes(void **
     end(&rig);
 }
 
+static void lone_node_learns_its_new_address_from_the_dht(void **state)
+{
+    (void)state;
+    struct rig rig;
+    begin(&rig, MAINLINE_PUBLIC);
+    stand(&rig, true, true);
+    run_until(&rig, 27 * MINUTE);
+    uint64_t before = stats_of(&rig).announcements;
+    rig.own = endpoint_at("40.0.0.1", 8400);
+    for (int64_t minutes = 29; minutes < 38; minutes += 3) {
+        run_until(&rig, minutes * MINUTE);
+        assert_int_equal(stats_of(&rig).announcements, before + MAINLINE_NEAREST);
+    }
+    end(&rig);
+}
+
+static void daily_traffic_is_at_most_twice_that_without_the_fixed_key(void **state)
+{
+    (void)state;
+    static const struct {
+        bool is_searching, has_only_anchor, has_flapping_peer;
+        uint64_t released; // datagrams of 818c7855 in this model
+    } cases[] = {{true, false, false, 5669},
+                 {true, false, true, 5669},
+                 {true, true, false, 3601},
+                 {false, false, false, 3499}};
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        struct rig rig;
+        begin(&rig, MAINLINE_PUBLIC);
+        if (cases[i].has_only_anchor)
+            mainline_set_block(rig.mainline, &blocks[1], NULL, rig.now);
+        for (int64_t minute = 0; minute < 24 * 60; minute++) {
+            if (minute == 700 && !cases[i].has_only_anchor)
+                mainline_set_block(rig.mainline, &blocks[2], &blocks[1], rig.now);
+            rig.standing.ties = cases[i].has_flapping_peer && minute % 2 == 1;
+            stand(&rig, cases[i].is_searching, !cases[i].is_searching);
+            run_until(&rig, (minute + 1) * MINUTE);
+        }
+        assert_in_range(stats_of(&rig).queries + stats_of(&rig).announcements, 1,
+                        2 * cases[i].released);
+        end(&rig);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -715,6 +759,8 @@ int main(void)
         cmocka_unit_test(line_that_returns_is_noticed_by_one_query_a_minute),
         cmocka_unit_test(peer_that_comes_and_goes_adds_at_most_a_quarter_to_the_rounds),
         cmocka_unit_test(unreachable_member_knocks_at_a_newcomer_within_three_minutes),
+        cmocka_unit_test(lone_node_learns_its_new_address_from_the_dht),
+        cmocka_unit_test(daily_traffic_is_at_most_twice_that_without_the_fixed_key),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
