@@ -53,12 +53,12 @@ static uint32_t seconds_now(const struct coin_model *coin)
 }
 
 // The next header, without its nonce.
-static struct header next_header(const struct coin_model *coin, struct u256 *target)
+static struct header next_header(const struct coin_model *coin, uint32_t time, struct u256 *target)
 {
     const uint8_t *bytes = coin_model_header(coin, coin->count);
     struct header last;
     header_decode(bytes, &last);
-    struct header next = {.time = seconds_now(coin), .bits = last.bits};
+    struct header next = {.time = time, .bits = last.bits};
     header_id(bytes, &next.prev);
     if (next.time <= last.time)
         next.time = last.time + 1;
@@ -87,12 +87,12 @@ void coin_model_set_hashrate(struct coin_model *coin, double hashrate)
     coin->due_us = -1;
     if (hashrate <= 0)
         return;
-    next_header(coin, &target);
+    next_header(coin, seconds_now(coin), &target);
     coin->due_us = sim->now_us + coin_model_wait_us(&sim->random, hashrate, &target);
     sim_at(sim, coin->due_us, find_block, coin);
 }
 
-void coin_model_add_block(struct coin_model *coin)
+static void add_header(struct coin_model *coin, uint32_t time)
 {
     if (coin->count == coin->capacity) {
         coin->capacity = coin->capacity == 0 ? 1024 : 2 * coin->capacity;
@@ -101,13 +101,18 @@ void coin_model_add_block(struct coin_model *coin)
             abort();
     }
     struct u256 target;
-    struct header header = next_header(coin, &target);
+    struct header header = next_header(coin, time, &target);
     header_encode(&header, coin->headers[coin->count]);
     work_model_solve(coin->headers[coin->count], &target, NULL);
     if (++coin->count % COIN_PERIOD == 0)
         coin->period_time = header.time;
     coin->pace =
         chain_pace_at(&coin->params, coin->pace, coin_model_height(coin), median_time(coin));
+}
+
+void coin_model_add_block(struct coin_model *coin)
+{
+    add_header(coin, seconds_now(coin));
     coin_model_set_hashrate(coin, coin->hashrate);
     coin->block_found(coin->context);
 }
@@ -118,13 +123,15 @@ void coin_model_init(struct coin_model *coin, struct sim *sim, const struct chai
     *coin = (struct coin_model){.sim = sim};
     coin->params = chain->bits_rule == BITS_ASERT ? *chain : *chain_params_by_code(CHAIN_BITCOIN);
     coin->params.spacing = spacing_s;
-    coin->period_time = seconds_now(coin);
+    coin->period_time = seconds_now(coin) - COIN_HISTORY * spacing_s;
     struct header anchor = {
         .version = 1, .time = coin->period_time, .bits = coin_model_bits(hashrate * spacing_s)};
     coin->params.asert.bits = anchor.bits;
     coin->params.asert.height = COIN_ANCHOR_HEIGHT;
     coin->params.asert.time = anchor.time;
     header_encode(&anchor, coin->anchor);
+    for (uint32_t i = 1; i <= COIN_HISTORY; i++)
+        add_header(coin, anchor.time + i * spacing_s);
     coin_model_set_hashrate(coin, hashrate);
 }
 

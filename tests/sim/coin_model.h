@@ -10,7 +10,8 @@
 #include "tests/sim/sim.h"
 
 #define COIN_PERIOD        2016
-#define COIN_ANCHOR_HEIGHT (416 * COIN_PERIOD) // 1,344 levels before a halving
+#define COIN_ANCHOR_HEIGHT (415 * COIN_PERIOD)
+#define COIN_HISTORY       COIN_PERIOD // blocks before a run, which begins 1,344 before a halving
 #define COIN_MEDIAN_DEPTH  5 // times always rise, so the median time is that of this ancestor
 
 struct coin_model {
@@ -28,8 +29,9 @@ struct coin_model {
     void *context;
 };
 
-// Makes an anchor whose target fits this hashrate and spacing. A chain with ASERT keeps its rules,
-// and its schedule begins at the anchor; any other gets Bitcoin's. The caller sets block_found.
+// Makes an anchor whose target fits this hashrate and spacing, and COIN_HISTORY blocks up to now. A
+// chain with ASERT keeps its rules, and its schedule begins at the anchor; any other gets
+// Bitcoin's. The caller sets block_found.
 void coin_model_init(struct coin_model *coin, struct sim *sim, const struct chain_params *chain,
                      double hashrate, uint32_t spacing_s);
 void coin_model_clear(struct coin_model *coin);

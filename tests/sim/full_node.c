@@ -11,7 +11,6 @@
 
 #define STARTS_MS     200
 #define DAEMON_US     2000000 // all daemons have a new block within this time
-#define TOPIC_BLOCKS  144
 #define SMALL_BLOCK_S 120
 #define EASIEST_PART  10 // as in `shoal pool new`: the easiest target fits a tenth of the hashrate
 
@@ -20,15 +19,6 @@ static void *or_abort(void *memory)
     if (memory == NULL)
         abort();
     return memory;
-}
-
-void full_net_topic_blocks(const struct full_net *net, struct hash256 blocks[2])
-{
-    int64_t height = coin_model_height(&net->coin) - NETWORK_BLOCK_DEPTH;
-    for (int64_t i = 0; i < 2; i++) {
-        int64_t count = (height / TOPIC_BLOCKS - i) * TOPIC_BLOCKS - COIN_ANCHOR_HEIGHT;
-        header_id(coin_model_header(&net->coin, count < 0 ? 0 : (size_t)count), &blocks[i]);
-    }
 }
 
 struct script full_net_script(const struct full_net *net, uint32_t i)
@@ -45,7 +35,7 @@ static void follow_topic(struct full_node *node)
     struct hash256 blocks[2];
     if (node->net->swarm.bootstrap == NULL || node->swarm_node->network == NULL)
         return;
-    full_net_topic_blocks(node->net, blocks);
+    chain_port_topic_blocks(node->port, blocks);
     if (hash_equal(&blocks[0], &node->topic_block))
         return;
     node->topic_block = blocks[0];
@@ -57,7 +47,7 @@ static void follow_daemon(void *context)
     struct full_node *node = context;
     const struct coin_model *coin = &node->net->coin;
     struct hash256 id;
-    if (node->chain == NULL)
+    if (node->chain == NULL || node->lacks_daemon)
         return;
     while (node->headers_count < coin->count)
         sharechain_add_header(node->chain, coin->headers[node->headers_count++]);
@@ -82,6 +72,7 @@ static void tick_port(struct swarm_node *swarm_node, struct now now)
 {
     struct full_node *node = swarm_node->owner;
     chain_port_tick(node->port, now);
+    follow_topic(node);
 }
 
 static struct mono_time port_deadline(const struct swarm_node *swarm_node)
@@ -247,6 +238,8 @@ void full_node_open(struct full_node *node)
         node->swarm_node->is_hostile = true;
         node->twist(node, &node->table);
     }
+    if (node->lacks_daemon)
+        chain_port_set_daemon_tip(node->port, NULL);
     follow_daemon(node);
 }
 

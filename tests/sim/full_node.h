@@ -60,6 +60,7 @@ struct full_node {
     struct chain_port *port;
     struct network_chain table;
     struct miner miner;
+    bool lacks_daemon;          // it gets headers only from peers, and has no miner
     size_t headers_count;       // that its daemon has given to the chain
     struct hash256 topic_block; // that its network has
     // Makes the node hostile by changing its table; NULL: honest.
@@ -112,8 +113,6 @@ void full_net_free(struct full_net *net, const struct scenario_run *run);
 
 // Payout script i, of a kind that the pool's chain pays.
 struct script full_net_script(const struct full_net *net, uint32_t i);
-// The block of the topic keys, and the one before it.
-void full_net_topic_blocks(const struct full_net *net, struct hash256 blocks[2]);
 
 // Adds a node that is down. options may be NULL.
 struct full_node *full_net_add(struct full_net *net, const struct host_options *options);

@@ -6,16 +6,16 @@
 #include "tests/sim/chain_compare.h"
 #include "tests/sim/miner.h"
 
-#define ANCHOR_BLOCKS 30000
-#define GENESIS_DAYS  40
-#define VISITS        4 // of each size; the time to recover varies widely
-#define VISIT_MS      (2 * HOUR_MS)
-#define RECOVER_MS    (48 * HOUR_MS)
-#define ATTACHED      5 // blocks without a link before shares are detached
-#define PAUSE_BLOCKS  1100
-#define PAYS_OLD      6 // blocks
-#define NEW_SCRIPTS   1000
-#define SITE_DEVICES  5000
+#define SKIPPED_BLOCKS (30000 - COIN_HISTORY)
+#define GENESIS_DAYS   40
+#define VISITS         4 // of each size; the time to recover varies widely
+#define VISIT_MS       (2 * HOUR_MS)
+#define RECOVER_MS     (48 * HOUR_MS)
+#define ATTACHED       5 // blocks without a link before shares are detached
+#define PAUSE_BLOCKS   1100
+#define PAYS_OLD       6 // blocks
+#define NEW_SCRIPTS    1000
+#define SITE_DEVICES   5000
 
 static const struct unit ms = {"ms", 0};
 static const struct unit minutes = {"min", 1};
@@ -33,11 +33,11 @@ void scenario_genesis(const struct scenario_run *run)
 {
     const uint32_t spacing_s = chain_params_by_code(CHAIN_BITCOIN)->spacing;
     const struct full_options options = {.genesis_after_s =
-                                             ANCHOR_BLOCKS * spacing_s - GENESIS_DAYS * 86400};
+                                             SKIPPED_BLOCKS * spacing_s - GENESIS_DAYS * 86400};
     struct report *report = run->report;
     struct full_net *net = full_net_new(run, &options);
     struct link_view first;
-    full_net_skip_blocks(net, ANCHOR_BLOCKS);
+    full_net_skip_blocks(net, SKIPPED_BLOCKS);
     full_net_fill(net, run->nodes);
     sim_run_ms(net->swarm.sim, 10000);
     size_t miners = 0;

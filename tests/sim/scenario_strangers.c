@@ -1,5 +1,6 @@
 // Strangers start the node of a public pool at random times. They have no seeds, and know only the
-// bootstrap hosts of a mainline DHT with liars.
+// bootstrap hosts of a mainline DHT with liars. A quarter have no daemon, and so no header but the
+// anchor.
 //
 // A fifth of them keep their node running. The others stop it after two hours, and start it again
 // in the hour after the period. So the pool is small at first and may split, and announcements and
@@ -44,7 +45,16 @@ struct strangers {
     struct histogram to_mining_ms;
 };
 
-// The liars know the pool, and follow its keys within a minute.
+static const struct full_node *find_node_with_daemon(const struct full_net *net)
+{
+    for (size_t i = 0; i < net->count; i++) {
+        if (net->nodes[i]->port != NULL && !net->nodes[i]->lacks_daemon)
+            return net->nodes[i];
+    }
+    return NULL;
+}
+
+// The liars know the pool, and follow its keys within a minute, except for one of the old block.
 static void aim(void *context)
 {
     struct strangers *all = context;
@@ -52,14 +62,18 @@ static void aim(void *context)
     struct hash256 blocks[2];
     struct mainline_id keys[MODEL_KEYS_MAX];
     sim_at(sim, sim->now_us + 1000 * MINUTE_MS, aim, all);
-    full_net_topic_blocks(all->net, blocks);
+    const struct full_node *node = find_node_with_daemon(all->net);
+    if (node == NULL)
+        return;
+    chain_port_topic_blocks(node->port, blocks);
     if (hash_equal(&blocks[0], &all->aimed_at))
         return;
-    for (uint8_t i = 0; i < MODEL_KEYS_MAX; i++)
+    for (uint8_t i = 0; i < MODEL_KEYS_MAX - 1; i++)
         keys[i] = mainline_info_hash(&all->net->swarm.membership, &blocks[i / MAINLINE_KEYS],
                                      i % MAINLINE_KEYS);
+    keys[MODEL_KEYS_MAX - 1] = mainline_fixed_info_hash(&all->net->swarm.membership);
     mainline_model_aim(&all->dht.model, keys, MODEL_KEYS_MAX);
-    all->keys_changed += sim->now_us > 0;
+    all->keys_changed += !hash_is_zero(&all->aimed_at);
     all->aimed_at = blocks[0];
 }
 
@@ -96,7 +110,8 @@ static void start(void *context)
 {
     struct stranger *stranger = context;
     full_node_start(stranger->node);
-    miner_set_hashrate(stranger->node, FULL_HASHRATE / 10);
+    if (!stranger->node->lacks_daemon)
+        miner_set_hashrate(stranger->node, FULL_HASHRATE / 10);
     if (!can_join(stranger->all))
         return;
     stranger->all->newcomers++;
@@ -125,6 +140,7 @@ static void add_stranger(struct strangers *all, int64_t period_us)
     int64_t start_us = (int64_t)random_below(&sim->random, (uint64_t)period_us);
     *stranger = (struct stranger){all, full_net_add(all->net, &options), INT64_MAX};
     stranger->node->swarm_node->is_learning = true;
+    stranger->node->lacks_daemon = number % 4 == 3;
     sim_at(sim, start_us, start, stranger);
     if (number / 10 % 5 == 0 || start_us + VISIT_US >= period_us)
         return;

@@ -67,8 +67,8 @@ void scenario_retarget(const struct scenario_run *run)
     full_net_skip_blocks(net, 2 * COIN_PERIOD);
     coin_model_set_hashrate(&net->coin, 4.5 * hashrate);
     full_net_skip_blocks(net, COIN_PERIOD + 10);
-    double step =
-        difficulty_at(&net->coin, 3 * COIN_PERIOD) / difficulty_at(&net->coin, 2 * COIN_PERIOD);
+    double step = difficulty_at(&net->coin, COIN_HISTORY + 3 * COIN_PERIOD) /
+                  difficulty_at(&net->coin, COIN_HISTORY + 2 * COIN_PERIOD);
     report_at_least(report, "factor of the retarget", step, times, 3.99);
     report_at_most(report, "a new node mints after", join(full_net_add(net, NULL)), seconds, 300);
     // A node keeps a number of blocks, and these come too fast until the next retarget.

@@ -48,6 +48,10 @@ void chain_port_hashed(struct chain_port *port, uint64_t token, const struct has
 // NULL: the node borrows its templates, and the best header decides.
 void chain_port_set_daemon_tip(struct chain_port *port, const struct hash256 *id);
 
+// The block of the topic keys, by the headers that the node has, and the one that preceded it in
+// this role (docs/protocol/p2p.md, Records). In a short chain they are the pool's anchor.
+void chain_port_topic_blocks(const struct chain_port *port, struct hash256 blocks[2]);
+
 // The auxiliary chain has a new tip at the local daemon; bits: those that its next block needs.
 // Auxiliary blocks of other nodes are accepted on the newest CHAIN_PORT_AUX_TIPS ones.
 void chain_port_add_aux_tip(struct chain_port *port, const struct hash256 *id, uint32_t bits);

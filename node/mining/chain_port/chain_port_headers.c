@@ -8,9 +8,12 @@
 //
 // With ASERT, one late header makes all its descendants cheap: 78 days give difficulty 1. Neither
 // is accepted from peers, and nothing is remembered of them.
+#include "dht/network.h"
 #include "node/mining/chain_port/chain_port_state.h"
 #include "node/coin/pow/target.h"
 #include "sharechain/retarget.h"
+
+#define TOPIC_LEVELS 144 // topic keys change at these levels
 
 // Headers of one answer that are hashed on the event loop, with a slow hash function and a hasher.
 #define HEADERS_HASHED_MAX 32
@@ -214,4 +217,20 @@ void port_retry_headers(struct chain_port *port, struct now now)
     buffer_init(&port->late_headers, SIZE_MAX);
     (void)port_add_headers(port, SHARECHAIN_OWN, headers.data, headers.size / HEADER_SIZE, now);
     buffer_clear(&headers);
+}
+
+// It counts levels. By fast blocks, a node whose headers are five hours old would have no key in
+// common with the others.
+void chain_port_topic_blocks(const struct chain_port *port, struct hash256 blocks[2])
+{
+    const struct header_chain *headers = sharechain_headers(port->chain);
+    const struct header_node *anchor = header_chain_anchor(headers);
+    const struct header_node *best = header_chain_best(headers);
+    struct level level = level_add(header_level(best), -NETWORK_BLOCK_DEPTH);
+    if (level.number > 0)
+        level = level_add(level, -(level.number % TOPIC_LEVELS));
+    for (size_t i = 0; i < 2; i++, level = level_add(level, -TOPIC_LEVELS)) {
+        int64_t height = pace_last_height(best->pace, level);
+        blocks[i] = (height > anchor->height ? header_node_ancestor(best, height) : anchor)->id;
+    }
 }

@@ -4,7 +4,6 @@
 #include "node/mining/stopwatch.h"
 #include "node/mining/swarm/swarm_state.h"
 
-#define TOPIC_LEVELS 144 // topic keys change at these levels (docs/protocol/p2p.md, Records)
 // Interval for naming a newer share as proof of work. A proof is valid for CHAIN_PORT_WORK_LINKS
 // links.
 #define WORK_EVERY_MS 600000
@@ -115,18 +114,6 @@ void swarm_hasher_open(struct swarm *swarm)
     chain_port_set_hasher(swarm->port, &(struct chain_port_hasher){swarm->hasher, hash_for_port});
 }
 
-// The best chain's last header of this level.
-static const struct header_node *header_or_anchor(struct header_chain *headers, struct level level)
-{
-    const struct header_node *anchor = header_chain_anchor(headers);
-    const struct header_node *best = header_chain_best(headers);
-    int64_t height = pace_last_height(best->pace, level);
-    return height > anchor->height ? header_node_ancestor(best, height) : anchor;
-}
-
-// The latest header at a level divisible by TOPIC_LEVELS that is NETWORK_BLOCK_DEPTH levels deep;
-// in a short chain the pool's anchor header. By fast blocks, a node whose headers are five hours
-// old would have no key in common with the others.
 static void follow_headers(struct swarm *swarm)
 {
     struct header_chain *headers = sharechain_headers(swarm->core->sharechain);
@@ -134,15 +121,12 @@ static void follow_headers(struct swarm *swarm)
     if (best == swarm->best)
         return;
     swarm->best = best;
-    struct level level = level_add(header_level(best), -NETWORK_BLOCK_DEPTH);
-    if (level.number > 0)
-        level = level_add(level, -(level.number % TOPIC_LEVELS));
-    const struct header_node *node = header_or_anchor(headers, level);
-    if (hash_equal(&node->id, &swarm->topic_block))
+    struct hash256 blocks[2];
+    chain_port_topic_blocks(swarm->port, blocks);
+    if (hash_equal(&blocks[0], &swarm->topic_block))
         return;
-    swarm->topic_block = node->id;
-    network_set_topic_block(swarm->network, &swarm->topic_block,
-                            &header_or_anchor(headers, level_add(level, -TOPIC_LEVELS))->id);
+    swarm->topic_block = blocks[0];
+    network_set_topic_block(swarm->network, &blocks[0], &blocks[1]);
 }
 
 // Names the newest share of this node that the best chain credits.
