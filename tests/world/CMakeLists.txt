@@ -15,6 +15,7 @@ target_link_options(world INTERFACE -Wl,--wrap=store_lmdb_open
   -Wl,--wrap=swarm_new -Wl,--wrap=swarm_lend -Wl,--wrap=swarm_hand_over
   -Wl,--wrap=store_reread -Wl,--wrap=sharechain_load_newer
   -Wl,--wrap=pow_algorithm -Wl,--wrap=pow_memory_new
+  -Wl,--wrap=sha256d_80 -Wl,--wrap=pow_hash -Wl,--wrap=pow_hash_many
   -Wl,--wrap=miner_kind_find -Wl,--wrap=miner_kind_find_extended)
 add_executable(world_test main.c ${scene_sources})
 target_link_libraries(world_test PRIVATE world)

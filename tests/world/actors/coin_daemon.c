@@ -9,6 +9,7 @@
 #include "testnet/devchain/genesis.h"
 #include "testnet/devchain/http.h"
 #include "testnet/devchain/open_script.h"
+#include "tests/world/actors/coin_history.h"
 
 #define PEERS_MAX    8
 #define TRANSACTIONS 2 // in each template, so that it has fees and a merkle branch
@@ -122,12 +123,36 @@ static void end(void *context)
     free(daemon);
 }
 
+static uint32_t first_tip_time(const struct world *world)
+{
+    return (uint32_t)world_start(world) - 600;
+}
+
+static uint32_t history = HISTORY; // a process has one world at a time
+
+static void reset_history(void *context)
+{
+    (void)context;
+    history = HISTORY;
+}
+
+void coin_daemon_set_history(struct world *world, uint32_t blocks)
+{
+    history = blocks;
+    world_at_end(world, reset_history, NULL);
+}
+
+static uint32_t history_of(const struct chain_params *chain)
+{
+    return chain->code == CHAIN_LITECOIN ? HISTORY_LITECOIN : history;
+}
+
 static struct daemon_options options_for(const struct world *world, const char *chain)
 {
     const struct aux_chain *aux = aux_chain_by_name(chain);
     struct daemon_options options = {.params = chain_params_by_name(chain),
                                      .kind = BLOCK_SEGWIT,
-                                     .genesis_time = (uint32_t)world_start(world) - 600,
+                                     .genesis_time = first_tip_time(world),
                                      .spacing = 600,
                                      .transactions = TRANSACTIONS};
     if (aux != NULL) {
@@ -137,6 +162,7 @@ static struct daemon_options options_for(const struct world *world, const char *
         return options;
     }
     assert_non_null(options.params);
+    options.genesis_time -= history_of(options.params) * options.params->spacing;
     if (strcmp(chain, COIN_DAEMON_CASH) == 0) {
         options.kind = BLOCK_CASH;
         options.bits = CASH_BITS;
@@ -149,8 +175,8 @@ static struct daemon_options options_for(const struct world *world, const char *
     return options;
 }
 
-static struct coin_daemon *make(struct world *world, const char *name,
-                                const struct daemon_options *options)
+static struct coin_daemon *make_unsynced(struct world *world, const char *name,
+                                         const struct daemon_options *options)
 {
     struct error error;
     struct host *host = world_host(world, name);
@@ -163,6 +189,22 @@ static struct coin_daemon *make(struct world *world, const char *name,
     world_at_end(world, end, daemon);
     coin_daemon_start(daemon);
     return daemon;
+}
+
+static struct coin_daemon *make(struct world *world, const char *name,
+                                const struct daemon_options *options)
+{
+    struct coin_daemon *daemon = make_unsynced(world, name, options);
+    if (options->kind != BLOCK_AUX)
+        coin_history_add(daemon->core->chain, history_of(options->params), first_tip_time(world));
+    return daemon;
+}
+
+struct coin_daemon *coin_daemon_new_unsynced(struct world *world, const char *name,
+                                             const char *chain)
+{
+    const struct daemon_options options = options_for(world, chain);
+    return make_unsynced(world, name, &options);
 }
 
 struct coin_daemon *coin_daemon_new(struct world *world, const char *name, const char *chain)
@@ -219,7 +261,7 @@ static struct daemon_options options_for_main(const struct world *world, enum ma
     options.subversion = main_coins[coin].subversion;
     options.earlier_blocks = main_coins[coin].blocks;
     options.genesis_height = height > 0 ? height : (int64_t)pool->anchor_height;
-    options.genesis_time -= (uint32_t)height + coin; // so that each made-up tip has its own id
+    options.genesis_time = first_tip_time(world) - (uint32_t)height - coin; // for an id of its own
     if (height == 0 && (coin == MAIN_BITCOIN || coin == MAIN_CASH))
         options.genesis_header = pool->anchor_header;
     return options;
@@ -230,7 +272,7 @@ struct coin_daemon *coin_daemon_new_main(struct world *world, const char *name, 
 {
     struct pool pool;
     const struct daemon_options options = options_for_main(world, coin, height, &pool);
-    return make(world, name, &options);
+    return make_unsynced(world, name, &options);
 }
 
 static void free_core(void *core)
@@ -433,6 +475,14 @@ void coin_daemon_mine(struct coin_daemon *daemon, unsigned count)
         assert_true(daemon_generate(daemon->core, &mine, wall_of(daemon), &id));
     }
     relay(daemon);
+}
+
+void coin_daemon_skip(struct coin_daemon *daemon, unsigned count)
+{
+    coin_daemon_stop(daemon);
+    world_advance(daemon->world, SECOND * count * daemon->core->options.params->spacing);
+    coin_history_add(daemon->core->chain, count, (uint32_t)wall_seconds(wall_of(daemon)));
+    coin_daemon_start(daemon);
 }
 
 void coin_daemon_activate(struct coin_daemon *daemon)

@@ -11,6 +11,14 @@
 
 #define COIN_DAEMON_PORT 8332
 
+// The height of a new daemon. A pool's anchor is block 0, so each node has to fetch these headers.
+#define HISTORY 2100
+// The same on Litecoin's main chain, whose first retarget would end the cheap blocks.
+#define HISTORY_LITECOIN 1500
+// Regtest halves its subsidy every 150 blocks. After these, an eighth is left, which still pays
+// many miners. No key of a synced node comes from the anchor any more.
+#define HISTORY_SHORT 450
+
 // Blocks are cheap, and still harder than the links of coin_daemon_pool.
 #define COIN_DAEMON_SHA256D_BITS 0x1f03ffffu // 16384 hashes
 #define COIN_DAEMON_SCRYPT_BITS  0x2000ffffu // 256
@@ -21,10 +29,17 @@
 
 struct coin_daemon;
 
-// A running daemon with only block 0. `chain` is "devchain", "devchain-scrypt" or "devchain-aux",
-// "litecoin" for a daemon that reports Litecoin's main chain, or COIN_DAEMON_CASH. All daemons of a
-// chain have the same block 0.
+// Before the world's first daemon: its chains have so many blocks instead of HISTORY.
+void coin_daemon_set_history(struct world *world, uint32_t blocks);
+
+// A running daemon whose tip is ten minutes older than the world. `chain` is "devchain",
+// "devchain-scrypt" or "devchain-aux", "litecoin" for a daemon that reports Litecoin's main chain,
+// or COIN_DAEMON_CASH. All daemons of a chain begin with the same blocks. An auxiliary chain has no
+// anchor, and begins with block 0.
 struct coin_daemon *coin_daemon_new(struct world *world, const char *name, const char *chain);
+// The same with only block 0, as before its first sync.
+struct coin_daemon *coin_daemon_new_unsynced(struct world *world, const char *name,
+                                             const char *chain);
 // A daemon of COIN_DAEMON_CASH with this `sizelimit`, which its templates fill up to 16 MB.
 struct coin_daemon *coin_daemon_new_cash(struct world *world, const char *name,
                                          uint64_t size_limit);
@@ -101,6 +116,8 @@ uint64_t coin_daemon_proposals(const struct coin_daemon *daemon);
 
 // Adds blocks of other pools, at once: advance to let nodes notice them.
 void coin_daemon_mine(struct coin_daemon *daemon, unsigned count);
+// Stops it, advances by the time of `count` blocks, and starts it with these. That costs little.
+void coin_daemon_skip(struct coin_daemon *daemon, unsigned count);
 // Advances to its activation time, if that is ahead, and adds blocks until the next one is fast.
 void coin_daemon_activate(struct coin_daemon *daemon);
 // Adds a chain of `count` transactions of `size` bytes each, at least 100, to its mempool. Only

@@ -88,6 +88,12 @@ struct scene scene_begin(struct world *world)
     return scene;
 }
 
+void scene_wake_pool(const struct scene *scene)
+{
+    rig_submit(scene->rig, SHARE_LINK);
+    world_advance(scene->world, SECOND);
+}
+
 // Credits count from the sixth block after their link (protocol section 8).
 void scene_share_payouts(const struct scene *scene)
 {

@@ -2,7 +2,7 @@
 //
 //     struct scene scene = scene_begin(world);
 //     rig_submit(scene.rig, SHARE_BLOCK);
-//     assert_int_equal(coin_daemon_height(scene.daemon), 1);
+//     assert_int_equal(coin_daemon_height(scene.daemon), HISTORY + 1);
 //
 // To configure the node first: scene_prepare, shoal_configure(scene.node, ...), scene_start.
 #ifndef SHOAL_TESTS_WORLD_ACTORS_SCENE_H
@@ -41,6 +41,9 @@ struct scene scene_begin(struct world *world);
 struct shoal *scene_add_node(const struct scene *scene, const char *name);
 // Advances until the node has work of its own for miners.
 void scene_await_work(struct shoal *node);
+// The rig finds link 1. Shares up to that one are detached and earn no credit, because link 0 has
+// the pool's anchor as its block (protocol section 5).
+void scene_wake_pool(const struct scene *scene);
 // Mines blocks of other pools and links of the rig until the pool's blocks pay all miners with
 // credit. Before that, a block pays only the miner that finds it.
 void scene_share_payouts(const struct scene *scene);

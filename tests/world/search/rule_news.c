@@ -9,7 +9,7 @@
 #include "tests/world/search/delays.h"
 #include "tests/world/search/judge.h"
 
-#define HEIGHTS_MAX 1024
+#define HEIGHTS_MAX (HISTORY + 1024)
 #define DEPTH       6 // levels; events.md, "Events"
 #define ANNOUNCE_MS (DELAY_NOTIFY_BLOCKS + DELAY_DAEMON_SILENT + DELAY_ALONE + DELAY_LOOK)
 

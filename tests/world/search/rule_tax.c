@@ -9,6 +9,7 @@
 #include <string.h>
 #include "node/base/text/calendar.h"
 #include "node/coin/chain_names.h"
+#include "tests/world/actors/coin_history.h"
 #include "tests/world/command.h"
 #include "tests/world/search/delays.h"
 #include "tests/world/search/judge.h"
@@ -146,8 +147,8 @@ static void check_coin(const struct tax_check *check, const struct spell *is_mis
     }
     if (spell_is_recent(is_misled, ROUND_MS))
         return;
-    for (const struct block_entry *block = check->old_tip; block->height > 0;
-         block = block->parent) {
+    for (const struct block_entry *block = check->old_tip;
+         block->height > 0 && !coin_history_has(block); block = block->parent) {
         if (block->is_active)
             check_outputs(check, block);
     }
