@@ -33,7 +33,7 @@ WORLD_TEST(rejected_block_is_a_problem_for_a_day_also_over_a_restart)
     world_advance(world, 5 * SECOND);
     struct json_value message = only_message(hook, PROBLEM);
     assert_string_equal(text_at(message, "code"), "block_rejected");
-    assert_string_equal(text_at(message, "title"), "devchain rejected block 1 of this node");
+    assert_string_equal(text_at(message, "title"), "devchain rejected block 2101 of this node");
     assert_contains(text_at(message, "text"), "Reason: bad-cb-amount.");
     struct command_output status = shoal_try(scene.node, "status --check");
     assert_int_equal(status.status, 1);
@@ -77,6 +77,7 @@ WORLD_TEST(second_rejected_block_of_a_day_has_its_own_message)
 
 WORLD_TEST(rejected_solo_blocks_of_both_coins_have_a_message_each)
 {
+    coin_daemon_set_history(world, 0); // both chains have the same height
     struct inbox *hook = inbox_new(world, "hook");
     struct scene scene = scene_prepare_merged(world);
     start_with_hook(&scene);

@@ -106,7 +106,7 @@ static void mine_among_faulty_strangers(struct scene scene)
             assert_int_equal(coin_daemon_tip(scene.daemon).transactions, 1);
         assert_all_follow(&scene, rigs, SECOND / 2);
     }
-    assert_int_equal(coin_daemon_height(scene.daemon), 2 + BLOCKS);
+    assert_int_equal(coin_daemon_height(scene.daemon), HISTORY + 2 + BLOCKS);
     world_advance(world, 70 * SECOND);
     for (size_t i = 0; i < BORROWERS; i++) {
         assert_int_equal(shoal_logged(nodes[i], LOGGED_LOST), 0);
@@ -218,10 +218,10 @@ static void deliver_after_restart(struct world *world, const char *password)
     shoal_delay_reads(home, SHOAL_ALL_LATE);
     shoal_start(home);
     world_advance(world, 2 * MINUTE);
-    assert_int_equal(coin_daemon_height(scene.daemon), 0);
+    assert_int_equal(coin_daemon_height(scene.daemon), HISTORY);
     shoal_start(scene.node);
-    world_until(world, coin_daemon_height(scene.daemon) == 1, MINUTE);
-    assert_true(coin_daemon_paid(scene.daemon, 1, rig_address(rig)) > 0);
+    world_until(world, coin_daemon_height(scene.daemon) == HISTORY + 1, MINUTE);
+    assert_true(coin_daemon_paid(scene.daemon, HISTORY + 1, rig_address(rig)) > 0);
     world_until(world, !loans_reports_loss(home), 5 * SECOND);
     assert_int_equal(shoal_logged(home, LOGGED_LOST), 1);
     loans_assert_harmless(scene.node);

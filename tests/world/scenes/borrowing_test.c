@@ -75,7 +75,7 @@ WORLD_TEST(borrower_gets_the_headers_of_a_pool_without_links_and_follows_new_blo
     assert_int_equal(find_block(&pair), 1);
     rig_submit(pair.scene.rig, SHARE_BLOCK);
     world_advance(world, 10 * MINUTE);
-    assert_int_equal(integer_at(shoal_ask(pair.node, "status"), "job.height"), 44);
+    assert_int_equal(integer_at(shoal_ask(pair.node, "status"), "job.height"), HISTORY + 44);
     assert_int_equal(shoal_logged(pair.node, "submitting"), 0);
     assert_true(rig_is_connected(pair.rig));
     assert_int_equal(shoal_logged(pair.node, BORROWS), 1);
@@ -87,7 +87,7 @@ WORLD_TEST(each_coin_changes_to_its_daemon_when_that_has_synced_and_no_share_is_
 {
     struct pair pair = prepare(scene_prepare_merged(world));
     struct coin_daemon *daemon = add_daemon(&pair, COIN_OWN);
-    coin_daemon_set_headers(daemon, 5000);
+    coin_daemon_set_headers(daemon, HISTORY + 5000);
     start(&pair);
     assert_int_equal(find_block(&pair), 2);
 
@@ -130,6 +130,7 @@ WORLD_TEST(daemon_that_lacks_the_newer_headers_does_not_replace_the_lender)
 WORLD_TEST(daemon_checks_no_block_of_a_borrowed_template)
 {
     struct pair pair = prepare(scene_prepare(world));
+    scene_wake_pool(&pair.scene);
     struct coin_daemon *daemon = add_daemon(&pair, COIN_OWN);
     start(&pair);
     world_advance(world, MINUTE); // until the first check has ended
@@ -172,6 +173,7 @@ WORLD_TEST(node_whose_daemon_fails_borrows_before_it_uses_the_fall_back_pool)
 WORLD_TEST(node_without_a_lender_says_so_and_one_without_the_key_does_not_borrow)
 {
     struct pair pair = prepare(scene_prepare(world));
+    scene_wake_pool(&pair.scene);
     shoal_configure(pair.node, "borrow-templates =");
     shoal_start(pair.node);
     world_advance(world, MINUTE);
@@ -261,7 +263,7 @@ WORLD_TEST(change_of_the_lender_interrupts_no_miner_and_the_former_one_gets_its_
     assert_credited(&pair, &block);
     world_advance(world, SECOND);
     assert_int_equal(find_block(&pair), 1);
-    assert_string_equal(coin_daemon_block(pair.scene.daemon, 1).id, block.block_id);
+    assert_string_equal(coin_daemon_block(pair.scene.daemon, HISTORY + 1).id, block.block_id);
     assert_int_equal(shoal_logged(second, LOGGED_COMPLETED), 1);
     assert_int_equal(shoal_logged(pair.scene.node, LOGGED_COMPLETED), 1);
 }
@@ -293,5 +295,5 @@ WORLD_TEST(block_waits_for_a_network_that_starts_late_after_an_upgrade)
     host_slow_resolver(shoal_host(pair.node), 2 * SECOND);
     assert_true(shoal_upgrade(pair.node));
     assert_string_equal(rig_send(pair.rig, &block), "accepted");
-    world_until(world, coin_daemon_height(pair.scene.daemon) == 1, 30 * SECOND);
+    world_until(world, coin_daemon_height(pair.scene.daemon) == HISTORY + 1, 30 * SECOND);
 }

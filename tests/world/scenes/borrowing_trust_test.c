@@ -135,7 +135,7 @@ WORLD_TEST_V1(restart_of_a_lender_gives_a_clean_job_and_does_not_bar_it,
         world_until(world, rig_interruptions(rig) > interruptions, 30 * SECOND);
         world_advance(world, 2 * MINUTE);
     }
-    assert_int_equal(coin_daemon_height(scene.daemon), 0);
+    assert_int_equal(coin_daemon_height(scene.daemon), HISTORY);
     assert_true(loans_reports_loss(home));
     assert_int_equal(shoal_logged(home, BLAMED), 0);
     assert_true(loans_find_block(&scene, rig));

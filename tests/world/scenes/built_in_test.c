@@ -84,6 +84,7 @@ WORLD_TEST(node_of_a_built_in_pool_mines_solo_until_it_has_a_peer)
 
 WORLD_TEST(lone_node_finds_its_solo_block_after_a_restore)
 {
+    coin_daemon_set_history(world, HISTORY_SHORT); // a first start reads all of it
     struct inbox *hook = inbox_new(world, "hook");
     struct scene scene = prepare(world, "regtest");
     shoal_configure(scene.node, "notify = http://hook/");
@@ -195,6 +196,7 @@ static bool has_gap(const struct scene *scene)
 
 WORLD_TEST(only_unread_blocks_of_others_are_a_gap_of_a_new_lone_node)
 {
+    coin_daemon_set_history(world, 0);
     struct scene scene = prepare(world, "regtest");
     world_advance(world, 3 * HOUR);
     scene_start(&scene);

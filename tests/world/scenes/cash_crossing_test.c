@@ -4,7 +4,7 @@
 #include "tests/world/scenes/cluster.h"
 
 #define SHARES_MAX   100
-#define FAST_SUBSIDY 500000000
+#define FAST_SUBSIDY (500000000 / 8)
 #define FEES_MAX     10000000
 #define WEEK         (7 * DAY)
 
@@ -57,9 +57,10 @@ static void mine_links(struct crossing *pool, unsigned count)
 }
 
 // Three nodes with credit. Five blocks have a time after the activation, so the sixth will be U.
-static struct crossing begin(struct world *world)
+static struct crossing begin(struct world *world, uint32_t history)
 {
     world_set_start(world, CASH_ACTIVATION_TIME - 600);
+    coin_daemon_set_history(world, history);
     struct crossing pool = {world, .cluster = {.scene = scene_prepare_cash(world), .count = 1}};
     scene_start(&pool.cluster.scene);
     pool.daemons[0] = pool.cluster.scene.daemon;
@@ -112,7 +113,7 @@ static void assert_all_paid(struct crossing *pool)
 
 WORLD_TEST(nodes_keep_all_credit_through_restarts_and_a_newcomer_agrees)
 {
-    struct crossing pool = begin(world);
+    struct crossing pool = begin(world, HISTORY_SHORT);
     struct cluster *cluster = &pool.cluster;
     shoal_stop(cluster->nodes[2]); // it misses the activation
     mine(&pool, 0, SHARE_GRAIN);   // the last slow share, which a fast link credits
@@ -136,7 +137,7 @@ WORLD_TEST(nodes_keep_all_credit_through_restarts_and_a_newcomer_agrees)
 // of `winner` then gets the longer branch. With the earlier U, that branch ends on a lower level.
 static void fork_and_heal(struct world *world, size_t winner)
 {
-    struct crossing pool = begin(world);
+    struct crossing pool = begin(world, HISTORY_SHORT);
     struct cluster *cluster = &pool.cluster;
     int64_t fork = coin_daemon_height(pool.daemons[0]);
     coin_daemon_isolate(pool.daemons[2], true);
@@ -179,7 +180,7 @@ WORLD_TEST(fork_costs_no_credit_if_the_later_activation_wins)
 WORLD_TEST(window_still_lasts_a_week)
 {
     const int64_t period_ms = 40 * MINUTE, week_links = WEEK / period_ms;
-    struct crossing pool = begin(world);
+    struct crossing pool = begin(world, 0); // the week itself has six halvings
     struct cluster *cluster = &pool.cluster;
     mine_links(&pool, 2);
     int64_t start_ms = world_elapsed(world);

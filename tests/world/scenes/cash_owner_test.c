@@ -177,7 +177,7 @@ WORLD_TEST(founder_keeps_the_payments_of_both_coins_apart_and_invites_a_friend)
     const char *bare = strchr(address, ':') + 1;
     world_until(world, inbox_count(hook, world_text(world, "To %.8s...", bare)) == 1, 10 * MINUTE);
     const char *file = shoal_run(node, "payouts --csv --price 400 --price devchain=7");
-    assert_contains(file, world_text(world, "%s,400,20000.", address));
+    assert_contains(file, world_text(world, "%s,400,1.", address));
     assert_contains(file, world_text(world, "%s,7,", old));
     assert_string_equal(
         text_at(client_read(owner.admin, "addresses/%s/payments", old), "coin_name"), "devchain");
@@ -226,8 +226,8 @@ WORLD_TEST(old_style_address_and_cashaddr_keep_their_own_payments_also_in_a_back
     shoal_run(restored, "restore %s", saved);
     shoal_start(restored);
     scene_await_work(restored);
-    assert_contains(payments_of(restored, old), ",devchain,1,");
+    assert_contains(payments_of(restored, old), ",devchain,2101,");
     assert_null(strstr(payments_of(restored, old), COIN_DAEMON_CASH));
-    assert_contains(payments_of(restored, address), "," COIN_DAEMON_CASH ",1,");
+    assert_contains(payments_of(restored, address), "," COIN_DAEMON_CASH ",2101,");
     assert_null(strstr(payments_of(restored, address), "devchain"));
 }

@@ -92,6 +92,7 @@ WORLD_TEST(each_node_records_the_payments_of_blocks_with_sorted_transactions)
 
 WORLD_TEST(block_pays_sixty_miners_by_either_protocol_and_passes_the_self_check)
 {
+    coin_daemon_set_history(world, HISTORY_SHORT);
     struct scene scene = scene_prepare_cash(world);
     scene_start(&scene);
     for (int i = 0; i < 62; i++) {
@@ -170,7 +171,7 @@ WORLD_TEST(strangers_meet_in_the_built_in_pool_and_leave_that_of_bitcoin_alone)
     world_until(world, !truth_at(shoal_ask(ann, "status"), "job.is_alone"), MINUTE);
     const char *link = rig_submit(rig_start(ann, "ana"), SHARE_BLOCK);
     world_until(world, node_credits(ben, link), MINUTE);
-    assert_int_equal(coin_daemon_height(cash.daemon), 1);
+    assert_int_equal(coin_daemon_height(cash.daemon), HISTORY + 1);
     assert_int_equal(integer_at(shoal_ask(ben, "dht"), "rendezvous.addresses_found"), 1);
     assert_int_equal(node_peers(other), 0);
 }
@@ -190,7 +191,7 @@ WORLD_TEST(node_mines_on_the_tip_of_its_daemon_while_a_longer_branch_is_parked)
     shoal_start(peer);
     world_advance(world, 5 * MINUTE);
     assert_int_equal(node_peers(scene.node), 1);
-    assert_int_equal(find_block(world, scene.daemon, scene.rig).height, 5);
+    assert_int_equal(find_block(world, scene.daemon, scene.rig).height, HISTORY + 5);
     assert_false(json_is_present(value_at(shoal_ask(scene.node, "status"), "banner")));
     // Either branch may win, so the five payments are unconfirmed.
     assert_int_equal(payments_count(scene.node, address), 0);
@@ -201,7 +202,7 @@ WORLD_TEST(node_mines_on_the_tip_of_its_daemon_while_a_longer_branch_is_parked)
     world_until(world, !truth_at(shoal_ask(scene.node, "blocks"), "blocks.4.is_unconfirmed"),
                 MINUTE);
     assert_int_equal(payments_count(scene.node, address), 0);
-    assert_int_equal(find_block(world, far.daemon, scene.rig).height, 12);
+    assert_int_equal(find_block(world, far.daemon, scene.rig).height, HISTORY + 12);
     assert_int_equal(node_height(peer), node_height(scene.node));
     assert_records(scene.node, scene.daemon, address);
     assert_records(peer, far.daemon, address);

@@ -17,10 +17,12 @@
 #define OTHER_CHAIN  "violates the pool's rules"
 #define VALID        "block checked by the coin daemon: valid"
 
-// With a start after T, block 1 is the last slow one.
+// The chain is young, so that single blocks move its median time. With a start after T, block 1 is
+// the last slow one.
 static struct scene prepare(struct world *world, int64_t start)
 {
     world_set_start(world, start);
+    coin_daemon_set_history(world, 0);
     struct scene scene = scene_prepare_cash(world);
     shoal_configure(scene.node, "lend-templates = 1\nlog-level = debug");
     return scene;

@@ -43,12 +43,12 @@ static struct rig *start_solo(struct shoal *node)
 static void assert_solo_is_paid(const struct scene *scene, struct shoal *node, struct rig *rig)
 {
     world_advance(scene->world, 10 * SECOND);
-    assert_int_equal(count_in_file(node, coin_daemon_block(scene->daemon, 1).txid), 1);
+    assert_int_equal(count_in_file(node, coin_daemon_block(scene->daemon, HISTORY + 1).txid), 1);
     assert_int_equal(count_in_file(node, coin_daemon_block(scene->aux_daemon, 1).txid), 1);
     assert_int_equal(count_in_file(node, "Note:"), 1); // its scope
     assert_true(truth_at(payments_of(node, rig), "payments.0.is_solo"));
     assert_int_equal(strtoll(text_at(payments_of(node, rig), "payments.0.amount_sats"), NULL, 10),
-                     coin_daemon_paid(scene->daemon, 1, rig_address(rig)));
+                     coin_daemon_paid(scene->daemon, HISTORY + 1, rig_address(rig)));
 }
 
 WORLD_TEST(solo_block_after_a_backup_is_paid_to_a_miner_that_returns_when_it_is_pruned)
@@ -64,7 +64,7 @@ WORLD_TEST(solo_block_after_a_backup_is_paid_to_a_miner_that_returns_when_it_is_
     shoal_start(scene.node);
     world_advance(world, 10 * SECOND);
     assert_int_equal(integer_at(payments_of(scene.node, rig), "total"), 1);
-    coin_daemon_prune(scene.daemon, 2);
+    coin_daemon_prune(scene.daemon, HISTORY + 2);
     coin_daemon_prune(scene.aux_daemon, 2);
     restart(scene.node);
     assert_int_equal(count_in_file(scene.node, FORGOTTEN), 1);
@@ -101,7 +101,8 @@ WORLD_TEST(address_that_a_full_disk_has_lost_is_a_stated_gap_until_it_returns)
     shoal_fill_disk(scene.node, false);
     shoal_start(scene.node);
     world_advance(world, 10 * SECOND);
-    assert_int_equal(count_in_file(scene.node, coin_daemon_block(scene.daemon, 1).txid), 0);
+    assert_int_equal(count_in_file(scene.node, coin_daemon_block(scene.daemon, HISTORY + 1).txid),
+                     0);
     assert_int_equal(count_in_file(scene.node, FORGOTTEN), 1);
     assert_solo_is_paid(&scene, scene.node, start_solo(scene.node));
 }
@@ -163,7 +164,7 @@ WORLD_TEST(solo_block_of_a_stranger_is_no_payment_and_no_loss_of_this_node)
     assert_int_equal(inbox_count(hook, "\"event\":\"payment\""), 0);
     assert_int_equal(integer_at(shoal_ask(scene.node, "luck"), "spans.2.found"), 0);
     assert_true(truth_at(shoal_ask(scene.node, "{\"command\":\"block\",\"id\":\"%s\"}",
-                                   coin_daemon_block(scene.daemon, 1).id),
+                                   coin_daemon_block(scene.daemon, HISTORY + 1).id),
                          "is_from_chain"));
     coin_daemon_reorganise(scene.daemon, 7);
     world_advance(world, 10 * SECOND);
@@ -225,7 +226,7 @@ static const char *find_block(const struct stuck *stuck)
 {
     rig_submit(stuck->rig, stuck->scene.aux_daemon != NULL ? SHARE_AUX_BLOCK : SHARE_BLOCK);
     world_advance(stuck->scene.world, 3 * SECOND);
-    return coin_daemon_block(stuck->daemon, 1).txid;
+    return coin_daemon_tip(stuck->daemon).txid;
 }
 
 static void assert_unconfirmed(const struct stuck *stuck, const char *txid)
@@ -255,7 +256,7 @@ WORLD_TEST(payment_on_a_dead_tip_is_unconfirmed_and_then_disappears)
         assert_unconfirmed(&stuck, txid);
         // The gap includes the blocks that the daemon lacked before the find.
         assert_true(integer_at(payments_of(stuck.node, stuck.rig), "gaps.0.since") <=
-                    coin_daemon_block(stuck.coin, 1).time);
+                    coin_daemon_block(stuck.coin, coin == COIN_OWN ? HISTORY + 1 : 1).time);
         restart(stuck.node);
         assert_unconfirmed(&stuck, txid);
         assert_decided(&stuck, txid, 0);

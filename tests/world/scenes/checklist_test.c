@@ -88,12 +88,12 @@ WORLD_TEST(first_miner_of_a_pool_takes_each_step_without_an_alert_or_a_notificat
         steps(node), "miner:Your miner works at your old pool install:Install Bitcoin Cash Node "
                      "sync:Let it sync peers:You are first in this pool pool:Mine in this pool ");
 
-    coin_daemon_set_headers(scene.daemon, 100);
+    coin_daemon_set_headers(scene.daemon, HISTORY + 100);
     shoal_configure(node, "daemon = %s", coin_daemon_url(scene.daemon));
     shoal_reload(node);
     stay_calm(node, 2 * MINUTE);
     assert_contains(json_as_text(world, value_at(shoal_ask(node, "status"), "checklist")),
-                    "\"percent\":40");
+                    "\"percent\":97");
     coin_daemon_mine(scene.daemon, 60);
     stay_calm(node, MINUTE);
     assert_string_equal(listed(node, "checklist", "state"),
@@ -126,7 +126,7 @@ WORLD_TEST(lost_full_node_is_no_step_although_the_node_is_still_first)
     stay_calm(scene.node, MINUTE);
     struct rig_share share = rig_find_difficulty(scene.rig, rig_difficulty(scene.rig));
     assert_string_equal(rig_send(scene.rig, &share), "accepted");
-    coin_daemon_set_headers(scene.daemon, 100);
+    coin_daemon_set_headers(scene.daemon, HISTORY + 100);
     assert_lasts(scene.node, "daemon:loss ");
     // Like a full node that was found without a URL, and no longer answers.
     shoal_configure(scene.node, "daemon =");
@@ -192,7 +192,7 @@ WORLD_TEST(node_of_an_earlier_release_is_not_new)
     struct store *store = store_lmdb_open(&options, &error);
     record_remove(store, RECORD_FIRSTS, RECORD_NO_KEY);
     store_close(store);
-    coin_daemon_set_headers(scene.daemon, 100);
+    coin_daemon_set_headers(scene.daemon, HISTORY + 100);
     shoal_start(scene.node);
     assert_lasts(scene.node, "daemon:loss ");
     assert_string_equal(steps(scene.node), "");
@@ -265,17 +265,17 @@ WORLD_TEST(first_sync_is_a_step_only_while_it_makes_progress)
 {
     struct scene scene = prepare_empty_pool(world);
     struct inbox *hook = inbox_new(world, "hook");
-    coin_daemon_set_headers(scene.daemon, 100);
+    coin_daemon_set_headers(scene.daemon, HISTORY + 100);
     shoal_configure(scene.node, "notify = http://hook/");
     shoal_start(scene.node);
     world_advance(world, 175 * MINUTE);
     assert_string_equal(alerts(scene.node), "");
-    coin_daemon_set_headers(scene.daemon, 101);
+    coin_daemon_set_headers(scene.daemon, HISTORY + 101);
     world_advance(world, 10 * MINUTE);
     assert_string_equal(alerts(scene.node), "daemon_behind:warning ");
     assert_int_equal(inbox_count(hook, "no progress for 3 hours"), 1);
     coin_daemon_mine(scene.daemon, 1);
-    coin_daemon_set_headers(scene.daemon, 101);
+    coin_daemon_set_headers(scene.daemon, HISTORY + 101);
     world_advance(world, MINUTE);
     assert_string_equal(alerts(scene.node), "");
 }

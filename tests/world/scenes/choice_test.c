@@ -77,7 +77,7 @@ WORLD_TEST(daemon_without_new_blocks_is_a_problem_and_its_miners_stay)
     struct json_value status = shoal_ask(site.node, "status");
     assert_string_equal(text_at(status, "banner.code"), "daemon_behind");
     assert_string_equal(text_at(status, "banner.level"), "error");
-    assert_contains(text_at(status, "banner.text"), "at block 1, and the pool is at block 3");
+    assert_contains(text_at(status, "banner.text"), "at block 2101, and the pool is at block 2103");
     assert_true(truth_at(status, "job.is_stale"));
     assert_contains(text_at(shoal_ask(site.node, "daemons"), "daemons.0.error"), BEHIND);
     assert_contains(shoal_run(site.node, "status"), "Miners stay on an old block: the full node");
@@ -182,7 +182,7 @@ WORLD_TEST(daemon_that_calls_the_longer_branch_invalid_is_not_behind)
     struct site site = begin(scene_prepare(world), "");
     coin_daemon_reject_next_block(site.daemon);
     grow(&site, 3);
-    assert_int_equal(coin_daemon_height(site.daemon), 0);
+    assert_int_equal(coin_daemon_height(site.daemon), HISTORY);
     assert_stays_healthy(&site);
     assert_int_equal(inbox_count(site.hook, "daemon_fork"), 0);
     grow(&site, 3);
@@ -215,7 +215,7 @@ WORLD_TEST(daemon_that_has_parked_the_longer_branch_is_not_behind)
     grow(&site, 7);
     coin_daemon_isolate(site.daemon, false);
     assert_stays_healthy(&site);
-    assert_int_equal(coin_daemon_height(site.daemon), 5);
+    assert_int_equal(coin_daemon_height(site.daemon), HISTORY + 5);
 }
 
 WORLD_TEST(daemon_of_a_test_chain_that_gets_blocks_on_another_branch_is_not_behind)

@@ -26,6 +26,7 @@ static void assert_block_pays_all(struct cluster *cluster, size_t finder)
 WORLD_TEST(five_nodes_with_one_seed_mine_one_chain_and_each_block_pays_all_miners)
 {
     struct cluster cluster = cluster_begin(world, 5);
+    scene_wake_pool(&cluster.scene);
     for (size_t i = 0; i < cluster.count; i++) {
         const char *grain = rig_submit(cluster.rigs[i], SHARE_GRAIN);
         world_advance(world, SECOND);
@@ -62,12 +63,13 @@ WORLD_TEST(node_that_joins_late_or_returns_catches_up_before_it_serves_miners)
 WORLD_TEST(grain_that_a_killed_node_has_answered_is_credited)
 {
     struct cluster cluster = cluster_begin(world, 3);
+    scene_wake_pool(&cluster.scene);
     const char *grain = rig_submit(cluster.rigs[1], SHARE_GRAIN);
     shoal_kill(cluster.nodes[1]);
     for (size_t i = 0; i < 4; i++)
         mine_behind(&cluster, 0);
     cluster_revive(&cluster, 1);
-    assert_int_equal(node_height(cluster.nodes[1]), 4);
+    assert_int_equal(node_height(cluster.nodes[1]), 5);
     mine_behind(&cluster, 0);
     cluster_await_agreement(&cluster, 0);
     assert_true(node_credits(cluster.nodes[2], grain));
@@ -77,6 +79,7 @@ WORLD_TEST(grains_of_a_node_without_peers_reach_a_returning_peer_before_the_next
 {
     const char *grains[8];
     struct cluster cluster = cluster_begin(world, 2);
+    scene_wake_pool(&cluster.scene);
     shoal_kill(cluster.nodes[0]);
     for (size_t i = 0; i < 8; i++)
         grains[i] = rig_submit(cluster.rigs[1], SHARE_GRAIN);
@@ -85,7 +88,7 @@ WORLD_TEST(grains_of_a_node_without_peers_reach_a_returning_peer_before_the_next
     world_advance(world, 30 * SECOND);
     for (size_t i = 0; i < 8; i++)
         assert_true(node_holds(cluster.nodes[0], grains[i]));
-    assert_int_equal(node_height(cluster.nodes[0]), 0);
+    assert_int_equal(node_height(cluster.nodes[0]), 1);
 }
 
 static struct shoal *join_with(const struct scene *scene, const char *name, const char *secret)

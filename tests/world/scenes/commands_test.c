@@ -49,6 +49,7 @@ WORLD_TEST(queries_of_an_address_show_it_and_unknown_ones_fail)
 
 WORLD_TEST(block_is_found_by_its_height)
 {
+    coin_daemon_set_history(world, 0); // both chains have the same height
     struct scene scene = scene_prepare_merged(world);
     scene_start(&scene);
     rig_submit(scene.rig, SHARE_AUX_BLOCK);

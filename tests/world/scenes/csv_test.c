@@ -58,8 +58,8 @@ WORLD_TEST(payments_are_listed_oldest_first_without_orphans_and_those_of_others)
     const char *file = download(&scene, "payments.csv");
     assert_matches(file, world_text(world,
                                     BOM "date (UTC),coin,block,hash,amount,address,txid\r\n"
-                                        "2027-01-01 00:00:??,devchain,1,%s,50.%08d,%s,%s\r\n"
-                                        "2027-01-01 00:00:??,devchain,2,%s,50.%08d,%s,%s\r\n",
+                                        "2027-01-01 00:00:??,devchain,2101,%s,50.%08d,%s,%s\r\n"
+                                        "2027-01-01 00:00:??,devchain,2102,%s,50.%08d,%s,%s\r\n",
                                     first.id, fees_of(first), address, first.txid, second.id,
                                     fees_of(second), address, second.txid));
     assert_string_equal(shoal_run(scene.node, "payouts --csv %s", address), file);
@@ -95,6 +95,7 @@ WORLD_TEST(payments_of_both_coins_are_those_of_their_blocks_and_listed_once)
 {
     struct scene scene = scene_prepare_merged(world);
     scene_start(&scene);
+    scene_wake_pool(&scene);
     struct rig *ben = rig_new(scene.node, &(struct rig_options){.name = "ben", .aux_name = "ana"});
     struct rig *cleo = rig_start(scene.node, "cleo");
     assert_true(rig_connect(ben));
@@ -135,7 +136,7 @@ WORLD_TEST(date_year_and_price_follow_the_time_zone_of_the_user)
     assert_matches(
         file, world_text(world,
                          BOM "date (UTC-05:00);coin;block;hash;amount;address;price;value;txid\r\n"
-                             "2026-12-31 19:00:??;devchain;1;%s;50,%08d;%s;2,5;"
+                             "2026-12-31 19:00:??;devchain;2101;%s;50,%08d;%s;2,5;"
                              "125,00;%s\r\n",
                          id, fees_of(block), address, block.txid));
     assert_string_equal(shoal_run(scene.node,
@@ -266,7 +267,7 @@ WORLD_TEST(plain_file_tells_when_a_payment_is_mature)
         const char *file = download(&scene, "payments.csv?format=plain");
         assert_matches(file, world_text(world,
                                         "time,coin,height,hash,amount,address,is_mature,txid\n"
-                                        "2027-01-01T00:00:??Z,devchain,1,%s,50.%08d,%s,%s,%s\n",
+                                        "2027-01-01T00:00:??Z,devchain,2101,%s,50.%08d,%s,%s,%s\n",
                                         block.id, fees_of(block), address,
                                         is_mature ? "true" : "false", block.txid));
         assert_string_equal(shoal_run(scene.node, "payouts --csv --format plain"), file);

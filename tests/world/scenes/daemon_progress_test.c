@@ -283,17 +283,17 @@ WORLD_TEST(found_block_reaches_a_daemon_that_is_slow)
     coin_daemon_set_slow(site.first, TEMPLATE_MS, 0);
     world_until(world, has_banner(&site), MINUTE);
     rig_submit(site.scene.rig, SHARE_BLOCK);
-    world_until(world, coin_daemon_height(site.first) == 1, TEMPLATE_MS);
+    world_until(world, coin_daemon_height(site.first) == HISTORY + 1, TEMPLATE_MS);
 }
 
 WORLD_TEST(found_block_reaches_a_daemon_that_counts_as_syncing)
 {
     struct site site = begin(world, BITCOIN, SECOND_DAEMON);
-    coin_daemon_set_headers(site.first, 100);
+    coin_daemon_set_headers(site.first, HISTORY + 100);
     world_until(world, is_first(&site, "syncing"), 75 * SECOND);
     world_advance(world, SECOND);
     rig_submit(site.scene.rig, SHARE_BLOCK);
-    world_until(world, coin_daemon_height(site.first) == 1, AT_ONCE_MS);
+    world_until(world, coin_daemon_height(site.first) == HISTORY + 1, AT_ONCE_MS);
 }
 
 WORLD_TEST(two_slow_daemons_do_not_cancel_each_others_templates)
@@ -382,7 +382,7 @@ WORLD_TEST(templates_that_never_arrive_are_logged_once)
 static void fall_behind(struct site *site)
 {
     struct world *world = site->scene.world;
-    coin_daemon_set_headers(site->first, 100);
+    coin_daemon_set_headers(site->first, coin_daemon_height(site->first) + 100);
     world_advance(world, 55 * SECOND);
     assert_true(is_first(site, "ready"));
     world_advance(world, 20 * SECOND);
@@ -423,7 +423,7 @@ WORLD_TEST(daemon_100_blocks_behind_leads_to_the_second_daemon)
 WORLD_TEST(daemon_that_is_behind_at_the_start_is_used_only_when_it_has_caught_up)
 {
     struct site site = prepare(world, BITCOIN, NO_SPARE);
-    coin_daemon_set_headers(site.first, 100);
+    coin_daemon_set_headers(site.first, HISTORY + 100);
     host_set_clock(world_host(world, "daemon"), -5 * MINUTE); // its blocks are old ones
     shoal_start(site.scene.node);
     for (int missing = 100; missing > 1; missing -= 33) {
@@ -444,7 +444,7 @@ WORLD_TEST(work_on_the_newest_block_outlasts_a_daemon_that_returns_without_it)
     world_advance(world, SECOND);
     coin_daemon_stop(site.first);
     world_advance(world, 6 * SECOND);
-    coin_daemon_set_headers(coin_daemon_new(world, "daemon", "devchain"), 3);
+    coin_daemon_set_headers(coin_daemon_new(world, "daemon", "devchain"), HISTORY + 3);
     world_advance(world, 20 * SECOND);
     assert_status_says(&site, "3 blocks behind");
     assert_true(works_on_tip(&site, site.first));
@@ -453,7 +453,7 @@ WORLD_TEST(work_on_the_newest_block_outlasts_a_daemon_that_returns_without_it)
 WORLD_TEST(one_header_ahead_is_normal)
 {
     struct site site = begin(world, BITCOIN, NO_SPARE);
-    coin_daemon_set_headers(site.first, 1);
+    coin_daemon_set_headers(site.first, HISTORY + 1);
     world_advance(world, 5 * MINUTE);
     assert_int_equal(integer_at(first_daemon(&site), "failures"), 0);
 }
@@ -483,7 +483,7 @@ WORLD_TEST(daemon_that_keeps_pace_with_fast_blocks_is_ready)
 {
     struct site site = begin(world, BITCOIN, NO_SPARE);
     for (int i = 0; i < 30; i++) {
-        coin_daemon_set_headers(site.first, i + 5);
+        coin_daemon_set_headers(site.first, HISTORY + i + 5);
         coin_daemon_mine(site.first, 1);
         world_advance(world, 5 * SECOND);
     }
@@ -493,13 +493,13 @@ WORLD_TEST(daemon_that_keeps_pace_with_fast_blocks_is_ready)
 WORLD_TEST(headers_without_blocks_stop_the_work_only_until_the_next_block)
 {
     struct site site = begin(world, BITCOIN, NO_SPARE);
-    coin_daemon_set_headers(site.first, 100);
+    coin_daemon_set_headers(site.first, HISTORY + 100);
     world_advance(world, 5 * MINUTE);
     assert_true(is_first(&site, "syncing"));
     coin_daemon_mine(site.first, 1);
     assert_recovers(&site);
 
-    coin_daemon_set_headers(site.first, 101); // these may be the network's
+    coin_daemon_set_headers(site.first, HISTORY + 101); // these may be the network's
     world_until(world, is_first(&site, "syncing"), 75 * SECOND);
 }
 
@@ -536,7 +536,7 @@ static void lose_blocks(struct site *site)
     assert_int_equal(inbox_count(hook, "orphan"), 0);
 
     coin_daemon_break(empty, FAULT_OFF, NULL);
-    world_until(world, coin_daemon_height(empty) == 2, MINUTE);
+    world_until(world, coin_daemon_height(empty) == coin_daemon_height(site->first), MINUTE);
     coin_daemon_reorganise(empty, 1);
     world_until(world, payments_of(site) == 1, MINUTE);
 }
@@ -573,7 +573,7 @@ WORLD_TEST(payments_are_notified_after_a_tip_that_was_far_too_high)
 
 WORLD_TEST(status_shows_the_progress_of_fetching_headers)
 {
-    struct site site = {.scene = prepare_long_chain(world, 1000)};
+    struct site site = {.scene = scene_prepare(world)};
     shoal_start(site.scene.node);
     struct json_value banner;
     world_until(world,
@@ -582,13 +582,13 @@ WORLD_TEST(status_shows_the_progress_of_fetching_headers)
                 5 * SECOND);
     coin_daemon_break(site.scene.daemon, FAULT_SLOW, "getblockheader");
     assert_contains(text_at(banner, "text"), "is fetching block headers");
-    assert_contains(text_at(banner, "advice"), " of 1000 headers, ");
+    assert_contains(text_at(banner, "advice"), " of 2100 headers, ");
     assert_contains(shoal_run(site.scene.node, "status"), "% done");
     struct json_value daemons = shoal_ask(site.scene.node, "daemons");
-    assert_in_range(integer_at(daemons, "headers_fetched"), 0, 999);
-    assert_int_equal(integer_at(daemons, "headers_wanted"), 1000);
+    assert_in_range(integer_at(daemons, "headers_fetched"), 0, HISTORY - 1);
+    assert_int_equal(integer_at(daemons, "headers_wanted"), HISTORY);
     struct client *client = client_with_role(site.scene.node, "viewer");
-    assert_true(client_metric(client, "shoal_headers_wanted") == 1000);
+    assert_true(client_metric(client, "shoal_headers_wanted") == HISTORY);
     struct json_value chain = shoal_ask(site.scene.node, "chain");
     assert_false(truth_at(chain, "may_mint"));
     assert_true(json_is_text(value_at(chain, "problem")));

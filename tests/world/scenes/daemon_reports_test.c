@@ -177,7 +177,7 @@ WORLD_TEST(template_that_is_too_large_is_reported_across_blocks_until_one_fits)
     struct rig_share share = rig_find_difficulty(scene.rig, rig_difficulty(scene.rig));
     assert_string_equal(rig_send(scene.rig, &share), "accepted");
     world_advance(world, SECOND);
-    assert_int_equal(coin_daemon_height(daemon), 2);
+    assert_int_equal(coin_daemon_height(daemon), HISTORY + 2);
     assert_int_equal(coin_daemon_tip(daemon).transactions, 1);
     assert_int_equal(shoal_logged(scene.node, "block template is too large"), 1);
 

@@ -21,7 +21,7 @@ static void assert_recovers(const struct scene *scene)
 {
     world_advance(scene->world, RECOVER_MS);
     rig_submit(rig_start(scene->node, "ben"), SHARE_BLOCK);
-    assert_int_equal(coin_daemon_height(scene->daemon), 1);
+    assert_int_equal(coin_daemon_height(scene->daemon), HISTORY + 1);
 }
 
 static void assert_fault_is_handled(struct world *world, enum fault_kind fault, const char *problem)
@@ -169,12 +169,12 @@ WORLD_TEST(miners_get_the_blocks_that_their_daemon_missed_while_it_was_down)
     coin_daemon_stop(scene.daemon);
     coin_daemon_mine(remote, 3);
     world_advance(world, 5 * SECOND);
-    assert_int_equal(coin_daemon_height(scene.daemon), 0);
+    assert_int_equal(coin_daemon_height(scene.daemon), HISTORY);
 
     coin_daemon_start(scene.daemon);
     world_advance(world, RECOVER_MS);
     rig_submit(scene.rig, SHARE_BLOCK);
-    assert_true(coin_daemon_paid(remote, 4, rig_address(scene.rig)) > 0);
+    assert_true(coin_daemon_paid(remote, HISTORY + 4, rig_address(scene.rig)) > 0);
 }
 
 WORLD_TEST(block_found_without_a_daemon_survives_a_kill_of_the_node)
@@ -205,7 +205,7 @@ WORLD_TEST(miners_get_an_empty_block_while_the_template_is_late)
 
     rig_submit(scene.rig, SHARE_BLOCK);
     struct coin_block block = coin_daemon_tip(scene.daemon);
-    assert_int_equal(block.height, 2);
+    assert_int_equal(block.height, HISTORY + 2);
     assert_int_equal(block.transactions, 1);
     assert_int_equal(block.value_sats, chain_subsidy(scene.pool.chain, PACE_USUAL, 2));
 }
@@ -237,7 +237,7 @@ WORLD_TEST(reorganisation_orphans_blocks_and_mining_continues_on_the_new_branch)
     world_advance(world, 20 * SECOND);
 
     struct json_value blocks = value_at(shoal_ask(scene.node, "blocks"), "blocks");
-    assert_string_equal(text_at(blocks, "0.id"), coin_daemon_block(scene.daemon, 5).id);
+    assert_string_equal(text_at(blocks, "0.id"), coin_daemon_block(scene.daemon, HISTORY + 5).id);
     assert_string_equal(text_at(blocks, "0.place"), "in_chain");
     assert_string_equal(text_at(blocks, "1.place"), "orphaned");
     assert_string_equal(text_at(blocks, "2.place"), "orphaned");

@@ -182,7 +182,7 @@ WORLD_TEST_V1(no_model_repeats_solo_work_while_the_pool_finds_links, OWN_PROTOCO
     add_machine(&hall, (struct machine_type){"Avalon", RIG_V1, 1e12}, "+solo=50");
     add_machine(&hall, sha256_machines[0], "");
     assert_no_repeats(&hall);
-    assert_true(coin_daemon_height(hall.scene.daemon) > 0);
+    assert_true(coin_daemon_height(hall.scene.daemon) > HISTORY);
 }
 
 WORLD_TEST_V1(no_model_repeats_work_at_a_node_that_is_alone, OWN_PROTOCOL)

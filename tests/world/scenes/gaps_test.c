@@ -32,6 +32,7 @@ static struct shoal *miss_a_block(const struct scene *scene)
     scene_await_work(away);
     const char *link = rig_submit(scene->rig, SHARE_LINK);
     world_until(scene->world, node_credits(away, link), MINUTE);
+    world_advance(scene->world, MINUTE); // it reads the blocks from before its start
     shoal_stop(away);
     mine_slowly(scene, 7);
     struct rig_share block = rig_find(scene->rig, SHARE_BLOCK);

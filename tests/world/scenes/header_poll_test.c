@@ -21,9 +21,9 @@ static void fall_behind(struct scene scene, const char *chain, unsigned blocks)
     world_advance(world, MINUTE);
     coin_daemon_mine(scene.daemon, blocks);
     world_advance(world, 8 * MINUTE);
-    assert_int_equal(integer_at(shoal_ask(home, "chain"), "headers"), 2);
+    assert_int_equal(integer_at(shoal_ask(home, "chain"), "headers"), HISTORY + 2);
     world_until(world, inbox_count(hook, "\"daemon_behind\"") == 1, 14 * MINUTE);
-    assert_int_equal(integer_at(shoal_ask(home, "chain"), "headers"), 2 + blocks);
+    assert_int_equal(integer_at(shoal_ask(home, "chain"), "headers"), HISTORY + 2 + blocks);
 }
 
 WORLD_TEST(daemon_is_found_behind_without_shares_or_loans)

@@ -27,7 +27,6 @@ static struct shoal *add_home(const struct scene *scene, const char *name, enum 
 static struct homes prepare(struct world *world, enum port port)
 {
     struct scene scene = scene_prepare(world);
-    coin_daemon_mine(scene.daemon, 300);
     mainline_dht_new(world);
     struct shoal *ann = add_home(&scene, "ann", port);
     return (struct homes){world, ann, add_home(&scene, "ben", PORT_CLOSED)};

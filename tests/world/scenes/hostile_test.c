@@ -315,6 +315,7 @@ WORLD_TEST(member_that_announces_impossible_shares_is_banned)
 WORLD_TEST(member_that_forges_shares_is_banned)
 {
     struct cluster cluster = cluster_begin(world, 3);
+    scene_wake_pool(&cluster.scene);
     struct intruder *intruder = member_new(&cluster);
     intruder->is_forger = true;
     for (int i = 0; i < 20 && intruder->connection != NULL; i++) {

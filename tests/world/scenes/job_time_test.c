@@ -46,7 +46,7 @@ WORLD_TEST(channels_mine_on_when_the_clock_of_the_daemon_is_behind)
     world_advance(world, SECOND);
     assert_mine_after_a_link(&scene, rigs);
     rig_submit(rigs[0], SHARE_BLOCK);
-    assert_int_equal(coin_daemon_height(scene.daemon), 2);
+    assert_int_equal(coin_daemon_height(scene.daemon), HISTORY + 2);
 }
 
 WORLD_TEST(channels_mine_on_after_their_return_from_a_fall_back_pool)

@@ -119,7 +119,7 @@ WORLD_TEST(only_the_true_block_reaches_the_daemons_and_only_once)
         hand_over(&loan, coin, &found[coin], LOAN_RECEIPT_SUBMITTED);
         hand_over(&loan, coin, &found[coin], LOAN_RECEIPT_KNOWN);
     }
-    assert_int_equal(coin_daemon_height(loan.scene.daemon), 1);
+    assert_int_equal(coin_daemon_height(loan.scene.daemon), HISTORY + 1);
     assert_int_equal(coin_daemon_height(loan.scene.aux_daemon), 1);
     assert_int_equal(shoal_logged(loan.scene.node, "result of a block found by a peer"), 2);
     assert_lender_unharmed(&loan);

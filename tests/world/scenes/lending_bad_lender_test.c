@@ -265,7 +265,8 @@ WORLD_TEST(lender_keeps_a_block)
         cheat_keep_blocks(trial.cheat, coin);
         assert_false(loans_find_block(&trial.scene, trial.rig));
         if (coin == COIN_OWN) // the withheld header would make honest lenders look behind
-            assert_int_equal(integer_at(shoal_ask(trial.borrower, "chain"), "headers"), 1);
+            assert_int_equal(integer_at(shoal_ask(trial.borrower, "chain"), "headers"),
+                             HISTORY + 1);
         judge(&trial, UNDELIVERED);
         world = world_begin_again(world);
     }

@@ -35,7 +35,7 @@ WORLD_TEST(lender_completes_blocks_of_both_coins_and_relays_those_of_the_pool)
     rig_disconnect(scene->rig);
 
     assert_true(loans_find_block(scene, loan.rig));
-    assert_int_equal(coin_daemon_paid(scene->daemon, 1, rig_address(loan.rig)),
+    assert_int_equal(coin_daemon_paid(scene->daemon, HISTORY + 1, rig_address(loan.rig)),
                      coin_daemon_tip(scene->daemon).value_sats);
     assert_string_equal(coin_daemon_tip(apart.daemon).id, coin_daemon_tip(scene->daemon).id);
     assert_string_equal(coin_daemon_tip(apart.aux_daemon).id,
@@ -81,7 +81,7 @@ WORLD_TEST(borrower_loses_no_time_if_the_lender_gets_a_template_before_its_heade
     struct loan loan = begin(scene);
     coin_daemon_break(daemon, FAULT_SLOW, "getblockheader");
     coin_daemon_mine(daemon, 1);
-    world_until(world, shoal_logged(loan.scene.node, "new block height=2") == 1, 5 * SECOND);
+    world_until(world, shoal_logged(loan.scene.node, "new block height=2102") == 1, 5 * SECOND);
     world_advance(world, 200);
     coin_daemon_break(daemon, FAULT_OFF, NULL);
     world_until(world, rig_works_on(loan.rig, coin_daemon_tip(daemon).id), 300);
@@ -239,7 +239,7 @@ static void await_delivery(const struct scene *scene)
     coin_daemon_start(scene->daemon);
     coin_daemon_start(scene->aux_daemon);
     world_until(scene->world,
-                coin_daemon_height(scene->daemon) == 1 &&
+                coin_daemon_height(scene->daemon) == HISTORY + 1 &&
                     coin_daemon_height(scene->aux_daemon) == 1,
                 MINUTE);
 }

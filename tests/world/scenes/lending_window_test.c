@@ -106,6 +106,8 @@ WORLD_TEST(borrower_has_its_part_of_a_large_window_and_the_same_pages)
     struct cluster cluster = begin_pool(world);
     struct shoal *borrower = cluster.nodes[BORROWER];
     struct rig *rig = cluster.rigs[BORROWER];
+    cluster.scene.rig = cluster.rigs[0];
+    scene_wake_pool(&cluster.scene);
     mine(&cluster, WINDOW_MS);
     assert_true(rig_is_connected(rig));
     assert_int_equal(rig_stats(rig)->accepted, rig_stats(rig)->submitted);

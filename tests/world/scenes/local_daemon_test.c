@@ -61,7 +61,7 @@ WORLD_TEST(node_finds_a_daemon_that_starts_later_and_its_cookie_file)
     struct rig *rig = rig_start(scene.node, "ana.rig");
     renew_cookie(world, scene.daemon, "__cookie__:second");
     rig_submit(rig, SHARE_BLOCK);
-    world_until(world, coin_daemon_height(scene.daemon) == 1, 10 * SECOND);
+    world_until(world, coin_daemon_height(scene.daemon) == HISTORY + 1, 10 * SECOND);
     assert_null(strstr(shoal_log(scene.node), "__cookie__"));
 }
 
@@ -171,7 +171,7 @@ WORLD_TEST(replaced_search_gets_no_blocks)
     size_t errors = shoal_logged(scene.node, "Z error ");
     rig_submit(rig_start(scene.node, "ana.rig"), SHARE_BLOCK);
     world_advance(world, 11 * MINUTE);
-    assert_int_equal(coin_daemon_height(scene.daemon), 1);
+    assert_int_equal(coin_daemon_height(scene.daemon), HISTORY + 1);
     assert_int_equal(shoal_logged(scene.node, "Z error "), errors);
 }
 

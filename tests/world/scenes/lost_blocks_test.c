@@ -118,7 +118,7 @@ WORLD_TEST(spoiled_block_is_a_fault_at_every_node_and_is_reported_once)
     assert_false(truth_at(shoal_ask(trio.borrower.node, "blocks"), "blocks.0.is_unconfirmed"));
     assert_contains(shoal_run(trio.borrower.node, "blocks"), "lost: undelivered");
     assert_string_equal(text_at(problems_of(trio.borrower), "0.level"), "error");
-    assert_contains(shoal_run(trio.other.node, "status --check"), "block 1 of the pool is lost");
+    assert_contains(shoal_run(trio.other.node, "status --check"), "block 2101 of the pool is lost");
     assert_contains(shoal_run(trio.other.node, "blocks"), "fault, rejected");
     struct client *admin = client_with_role(trio.other.node, "admin");
     assert_string_equal(text_at(client_get(admin, "blocks").json, "lost.0.finder.address"),
@@ -151,8 +151,9 @@ WORLD_TEST(lender_reports_a_rejected_solo_block_and_checks_its_own_work)
     rig_submit(rig_start_with(trio.borrower.node, "cho", RIG_ANY, "solo"), SHARE_BLOCK);
     world_advance(world, 2 * MINUTE);
     assert_int_equal(coin_daemon_proposals(trio.scene.daemon), proposals + 1);
-    assert_int_equal(inbox_count(trio.lender.hook, "block 1 of a borrower is lost"), 1);
-    assert_int_equal(inbox_count(trio.borrower.hook, "solo block 1 of this node may be lost"), 1);
+    assert_int_equal(inbox_count(trio.lender.hook, "block 2101 of a borrower is lost"), 1);
+    assert_int_equal(inbox_count(trio.borrower.hook, "solo block 2101 of this node may be lost"),
+                     1);
     restart(trio.lender);
     assert_contains(text_at(problems_of(trio.lender), "0.advice"), "bad-cb-amount");
     assert_calm(trio.other);
@@ -400,7 +401,7 @@ static struct member find_before_sync(struct world *world, int64_t late_ms, cons
     world_advance(world, late_ms);
     rig_submit(rig_start_with(pair.finder.node, "cho", RIG_ANY, "solo"), SHARE_BLOCK);
     world_advance(world, 40 * SECOND);
-    coin_daemon_set_headers(pair.apart.daemon, 1000);
+    coin_daemon_set_headers(pair.apart.daemon, HISTORY + 1000);
     world_advance(world, MINUTE);
     go_on(world, pair.scene.daemon, 2);
     rig_submit(pair.scene.rig, SHARE_LINK);

@@ -21,10 +21,10 @@ WORLD_TEST(share_becomes_a_block_of_each_chain_whose_target_it_meets)
     rig_submit(scene.rig, SHARE_LINK);
     assert_int_equal(coin_daemon_height(scene.aux_daemon), 0);
     rig_submit(scene.rig, SHARE_AUX_BLOCK);
-    assert_int_equal(coin_daemon_height(scene.daemon), 0);
+    assert_int_equal(coin_daemon_height(scene.daemon), HISTORY);
     assert_pays_only(scene.aux_daemon, 1, rig_aux_address(scene.rig));
     rig_submit(scene.rig, SHARE_BLOCK);
-    assert_pays_only(scene.daemon, 1, rig_address(scene.rig));
+    assert_pays_only(scene.daemon, HISTORY + 1, rig_address(scene.rig));
     assert_pays_only(scene.aux_daemon, 2, rig_aux_address(scene.rig));
 }
 

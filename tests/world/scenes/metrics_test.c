@@ -81,7 +81,7 @@ WORLD_TEST(blocks_and_relayed_shares_are_counted_and_every_stage_is_timed)
     world_advance(world, 20 * SECOND);
     assert_metric(client, "shoal_blocks_found_total", 1);
     assert_metric(client, "shoal_blocks{fate=\"accepted\"}", 1);
-    assert_metric(client, "shoal_daemon_height{daemon=\"1\"}", 2);
+    assert_metric(client, "shoal_daemon_height{daemon=\"1\"}", HISTORY + 2);
     int64_t height = integer_at(shoal_ask(scene.node, "status"), "tip.height");
     assert_true(height > 0);
     assert_metric(client, "shoal_chain_height", height);

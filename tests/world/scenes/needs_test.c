@@ -265,6 +265,7 @@ WORLD_TEST_V1(two_pools_with_different_rooms_cause_no_loop_of_reconnections, BY_
 static void grow_pool(struct stage *stage)
 {
     stage->scene.rig = rig_start(stage->node, "owner");
+    scene_wake_pool(&stage->scene);
     for (int i = 0; i < 6; i++) {
         struct rig *rig = rig_start(stage->node, world_text(stage->world, "payee%d", i));
         rig_submit(rig, SHARE_GRAIN);

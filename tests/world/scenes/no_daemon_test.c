@@ -306,16 +306,16 @@ WORLD_TEST(syncing_daemon_brings_the_proposal_and_then_shows_its_progress)
     lend(&owner);
     coin_daemon_connect(own, owner.scene.daemon);
     coin_daemon_mine(own, 3);
-    coin_daemon_set_headers(own, 900);
+    coin_daemon_set_headers(own, HISTORY + 900);
     add_daemon(&owner, "daemon", own);
     world_until(world, has(&owner, "borrowing.daemon", "syncing"), MINUTE);
     assert_contains(text_at(status_of(&owner), "banner.advice"), "set borrow-templates = 1");
 
     save(&owner, owner.admin, "templates", "'borrow':'1'");
     world_until(world, has(&owner, "banner.code", "borrowing"), MINUTE);
-    assert_contains(text_at(status_of(&owner), "borrowing.advice"), "at block 3 of 900");
+    assert_contains(text_at(status_of(&owner), "borrowing.advice"), "at block 2103 of 3000");
     assert_false(truth_at(status_of(&owner), "job.is_stale"));
-    assert_true(client_metric(owner.admin, "shoal_daemon_sync_wanted_height") == 900);
+    assert_true(client_metric(owner.admin, "shoal_daemon_sync_wanted_height") == HISTORY + 900);
     world_advance(world, 2 * MINUTE);
 
     // A daemon that fails is worth a warning, but miners are served.
@@ -337,7 +337,7 @@ WORLD_TEST(payments_are_unconfirmed_everywhere_until_a_daemon_confirms_or_remove
     struct coin_daemon *daemon = owner.scene.daemon;
     rig_submit(owner.rig, SHARE_BLOCK);
     mine_slowly(&owner, daemon, 6);
-    const char *kept = coin_daemon_block(daemon, 1).id;
+    const char *kept = coin_daemon_block(daemon, HISTORY + 1).id;
     world_until(world, notified(&owner, "unconfirmed_payment") == 1, MINUTE);
     world_until(world, notified(&owner, "unconfirmed_block") == 1, MINUTE);
     assert_int_equal(notified(&owner, "block") + notified(&owner, "payment"), 0);
@@ -355,7 +355,7 @@ WORLD_TEST(payments_are_unconfirmed_everywhere_until_a_daemon_confirms_or_remove
     assert_true(truth_at(shoal_ask(owner.node, "blocks"), "blocks.0.is_unconfirmed"));
     assert_contains(shoal_run(owner.node, "blocks"), "unconfirmed");
     assert_true(truth_at(shoal_ask(owner.node, "luck"), "round.is_unconfirmed"));
-    assert_contains(shoal_run(owner.node, "payouts %s", rig_address(owner.rig)), "in block 1");
+    assert_contains(shoal_run(owner.node, "payouts %s", rig_address(owner.rig)), "in block 2101");
     assert_true(client_metric(owner.admin, "shoal_blocks_placed{place=\"unconfirmed\"}") == 2);
     assert_true(client_metric(owner.admin, "shoal_blocks_placed{place=\"in_chain\"}") == 0);
     const char *file = get(&owner, "/payments.csv").text;
@@ -500,7 +500,7 @@ WORLD_TEST(borrower_that_changes_its_pool_keeps_its_block_and_states_the_gap)
     assert_true(integer_at(payments, "gaps.0.until") > found_at);
 
     // The store has the block's outputs, so a pruned daemon can confirm it.
-    coin_daemon_prune(scene.daemon, 2100);
+    coin_daemon_prune(scene.daemon, HISTORY + 2100);
     add_daemon(&owner, "daemon", scene.daemon);
     world_until(world, integer_at(get(&owner, "/payments").json, "total") == 1, MINUTE);
 }

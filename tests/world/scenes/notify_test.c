@@ -254,6 +254,7 @@ WORLD_TEST(program_runs_once_its_event_is_on_disk_or_the_disk_has_had_five_secon
     struct scene scene = begin_with(world, "\nnotify-program = /usr/bin/true");
     shoal_hold_disk(scene.node, true);
     rig_disconnect(scene.rig);
+    world_advance(world, AWAY - SECOND); // so that the wait has short steps
     world_until(world, shoal_logged(scene.node, "about=worker_away") == 1, 2 * AWAY);
     world_advance(world, 3 * SECOND);
     assert_int_equal(inbox_count(program, "worker_away"), 0);

@@ -12,6 +12,7 @@ static int64_t paid_by_tip(const struct coin_daemon *daemon, const char *address
 WORLD_TEST(block_pays_subsidy_and_fees_in_proportion_to_the_credits)
 {
     struct scene scene = scene_begin(world);
+    scene_wake_pool(&scene);
     struct rig *rigs[] = {scene.rig, rig_start_with(scene.node, "ben", RIG_V2_STANDARD, NULL),
                           rig_start_with(scene.node, "cleo", RIG_V2_EXTENDED, NULL)};
     // Links that are further apart than the pool's spacing all have the easiest target.
@@ -40,6 +41,7 @@ WORLD_TEST(block_pays_subsidy_and_fees_in_proportion_to_the_credits)
 static struct scene begin_crowded(struct world *world)
 {
     struct scene scene = scene_begin(world);
+    scene_wake_pool(&scene);
     for (int i = 0; i < PAYEES; i++) {
         struct rig *rig = rig_start(scene.node, world_text(world, "payee%d", i));
         rig_submit(rig, SHARE_GRAIN);

@@ -17,7 +17,7 @@ WORLD_TEST(new_password_of_the_daemon_applies_without_a_new_connection_of_the_mi
     assert_string_equal(shoal_run(scene.node, "reload"), "daemon-password: applied\n");
     world_advance(world, 2 * MINUTE);
     rig_submit(scene.rig, SHARE_BLOCK);
-    assert_int_equal(coin_daemon_height(scene.daemon), 1);
+    assert_int_equal(coin_daemon_height(scene.daemon), HISTORY + 1);
 }
 
 WORLD_TEST(block_found_without_a_daemon_reaches_the_daemon_of_the_new_configuration)
@@ -34,7 +34,7 @@ WORLD_TEST(block_found_without_a_daemon_reaches_the_daemon_of_the_new_configurat
     assert_string_equal(coin_daemon_tip(next).id, block.block_id);
     assert_string_equal(text_at(shoal_ask(scene.node, "blocks"), "blocks.0.fate"), "accepted");
     rig_submit(scene.rig, SHARE_BLOCK);
-    assert_int_equal(coin_daemon_height(next), 2);
+    assert_int_equal(coin_daemon_height(next), HISTORY + 2);
 }
 
 static struct scene begin_with_dashboard(struct world *world)

@@ -87,7 +87,7 @@ WORLD_TEST(payments_outlast_a_daemon_of_another_chain_behind_the_port)
         coin_daemon_swap(scene.daemon, other);
         world_advance(world, 20 * SECOND);
         assert_contains(shoal_run(scene.node, "payouts --csv %s", address),
-                        coin_daemon_block(i == 0 ? other : scene.daemon, 1).txid);
+                        coin_daemon_block(i == 0 ? other : scene.daemon, HISTORY + 1).txid);
     }
     world_advance(world, MINUTE);
     assert_string_equal(shoal_run(scene.node, "payouts --csv %s", address), paid);

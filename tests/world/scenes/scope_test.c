@@ -221,6 +221,7 @@ static void mine_after(struct cluster *cluster, int64_t down_ms)
 WORLD_TEST(statement_warns_of_work_at_another_node_also_after_a_week)
 {
     struct cluster cluster = cluster_begin(world, 2);
+    scene_wake_pool(&cluster.scene);
     struct shoal *node = cluster.nodes[0];
     const char *address = rig_address(cluster.rigs[0]);
     rig_submit(cluster.rigs[0], SHARE_PLAIN);
@@ -287,6 +288,7 @@ static size_t credited_days_after(struct cluster *cluster, int64_t days)
 WORLD_TEST(credits_of_a_day_are_kept_as_long_as_its_work)
 {
     struct cluster cluster = cluster_begin(world, 1);
+    scene_wake_pool(&cluster.scene);
     assert_int_equal(credited_days_after(&cluster, 1), 1);
     size_t count = credited_days_after(&cluster, WORK_DAYS_KEPT - 1);
     assert_int_equal(count, 2);

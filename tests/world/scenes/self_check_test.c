@@ -77,7 +77,7 @@ WORLD_TEST(first_share_is_checked_and_then_one_an_hour)
     assert_int_equal(coin_daemon_proposals(scene.daemon), 0);
     offer(world, scene.rig);
     assert_int_equal(shoal_logged(scene.node, VALID), 1);
-    assert_contains(shoal_log(scene.node), "height=1 payouts=1 solo=false");
+    assert_contains(shoal_log(scene.node), "height=2101 payouts=1 solo=false");
     mine_for(world, scene.rig, 56 * MINUTE);
     assert_int_equal(coin_daemon_proposals(scene.daemon), 1);
     mine_for(world, scene.rig, 6 * MINUTE);
@@ -235,7 +235,7 @@ WORLD_TEST(miner_is_answered_and_gets_jobs_while_the_block_is_built)
     shoal_hold_tasks(scene.node, true);
     offer(world, scene.rig);
     rig_submit(scene.rig, SHARE_BLOCK);
-    assert_int_equal(coin_daemon_height(scene.daemon), 1);
+    assert_int_equal(coin_daemon_height(scene.daemon), HISTORY + 1);
     assert_int_equal(coin_daemon_proposals(scene.daemon), 0);
     shoal_hold_tasks(scene.node, false);
     world_advance(world, 10 * SECOND);
@@ -284,7 +284,7 @@ WORLD_TEST(one_satoshi_too_many_stops_the_work_until_a_check_passes)
     assert_true(rig_connect(scene.rig));
     world_until(world, rig_has_job(scene.rig), SECOND);
     rig_submit(scene.rig, SHARE_BLOCK);
-    assert_int_equal(coin_daemon_height(scene.daemon), 4);
+    assert_int_equal(coin_daemon_height(scene.daemon), HISTORY + 4);
 }
 
 WORLD_TEST(miners_of_refused_work_move_to_the_fall_back_pool)
@@ -319,7 +319,7 @@ WORLD_TEST(refused_dogecoin_block_stops_only_dogecoin)
     overpay(&scene, scene.aux_daemon);
     assert_int_equal(shoal_logged(scene.node, "reason=bad-cb-amount"), 1);
     rig_submit(scene.rig, SHARE_BLOCK);
-    assert_int_equal(coin_daemon_height(scene.daemon), 1);
+    assert_int_equal(coin_daemon_height(scene.daemon), HISTORY + 1);
     assert_int_equal(shoal_logged(scene.node, "block of the auxiliary chain found"), 0);
 
     coin_daemon_break(scene.aux_daemon, FAULT_OFF, NULL);
@@ -564,7 +564,7 @@ WORLD_TEST(second_daemon_takes_over_from_one_that_refuses_its_own_template)
     overpay(&scene, scene.daemon);
     assert_int_equal(coin_daemon_proposals(second), 1);
     rig_submit(scene.rig, SHARE_BLOCK);
-    assert_int_equal(coin_daemon_height(second), 1);
+    assert_int_equal(coin_daemon_height(second), HISTORY + 1);
 
     // The preferred daemon gets new tries, and is checked without a share.
     world_advance(world, 6 * MINUTE);
@@ -581,7 +581,7 @@ WORLD_TEST(second_daemon_without_the_mode_keeps_the_work_and_the_problem_of_the_
     overpay(&scene, scene.daemon);
     assert_int_equal(shoal_logged(scene.node, UNABLE), 1);
     rig_submit(scene.rig, SHARE_BLOCK);
-    assert_int_equal(coin_daemon_height(second), 1);
+    assert_int_equal(coin_daemon_height(second), HISTORY + 1);
     assert_string_equal(state_of(scene.node), "refused");
     mine_for(world, scene.rig, 8 * MINUTE); // the preferred daemon gets a new try
     assert_int_equal(shoal_logged(scene.node, STOPPED), 0);
@@ -594,7 +594,7 @@ WORLD_TEST(second_daemon_that_gives_no_verdict_keeps_the_work)
     answer_next(second, 100, "inconclusive");
     overpay(&scene, scene.daemon);
     rig_submit(scene.rig, SHARE_BLOCK);
-    assert_int_equal(coin_daemon_height(second), 1);
+    assert_int_equal(coin_daemon_height(second), HISTORY + 1);
     mine_for(world, scene.rig, 8 * MINUTE);
     assert_int_equal(shoal_logged(scene.node, STOPPED), 0);
 }

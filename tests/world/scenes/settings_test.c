@@ -114,7 +114,7 @@ WORLD_TEST(changed_password_of_the_daemon_is_repaired_and_never_shown)
     assert_string_equal(text_at(wrong.json, "parameter"), "password");
     const char *login = "'user':' ada ','password':'p\\\"w #1,@/x\\\"'";
     struct answer tested = post(&owner, "daemon", "{'mode':'test','url':'%s',%s}", url, login);
-    assert_contains(text_at(tested.json, "result"), "on the chain devchain at block 0");
+    assert_contains(text_at(tested.json, "result"), "on the chain devchain at block 2100");
     restart(&owner);
     assert_string_equal(value_of(&owner, "daemon"), url);
 

@@ -34,8 +34,9 @@ WORLD_TEST(each_kind_of_share_counts)
 
     rig_submit(rig, SHARE_BLOCK);
     assert_found(scene.node, 3, 2, 1);
-    struct coin_block block = coin_daemon_block(scene.daemon, 1);
-    assert_int_equal(coin_daemon_paid(scene.daemon, 1, rig_address(rig)), block.value_sats);
+    struct coin_block block = coin_daemon_block(scene.daemon, HISTORY + 1);
+    assert_int_equal(coin_daemon_paid(scene.daemon, HISTORY + 1, rig_address(rig)),
+                     block.value_sats);
     assert_true(rig_works_on(rig, block.id));
     rig_submit(rig, SHARE_GRAIN);
     rig_disconnect(scene.rig);
@@ -174,12 +175,12 @@ static void assert_device_finds_a_block(struct world *world, uint8_t version, co
         assert_in_range(rig_job(rig)->coinbase2_size, 4, after_size_max);
     }
     rig_submit(rig, SHARE_BLOCK);
-    assert_true(coin_daemon_paid(scene.daemon, 1, rig_address(rig)) > 0);
+    assert_true(coin_daemon_paid(scene.daemon, HISTORY + 1, rig_address(rig)) > 0);
 }
 
 WORLD_TEST_V1(nerdminer_has_only_the_locktime_after_its_extranonce, "a NerdMiner has no V2")
 {
-    assert_device_finds_a_block(world, 2, "NerdMinerV2/V1.7.0", "\x00", 4);
+    assert_device_finds_a_block(world, 2, "NerdMinerV2/V1.7.0", (const char[]){HISTORY % 256}, 4);
 }
 
 // Its firmware looks for outputs after the extranonce.
@@ -197,6 +198,7 @@ WORLD_TEST(bitaxe_finds_a_block_in_a_pool_of_version_1)
 WORLD_TEST(miner_with_a_minimum_difficulty_gets_grains_of_that_weight)
 {
     struct scene scene = scene_begin(world);
+    scene_wake_pool(&scene);
     const double minimum = 100 / HASHES_PER_DIFFICULTY;
     struct rig *rig = rig_start_with(scene.node, "ben", RIG_ANY,
                                      world_text(world, "sd=0.000000001,md=%.12f", minimum));
@@ -206,7 +208,7 @@ WORLD_TEST(miner_with_a_minimum_difficulty_gets_grains_of_that_weight)
     rig_submit(scene.rig, SHARE_LINK);
     rig_submit(scene.rig, SHARE_LINK);
 
-    struct json_value included = value_at(shoal_ask(scene.node, "credits"), "links.1.included.0");
+    struct json_value included = value_at(shoal_ask(scene.node, "credits"), "links.2.included.0");
     assert_string_equal(text_at(included, "0"), grain);
     assert_string_equal(text_at(included, "2"), "128"); // the lightest one above the minimum
     assert_true(job_hashes <= 128);

@@ -48,6 +48,7 @@ WORLD_TEST(standings_rank_the_miners_of_all_nodes_with_their_teams)
     static const char *const teams[] = {"reef", "atoll", NULL, NULL};
     struct rig *rigs[4];
     struct cluster cluster = cluster_begin(world, 2);
+    scene_wake_pool(&cluster.scene);
     mine(&cluster, rigs);
     struct json_value list = ask_standings(cluster.nodes[1], "hashrate", "all");
     assert_int_equal(json_size(list), 4);

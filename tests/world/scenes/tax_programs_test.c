@@ -14,6 +14,7 @@ static struct answer get(const struct scene *scene, const char *document, const 
 WORLD_TEST(koinly_gets_all_that_a_coinbase_pays_and_no_value_without_a_currency)
 {
     struct scene scene = scene_begin(world);
+    scene_wake_pool(&scene);
     struct rig *ben = rig_start(scene.node, "ben");
     rig_submit(ben, SHARE_LINK);
     scene_share_payouts(&scene);
@@ -39,7 +40,7 @@ WORLD_TEST(gap_is_stated_beside_the_file)
     world_advance(world, 10 * SECOND);
     assert_int_equal(get(&scene, "payments.csv", "format=koinly").reply.notes_count, 0);
     coin_daemon_stop(scene.daemon);
-    world_advance(world, 30 * MINUTE);
+    world_advance(world, 30 * MINUTE - world_elapsed(world)); // the text has whole seconds
     const char *gap = text_at(get(&scene, "payments", "").json, "gaps.0.text");
     for (size_t i = 0; i < 2; i++) {
         const char *query = world_text(world, "format=%s", formats[i]);

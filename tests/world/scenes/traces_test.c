@@ -102,7 +102,7 @@ WORLD_TEST(new_block_is_traced_with_the_times_of_the_metrics)
     struct json_value root = value_at(spans, "0");
     assert_names(world, spans, "new block, make work, notify first miner, notify other miners");
     assert_string_equal(attribute(root, "shoal.block.hash"), coin_daemon_tip(scene.daemon).id);
-    assert_string_equal(attribute(root, "shoal.block.height"), "1");
+    assert_string_equal(attribute(root, "shoal.block.height"), "2101");
     assert_string_equal(attribute(root, "shoal.chain"), "devchain");
     assert_string_equal(attribute(root, "shoal.outcome"), "notified");
     assert_in_range(began_ns(root) - mined_ns, WORLD_DELAY * MS, 100 * MS);

@@ -16,6 +16,7 @@ static struct scene begin_crowded(struct world *world, const char *settings)
     struct scene scene = scene_prepare(world);
     shoal_configure(scene.node, "%s", settings);
     scene_start(&scene);
+    scene_wake_pool(&scene);
     for (int i = 0; i < PAYEES; i++)
         rig_submit(rig_start(scene.node, world_text(world, "payee%d", i)), SHARE_GRAIN);
     rig_submit(scene.rig, SHARE_LINK);

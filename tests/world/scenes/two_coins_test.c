@@ -383,6 +383,7 @@ WORLD_TEST(history_of_the_pool_and_page_of_a_share_have_the_auxiliary_blocks)
 {
     struct scene scene = scene_prepare_merged(world);
     scene_start(&scene);
+    scene_wake_pool(&scene);
     const char *share = rig_submit(scene.rig, SHARE_GRAIN);
     scene_share_payouts(&scene);
     mine_both(&scene, 1); // the window now has the link that credits the grain

@@ -104,7 +104,7 @@ WORLD_TEST(block_that_is_submitted_after_a_late_read_is_logged_with_its_cause)
     struct coin_daemon *empty = coin_daemon_new(world, "daemon", "devchain");
     world_advance(world, MINUTE);
     failing = RECORD_KINDS_COUNT;
-    assert_int_equal(coin_daemon_height(empty), 0);
-    world_until(world, coin_daemon_height(empty) == 1, MINUTE);
+    assert_int_equal(coin_daemon_height(empty), HISTORY);
+    world_until(world, coin_daemon_height(empty) == HISTORY + 1, MINUTE);
     assert_contains(shoal_log(scene.node), "not on the full node's chain");
 }

@@ -289,6 +289,7 @@ WORLD_TEST(hash_that_takes_too_long_ends_the_upgrade_and_keeps_its_share)
 WORLD_TEST(new_process_starts_only_after_the_disk_has_committed)
 {
     struct scene scene = scene_begin(world);
+    scene_wake_pool(&scene);
     shoal_hold_disk(scene.node, true);
     const char *grain = rig_submit(scene.rig, SHARE_GRAIN);
     begin_upgrade(scene.node);
@@ -302,6 +303,7 @@ WORLD_TEST(new_process_starts_only_after_the_disk_has_committed)
 WORLD_TEST(hanging_disk_prevents_the_switch)
 {
     struct scene scene = scene_begin(world);
+    scene_wake_pool(&scene);
     begin_upgrade(scene.node);
     const char *grain = rig_submit(scene.rig, SHARE_GRAIN);
     shoal_hold_disk(scene.node, true);

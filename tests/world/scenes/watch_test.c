@@ -21,6 +21,8 @@ struct site {
 
 static void add_payees(const struct scene *scene, int first, int end)
 {
+    if (first == 0)
+        scene_wake_pool(scene);
     for (int i = first; i < end; i++) {
         struct rig *rig = rig_start(scene->node, world_text(scene->world, "payee%d", i));
         rig_submit(rig, SHARE_GRAIN);

@@ -54,14 +54,14 @@ WORLD_TEST(a_daemon_follows_its_peer_unless_it_is_isolated_or_rejects_a_block)
     coin_daemon_connect(daemon, peer);
     coin_daemon_isolate(daemon, true);
     coin_daemon_mine(peer, 2);
-    assert_int_equal(coin_daemon_height(daemon), 0);
+    assert_int_equal(coin_daemon_height(daemon), HISTORY);
     coin_daemon_isolate(daemon, false);
-    assert_int_equal(coin_daemon_height(daemon), 2);
+    assert_int_equal(coin_daemon_height(daemon), HISTORY + 2);
     coin_daemon_reject_next_block(daemon);
     coin_daemon_mine(peer, 3);
-    assert_int_equal(coin_daemon_height(daemon), 2);
+    assert_int_equal(coin_daemon_height(daemon), HISTORY + 2);
     coin_daemon_mine(daemon, 1);
-    assert_int_equal(coin_daemon_height(daemon), 3);
+    assert_int_equal(coin_daemon_height(daemon), HISTORY + 3);
 }
 
 WORLD_TEST(a_full_disk_takes_the_waiting_records_once_it_has_room)
