@@ -66,6 +66,7 @@ set_source_files_properties(scenes/pool_change_test.c actors/machine_room.c
   PROPERTIES COMPILE_DEFINITIONS SHOAL_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
 
 # The kept seeds, each with the fault that it finds. `tests/run --all` runs 1 to 1000.
+set(by_seed 20000000000000000) # the cut of rendezvous
 set(seeds
   5   # A failed dogecoind keeps miners from a working fall-back pool.
   30  # Miners stay on the tip of a daemon that gets no blocks.
@@ -80,9 +81,9 @@ set(seeds_with_move
   117 # A backup on a full disk lacks the newest shares.
 )
 foreach(seed IN LISTS seeds seeds_with_move)
-  set(cuts e000000000000000) # the three events of a move
+  set(cuts 2e000000000000000) # also the three events of a move
   if(seed IN_LIST seeds_with_move)
-    set(cuts 0)
+    set(cuts ${by_seed})
   endif()
   add_test(NAME world_search_${seed} COMMAND world_search --seed ${seed} --cuts ${cuts})
   set_tests_properties(world_search_${seed} PROPERTIES COST 100)
@@ -94,14 +95,15 @@ set(short_seeds
   57351 # A device finds a Dogecoin block on its last job, which the status no longer shows.
   57374 # An address seems slower than its only worker, which once left without a share.
 )
-set(short_cuts a03ffbec00024620 5ebb5c64000008)
+set(short_cuts 2a03ffbec00024620 2005ebb5c64000008)
 foreach(seed cuts IN ZIP_LISTS short_seeds short_cuts)
   add_test(NAME world_search_${seed} COMMAND world_search --seed ${seed} --cuts ${cuts})
   shoal_label_test(world_search_${seed} world_search)
 endforeach()
 
 # Blocks become fast in this story, and a daemon that expects them earlier finds a solo block.
-add_test(NAME world_search_fast COMMAND world_search --fast-blocks during --seed 29)
+add_test(NAME world_search_fast
+  COMMAND world_search --fast-blocks during --seed 29 --cuts ${by_seed})
 set_tests_properties(world_search_fast PROPERTIES COST 100)
 shoal_label_test(world_search_fast world_search)
 
@@ -110,12 +112,14 @@ foreach(seed
   9  # A device that is refused after its login stays connected without work for ten minutes.
   11 # Rented hashrate gets too short an extranonce. A device is tried anyway.
 )
-  add_test(NAME world_search_devices_${seed} COMMAND world_search --devices real --seed ${seed})
+  add_test(NAME world_search_devices_${seed}
+    COMMAND world_search --devices real --seed ${seed} --cuts ${by_seed})
   set_tests_properties(world_search_devices_${seed} PROPERTIES COST 100)
   shoal_label_test(world_search_devices_${seed} world_search)
 endforeach()
 
 # A node forgets that it has sent away a device, which then stays off.
-add_test(NAME world_search_failing COMMAND world_search --devices failing --seed 8)
+add_test(NAME world_search_failing
+  COMMAND world_search --devices failing --seed 8 --cuts ${by_seed})
 set_tests_properties(world_search_failing PROPERTIES COST 100)
 shoal_label_test(world_search_failing world_search)

@@ -42,7 +42,8 @@
 #define DELAY_DEVICE_PROBLEM (15 * MINUTE) // after the last refusal
 
 // joining.md, "While you are alone"
-#define DELAY_ALONE (2 * MINUTE)
+#define DELAY_ALONE   (2 * MINUTE)
+#define DELAY_MEETING (6 * MINUTE) // by rendezvous, after a start or a new address
 
 // architecture.md, "Durability"; the book of miners is put into the store once a minute
 #define DELAY_SAVE (90 * SECOND)

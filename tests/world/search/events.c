@@ -224,6 +224,13 @@ static void drain(struct stage *stage, struct site *site, const struct plan_even
     shoal_ask(site->node, site->is_drained ? "drain" : "undrain");
 }
 
+static void change_address(struct stage *stage, struct site *site, const struct plan_event *event)
+{
+    (void)event;
+    host_change_address(shoal_host(site->node));
+    site->readdressed_ms = stage_now(stage);
+}
+
 static void fill_disk(struct stage *stage, struct site *site, const struct plan_event *event)
 {
     shoal_fill_disk(site->node, lasts(stage, event));
@@ -508,6 +515,7 @@ static const struct event_type types[PLAN_EVENT_KINDS] = {
                        .lasts_max_ms = 70 * MINUTE,
                        .begin = switch_off,
                        .ways = {"is switched off"}},
+    [NODE_CHANGES_ADDRESS] = {.begin = change_address, .ways = {"gets a new address"}},
 };
 
 const struct event_type *event_type(enum plan_event_kind kind)

@@ -55,7 +55,7 @@ static struct plan_origin origin_of(const struct wishes *wishes, uint64_t seed)
     return origin;
 }
 
-static void report(const struct wishes *wishes, uint64_t seed, uint64_t cuts,
+static void report(const struct wishes *wishes, uint64_t seed, u128 cuts,
                    struct judge_verdict verdict)
 {
     if (judge_holds(&verdict)) {
@@ -69,9 +69,18 @@ static void report(const struct wishes *wishes, uint64_t seed, uint64_t cuts,
     if (!wishes->shrinks)
         return;
     const struct plan plan = shrink_apply(origin_of(wishes, seed), cuts);
-    printf("  world_search --fast-blocks %s --devices %s --seed %" PRIu64 " --cuts %" PRIx64 "\n",
-           wishes->activation, wishes->devices, seed, cuts);
+    printf("  world_search --fast-blocks %s --devices %s --seed %" PRIu64 " --cuts %x%016" PRIx64
+           "\n",
+           wishes->activation, wishes->devices, seed, (unsigned)(cuts >> 64), (uint64_t)cuts);
     story_print(&plan);
+}
+
+static u128 parse_cuts(const char *hex)
+{
+    u128 cuts = 0;
+    for (; *hex != '\0'; hex++)
+        cuts = cuts << 4 | strtoul((const char[]){*hex, '\0'}, NULL, 16);
+    return cuts;
 }
 
 // Reports each seed as it ends, and returns how many have failed.
@@ -79,7 +88,8 @@ static uint64_t run(const struct wishes *wishes)
 {
     struct trial trials[JOBS_MAX];
     size_t count = 0;
-    uint64_t cuts = strtoull(wishes->cuts, NULL, 16), failed = 0, next = wishes->seed;
+    const u128 cuts = parse_cuts(wishes->cuts);
+    uint64_t failed = 0, next = wishes->seed;
     while (next <= wishes->last_seed || count > 0) {
         for (; next <= wishes->last_seed && count < wishes->jobs; next++) {
             const struct plan plan = shrink_apply(origin_of(wishes, next), cuts);

@@ -6,7 +6,7 @@
 #include "tests/world/search/events.h"
 
 #define EVENTS_MIN 10
-#define EVENTS_MAX (PLAN_EVENTS_MAX - PLAN_MOVE_EVENTS)
+#define EVENTS_MAX (PLAN_EVENTS_MAX - PLAN_MOVE_EVENTS - 1)
 #define STARTS_MS  (30 * MINUTE) // all events begin within this time
 #define PAYOUT_MS  (15 * MINUTE) // six blocks, until a new miner is in the coinbase
 
@@ -299,6 +299,17 @@ static void draw_habits(struct seeded *rng, struct plan_device *device)
     device->has_vardiff |= !device->is_solo && chance(rng, 50);
 }
 
+// Only these nodes change their address, because a seed has to keep its own.
+static void draw_rendezvous(struct seeded *rng, struct plan *plan, unsigned sites)
+{
+    struct plan_event *event = &plan->events[PLAN_EVENTS_MAX - 1];
+    plan->has_rendezvous = true;
+    event->kind = NODE_CHANGES_ADDRESS;
+    event->is_present = chance(rng, 70);
+    event->site = below(rng, sites);
+    event->at_ms = draw_start(rng, plan, EVENTS_MIN);
+}
+
 struct plan plan_draw(struct plan_origin origin)
 {
     static const enum plan_coin coins[] = {PLAN_BITCOIN, PLAN_BITCOIN, PLAN_LITECOIN, PLAN_LITECOIN,
@@ -333,6 +344,8 @@ struct plan plan_draw(struct plan_origin origin)
         draw_habits(&rng, &plan.sites[i / PLAN_DEVICES_MAX].devices[i % PLAN_DEVICES_MAX]);
     for (size_t i = 0; i < PLAN_FALL_BACKS; i++)
         plan.terms[i].resends = below(&rng, 3);
+    if (chance(&rng, 30))
+        draw_rendezvous(&rng, &plan, sites);
     return plan;
 }
 

@@ -12,7 +12,7 @@
 #define PLAN_DEVICES_MAX 2 // of a site
 #define PLAN_FALL_BACKS  2
 #define PLAN_MOVE_EVENTS 3
-#define PLAN_EVENTS_MAX  (28 + PLAN_MOVE_EVENTS)
+#define PLAN_EVENTS_MAX  (28 + PLAN_MOVE_EVENTS + 1)
 
 enum plan_coin { PLAN_BITCOIN, PLAN_LITECOIN, PLAN_CASH };
 // A club has a pool file, a private pool also a secret, and a public pool is built in.
@@ -60,7 +60,7 @@ struct plan_terms {
     unsigned resends;         // of each job
 };
 
-// Site 0 is always present and reachable. It is the first node and the seed of the others.
+// Site 0 is always present and reachable. It is the first node, and the only seed.
 struct plan_site {
     bool is_present, has_router, has_name;
     struct plan_settings settings;
@@ -93,6 +93,7 @@ enum plan_event_kind {
     DEVICE_PAUSES,
     DEVICE_IS_TRIED,
     DEVICE_IS_OFF,
+    NODE_CHANGES_ADDRESS,
     PLAN_EVENT_KINDS
 };
 
@@ -115,9 +116,10 @@ struct plan {
     enum plan_activation activation;
     int64_t activation_ms; // the world's time at CASH_ACTIVATION_TIME
     bool has_real_devices;
+    bool has_rendezvous; // the nodes have no seed, and meet in the world's DHT
     struct plan_terms terms[PLAN_FALL_BACKS];
     struct plan_site sites[PLAN_SITES_MAX];
-    struct plan_event events[PLAN_EVENTS_MAX]; // the last ones are those of a move
+    struct plan_event events[PLAN_EVENTS_MAX]; // those of a move and a new address come last
 };
 
 struct plan plan_draw(struct plan_origin origin);

@@ -224,7 +224,7 @@ static const char *find_loss(const struct judge *judge, const struct site *site,
         if (judge->jobs[i] == JOB_ELSEWHERE && site->settings.split_percent == 0)
             return "a device works for a fall-back pool";
     }
-    if (stage->plan->pool == PLAN_PUBLIC && !own->has_peer.is_on && !site->is_elsewhere)
+    if (stage->plan->pool == PLAN_PUBLIC && !own->may_have_peer && !site->is_elsewhere)
         return "it is alone";
     return problems->uncredited >= UNCREDITED_MAX ? "its peers do not credit its shares" : NULL;
 }

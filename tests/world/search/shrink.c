@@ -20,9 +20,10 @@ enum site_cut {
 #define CUT_AGE         0
 #define FIRST_SITE_CUT  1
 #define FIRST_EVENT_CUT (FIRST_SITE_CUT + SITE_CUTS * PLAN_SITES_MAX)
-#define CUTS_COUNT      (FIRST_EVENT_CUT + PLAN_EVENTS_MAX)
+#define CUT_RENDEZVOUS  (FIRST_EVENT_CUT + PLAN_EVENTS_MAX)
+#define CUTS_COUNT      (CUT_RENDEZVOUS + 1)
 #define GROUP           4
-static_assert(CUTS_COUNT <= 64, "a set of cuts is one number");
+static_assert(CUTS_COUNT <= 128, "a set of cuts is one number");
 
 // These return true if they change something.
 
@@ -71,6 +72,8 @@ static bool cut_site(struct plan *plan, unsigned number, enum site_cut cut)
 
 static bool apply_cut(struct plan *plan, unsigned cut)
 {
+    if (cut == CUT_RENDEZVOUS)
+        return clear_flag(&plan->has_rendezvous);
     if (cut >= FIRST_EVENT_CUT)
         return clear_flag(&plan->events[cut - FIRST_EVENT_CUT].is_present);
     if (cut != CUT_AGE)
@@ -84,7 +87,7 @@ static bool apply_cut(struct plan *plan, unsigned cut)
     return was_old;
 }
 
-struct plan shrink_apply(struct plan_origin origin, uint64_t cuts)
+struct plan shrink_apply(struct plan_origin origin, u128 cuts)
 {
     struct plan plan = plan_draw(origin);
     for (unsigned cut = 0; cut < CUTS_COUNT; cut++) {
@@ -94,13 +97,14 @@ struct plan shrink_apply(struct plan_origin origin, uint64_t cuts)
     for (struct plan_event *event = plan.events; event < plan.events + PLAN_EVENTS_MAX; event++) {
         const struct plan_site *site = &plan.sites[event->site];
         bool needs_device = event_type(event->kind)->part == PART_DEVICE;
-        if (!site->is_present || (needs_device && !site->devices[event->part].is_present))
+        if (!site->is_present || (needs_device && !site->devices[event->part].is_present) ||
+            (event->kind == NODE_CHANGES_ADDRESS && !plan.has_rendezvous))
             event->is_present = false;
     }
     return plan;
 }
 
-static bool fails_alike(struct plan_origin origin, uint64_t cuts, struct judge_verdict *verdict)
+static bool fails_alike(struct plan_origin origin, u128 cuts, struct judge_verdict *verdict)
 {
     const struct plan plan = shrink_apply(origin, cuts);
     const struct trial trial = trial_begin(&plan);
@@ -112,13 +116,13 @@ static bool fails_alike(struct plan_origin origin, uint64_t cuts, struct judge_v
 }
 
 // Tries `count` cuts at once, and adds them if the same check still fails.
-static bool try_cuts(struct plan_origin origin, uint64_t *cuts, unsigned first, unsigned count,
+static bool try_cuts(struct plan_origin origin, u128 *cuts, unsigned first, unsigned count,
                      struct judge_verdict *verdict)
 {
     struct plan plan = shrink_apply(origin, *cuts);
-    uint64_t more = *cuts;
+    u128 more = *cuts;
     for (unsigned cut = first; cut < first + count && cut < CUTS_COUNT; cut++)
-        more |= (uint64_t)apply_cut(&plan, cut) << cut;
+        more |= (u128)apply_cut(&plan, cut) << cut;
     if (more == *cuts || !fails_alike(origin, more, verdict))
         return false;
     *cuts = more;
@@ -127,7 +131,7 @@ static bool try_cuts(struct plan_origin origin, uint64_t *cuts, unsigned first, 
 
 // Most events do not matter, so they go in groups first. One cut can make another possible, so the
 // search ends only after a whole round without success.
-uint64_t shrink_search(struct plan_origin origin, uint64_t cuts, struct judge_verdict *verdict)
+u128 shrink_search(struct plan_origin origin, u128 cuts, struct judge_verdict *verdict)
 {
     for (unsigned cut = 0; cut < FIRST_SITE_CUT + PLAN_SITES_MAX; cut++)
         try_cuts(origin, &cuts, cut, 1, verdict);

@@ -3,12 +3,13 @@
 #ifndef SHOAL_TESTS_WORLD_SEARCH_SHRINK_H
 #define SHOAL_TESTS_WORLD_SEARCH_SHRINK_H
 
+#include "node/base/u256.h"
 #include "tests/world/search/judge.h"
 
 // The plan of the seed after these cuts.
-struct plan shrink_apply(struct plan_origin origin, uint64_t cuts);
+struct plan shrink_apply(struct plan_origin origin, u128 cuts);
 // Adds cuts for as long as the same check fails, and returns them. `verdict` is that of the given
 // cuts, and then that of the result.
-uint64_t shrink_search(struct plan_origin origin, uint64_t cuts, struct judge_verdict *verdict);
+u128 shrink_search(struct plan_origin origin, u128 cuts, struct judge_verdict *verdict);
 
 #endif

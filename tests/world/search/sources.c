@@ -67,6 +67,11 @@ static void update_evidence(struct coin_sources *own, const struct stage *stage,
               spell_has_lasted(&own->trails_own_headers, DELAY_DAEMON_SYNCING) || is_outrun, now);
 }
 
+static bool has_new_address(const struct stage *stage, const struct site *site, int64_t within_ms)
+{
+    return site->readdressed_ms > 0 && stage_now(stage) - site->readdressed_ms < within_ms;
+}
+
 static void update_daemon(struct site_sources *all, const struct stage *stage,
                           const struct site *site, enum coin coin)
 {
@@ -89,10 +94,16 @@ static bool daemon_deceives(const struct coin_sources *own)
     return own->is_astray.is_on && (!own->is_behind.is_on || own->disagrees.is_on);
 }
 
-static bool are_peers(const struct sources *sources, const struct site *a, const struct site *b)
+static bool may_be_peers(const struct sources *sources, const struct site *a, const struct site *b)
 {
     return a != b && sources->sites[a->number].runs.is_on && sources->sites[b->number].runs.is_on &&
            !a->is_elsewhere && !b->is_elsewhere;
+}
+
+static bool are_peers(const struct sources *sources, const struct site *a, const struct site *b)
+{
+    return may_be_peers(sources, a, b) && !sources->sites[a->number].may_search &&
+           !sources->sites[b->number].may_search;
 }
 
 // A node whose daemon stands still asks its peers for headers, so it needs no shares to notice.
@@ -169,7 +180,8 @@ static void update_loan(struct sources *sources, const struct stage *stage, cons
     for (const struct site *peer = stage->sites; peer < stage->sites + stage->sites_count; peer++) {
         const struct coin_sources *lent = &sources->sites[peer->number].coins[coin];
         bool is_trusted = trusts(stage, site, peer);
-        if (!site->settings.borrows || !peer->settings.lends || !are_peers(sources, site, peer) ||
+        if (!site->settings.borrows || !peer->settings.lends ||
+            !may_be_peers(sources, site, peer) ||
             (!is_trusted && stage->plan->coin == PLAN_LITECOIN))
             continue;
         const struct plan_event *trick = stage_find_event(stage, LENDER_CHEATS, peer->number, coin);
@@ -184,7 +196,7 @@ static void update_loan(struct sources *sources, const struct stage *stage, cons
             extend_bar(bar, cheats && !takes_any(stage, site), now);
         // A barred lender still serves for empty blocks.
         bool is_barred = now < bar->until_ms && stage->plan->coin == PLAN_LITECOIN;
-        bool is_good = !cheats && is_reached && !is_barred &&
+        bool is_good = !cheats && is_reached && are_peers(sources, site, peer) && !is_barred &&
                        spell_has_lasted(&lent->is_current, DELAY_DAEMON_SILENT);
         has_good |= is_good;
         has_bad |= is_bad;
@@ -210,8 +222,11 @@ static void update_work(struct sources *sources, const struct stage *stage, cons
     struct site_sources *own = &sources->sites[site->number];
     const struct plan_settings *settings = &site->settings;
     bool has_peer = false, has_joined = false;
-    for (size_t i = 0; i < stage->sites_count; i++)
+    own->may_have_peer = false;
+    for (size_t i = 0; i < stage->sites_count; i++) {
         has_peer |= are_peers(sources, site, &stage->sites[i]);
+        own->may_have_peer |= may_be_peers(sources, site, &stage->sites[i]);
+    }
     spell_set(&own->has_peer, has_peer, stage_now(stage));
     (void)json_to_bool(value_at(status, "network.may_mint"), &has_joined);
     (void)json_to_i64(value_at(status, "job.outputs"), &own->payouts);
@@ -305,6 +320,9 @@ void sources_update(struct sources *sources, const struct stage *stage,
         spell_set(&own->runs, shoal_is_running(site->node) && own->started_ms == site->started_ms,
                   stage_now(stage));
         own->started_ms = site->started_ms;
+        own->may_search =
+            stage->plan->has_rendezvous && (!spell_has_lasted(&own->runs, DELAY_MEETING) ||
+                                            has_new_address(stage, site, DELAY_MEETING));
         for (enum coin coin = 0; coin < stage->coins; coin++) {
             update_daemon(own, stage, site, coin);
             if (coin == COIN_OWN)

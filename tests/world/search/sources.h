@@ -38,6 +38,8 @@ struct site_sources {
     int64_t started_ms;
     struct spell runs;
     struct spell has_peer;
+    bool may_have_peer;
+    bool may_search; // it need not have met the others by rendezvous yet
     struct coin_sources coins[COINS_COUNT];
     struct spell has_work; // the node can make good jobs for its devices
     int64_t payouts;       // of its last job

@@ -7,6 +7,7 @@
 #include "node/coin/pow/target.h"
 #include "node/io/private_file.h"
 #include "sharechain/pool/pool_built_in.h"
+#include "tests/world/actors/mainline_dht.h"
 #include "tests/world/scale.h"
 
 // Scrypt takes most of a story's time, so these are as cheap as three different targets can be.
@@ -69,7 +70,7 @@ static void add_pool(struct stage *stage)
     if (stage->coins == 2)
         stage->networks[COIN_AUX] = add_daemon(stage, "network", COIN_AUX);
     for (enum coin coin = 0; coin < stage->coins; coin++)
-        coin_daemon_mine(stage->networks[coin], 1); // block 0 may be years old
+        coin_daemon_mine(stage->networks[coin], 1); // a story begins on a fresh tip
 }
 
 void stage_configure(const struct stage *stage, const struct site *site)
@@ -103,7 +104,9 @@ void stage_write_setup(const struct stage *stage, const struct site *site)
     const struct site *first = &stage->sites[0];
     const char *data = shoal_data(site->node);
     const char *joining = stage->plan->pool == PLAN_PUBLIC ? "" : "first-node = 1";
-    if (site != first)
+    if (stage->plan->has_rendezvous)
+        joining = world_text(world, "%s\nrendezvous = 1", site == first ? joining : "");
+    else if (site != first)
         joining = world_text(world, "seed = %s:%d/%s", host_ip(shoal_host(first->node)),
                              SHOAL_PEER_PORT, first->seed_key);
     const char *text = world_text(world, "pool = %s.pool\n%s\n%s", data, joining,
@@ -200,6 +203,8 @@ static void add_site(struct stage *stage, unsigned number)
                     "stratum-difficulty-min = %g\nstratum-public = 1\nstratum-connections = %d\n"
                     "notify = http://%s-phone/",
                     DIFFICULTY_MIN, STAGE_PLACES, site->name);
+    if (stage->plan->has_rendezvous)
+        shoal_configure(site->node, "rendezvous-node = " MAINLINE_DHT_NODE);
     if (stage->plan->sites[number].has_name)
         shoal_configure(site->node, "node-name = %s", site->name);
     stage_configure(stage, site);
@@ -226,9 +231,13 @@ struct stage *stage_new(struct world *world, const struct plan *plan)
     world_at_end(world, end, stage);
     if (plan->activation != ACTIVATION_NEVER)
         world_set_start(world, CASH_ACTIVATION_TIME - plan->activation_ms / SECOND);
+    if (plan->activation != ACTIVATION_NEVER) // a fast block has a tenth of the subsidy
+        coin_daemon_set_history(world, HISTORY_SHORT);
     if (plan->has_real_devices)
         world_scale_difficulty(world);
     add_pool(stage);
+    if (plan->has_rendezvous)
+        mainline_dht_new(world);
     for (size_t i = 0; i < PLAN_FALL_BACKS; i++) {
         stage->fall_backs[i] = foreign_pool_new(world, world_text(world, "fall-back-%zu", i + 1));
         struct foreign_settings *settings = foreign_pool_settings(stage->fall_backs[i]);

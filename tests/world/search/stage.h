@@ -39,12 +39,13 @@ struct site {
     struct rig *guests[STAGE_PLACES];    // NULL before their first visit
     struct site_backup backup, restored; // the last one that it has made, and restored
     bool is_drained;
-    bool is_elsewhere;    // in a pool of its own
-    int64_t started_ms;   // a live upgrade is no start
-    int64_t changed_ms;   // of its last upgrade or reload
-    int64_t forgot_ms;    // when a restore, or a stop on a full disk, last cost it records
-    int64_t remembers_ms; // it has kept those up to this time
-    int64_t moved_ms;     // of its last change of pool
+    bool is_elsewhere;      // in a pool of its own
+    int64_t started_ms;     // a live upgrade is no start
+    int64_t changed_ms;     // of its last upgrade or reload
+    int64_t forgot_ms;      // when a restore, or a stop on a full disk, last cost it records
+    int64_t remembers_ms;   // it has kept those up to this time
+    int64_t moved_ms;       // of its last change of pool
+    int64_t readdressed_ms; // when it got a new address; 0: never
     // It has changed its pool and then ended, all on one full disk. A real node refuses that
     // change, because it cannot write its files.
     bool has_lost_marks;

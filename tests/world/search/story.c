@@ -105,7 +105,8 @@ void story_print(const struct plan *plan)
 {
     static const char *const coins[] = {"Bitcoin", "Litecoin with Dogecoin", "Bitcoin Cash"};
     static const char *const pools[] = {"club", "private pool", "public pool"};
-    printf("  a %s on %s\n", pools[plan->pool], coins[plan->coin]);
+    printf("  a %s on %s, joined by %s\n", pools[plan->pool], coins[plan->coin],
+           plan->has_rendezvous ? "rendezvous" : "a seed");
     if (plan->activation != ACTIVATION_NEVER)
         printf("  blocks are fast from a median time of %s on\n",
                story_time(plan->activation_ms > 0 ? plan->activation_ms : 0).text);
