@@ -30,7 +30,8 @@ static void write_coinbase(const struct chain *chain, struct buffer *out)
     write_u32(out, UINT32_MAX);
     write_varint(out, sizeof(script));
     write_bytes(out, script, sizeof(script));
-    write_u32(out, UINT32_MAX - 1); // BIP 54, as is the lock time
+    // BIP 54 requires the lock time. Among fast blocks, it would not have passed.
+    write_u32(out, chain_kind(chain) == BLOCK_CASH ? UINT32_MAX : UINT32_MAX - 1);
     write_varint(out, 1);
     write_u64(out, 0); // valid with any activation of fast blocks
     write_varint(out, 1);
