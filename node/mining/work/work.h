@@ -38,7 +38,7 @@ struct node_workbase {
     char daemons[COINS_COUNT][PROPOSAL_URL_SIZE];
 };
 
-struct header_fetch {
+struct paced_fetch {
     struct hash256 id;
     struct mono_time again_at;
 };
@@ -65,13 +65,13 @@ struct node_work {
     struct surge surge;
     // Previous block of the work that is served; zero: none is served
     struct hash256 prev;
-    struct net_timer *timer;   // next renewal or retry
-    struct mono_time renew_at; // of the work that is served
-    bool is_wanted;            // create new work at the end of this turn
-    bool has_denied_solo;      // to a miner, since the plan has forbidden solo jobs
-    bool is_loan_broken;       // a lender may have forgotten the templates of the present jobs
-    struct header_fetch lost_header;   // the last damaged one that the daemon was asked for
-    struct header_fetch daemon_header; // under a template that no job uses
+    struct net_timer *timer;        // next renewal or retry
+    struct mono_time renew_at;      // of the work that is served
+    bool is_wanted;                 // create new work at the end of this turn
+    bool has_denied_solo;           // to a miner, since the plan has forbidden solo jobs
+    bool is_loan_broken;            // a lender may have forgotten the templates of the present jobs
+    struct paced_fetch lost_header; // the last damaged one that the daemon was asked for
+    struct paced_fetch daemon_header; // under a template that no job uses
     bool is_fetching_headers;
     struct hash256 fetched_tip; // of the last fetch
     bool has_daemon_rules;      // the newest work is that of a daemon which disagrees with the pool
@@ -109,7 +109,7 @@ bool work_has_header(void *context, const struct hash256 *id);
 void work_headers_finished(void *context, const struct hash256 *tip, enum headers_result result);
 void work_fetch_headers(struct node_work *work, const struct hash256 *tip);
 // The same, but once a minute for one id: a daemon on another chain can never supply it.
-void work_fetch_now_and_then(struct node_work *work, struct header_fetch *last,
+void work_fetch_now_and_then(struct node_work *work, struct paced_fetch *last,
                              const struct hash256 *id, struct now now);
 // Asks the daemon for a stored header that is damaged; for the same one once a minute.
 void work_fetch_lost_header(struct node_work *work, struct now now);

@@ -19,7 +19,7 @@ void work_fetch_headers(struct node_work *work, const struct hash256 *tip)
 void work_daemons_changed(struct node_work *work)
 {
     work->is_fetching_headers = false;
-    work->daemon_header = (struct header_fetch){0};
+    work->daemon_header = (struct paced_fetch){0};
     work->coins[COIN_OWN].sources.agreement.state = AGREEMENT_UNKNOWN;
     work_want(work);
 }
@@ -142,12 +142,12 @@ bool work_has_header(void *context, const struct hash256 *id)
     return recall_header(context, id) != FOUND_NO;
 }
 
-void work_fetch_now_and_then(struct node_work *work, struct header_fetch *last,
+void work_fetch_now_and_then(struct node_work *work, struct paced_fetch *last,
                              const struct hash256 *id, struct now now)
 {
     if (hash_equal(id, &last->id) && !mono_is_due(last->again_at, now))
         return;
-    *last = (struct header_fetch){*id, mono_after(now.mono, FETCH_AGAIN_MS)};
+    *last = (struct paced_fetch){*id, mono_after(now.mono, FETCH_AGAIN_MS)};
     work_fetch_headers(work, id);
 }
 
