@@ -1,13 +1,20 @@
 // The library that tests/support/at_date preloads: it adds CLOCK_SHIFT_S seconds to the wall clock.
 // Monotonic clocks and the times of files stay, so timers and build tools work as usual.
 //
+// With CLOCK_SPEED, both kinds of clocks run that many times faster from the monotonic second
+// CLOCK_SPEED_SINCE_S on. Only waits with epoll and on monotonic conditions follow that speed.
+//
 // libfaketime 0.9.10 does not serve: it hangs in the allocator of AddressSanitizer, leaves the
 // deadline of pthread_mutex_timedlock shifted, and with real monotonic clocks Python cannot sleep.
 #include <dlfcn.h>
 #include <pthread.h>
 #include <semaphore.h>
+#include <signal.h>
+#include <stdbool.h>
+#include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/epoll.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
 #include <time.h>
@@ -15,9 +22,12 @@
 
 // Lies between all times since a boot and all dates of interest: 32 years, or 2001.
 #define WALL_MIN_S 1000000000
+#define NS_PER_S   INT64_C(1000000000)
 
 struct clock_shift {
     time_t seconds;
+    int speed; // 0 or 1: that of the real clocks
+    int64_t speed_since_ns;
     int (*read_real)(clockid_t clock, struct timespec *now);
 };
 
@@ -27,12 +37,46 @@ static struct clock_shift *shift(void)
     return &of_process;
 }
 
+static long number_of(const char *variable)
+{
+    const char *text = getenv(variable);
+    return text != NULL ? strtol(text, NULL, 10) : 0;
+}
+
 __attribute__((constructor)) static void load_shift(void)
 {
-    const char *seconds = getenv("CLOCK_SHIFT_S");
     void *function = dlsym(RTLD_NEXT, "clock_gettime");
-    shift()->seconds = seconds != NULL ? strtol(seconds, NULL, 10) : 0;
+    shift()->seconds = number_of("CLOCK_SHIFT_S");
     memcpy(&shift()->read_real, &function, sizeof(function));
+    shift()->speed = (int)number_of("CLOCK_SPEED");
+    shift()->speed_since_ns = number_of("CLOCK_SPEED_SINCE_S") * NS_PER_S;
+}
+
+static int64_t ns_of(const struct timespec *moment)
+{
+    return moment->tv_sec * NS_PER_S + moment->tv_nsec;
+}
+
+static struct timespec moment_of(int64_t ns)
+{
+    return (struct timespec){.tv_sec = ns / NS_PER_S, .tv_nsec = ns % NS_PER_S};
+}
+
+static struct timespec sped_up(const struct timespec *now)
+{
+    struct timespec real;
+    if (shift()->speed <= 1 || shift()->read_real(CLOCK_MONOTONIC, &real) != 0)
+        return *now;
+    return moment_of(ns_of(now) + (ns_of(&real) - shift()->speed_since_ns) * (shift()->speed - 1));
+}
+
+// The real time of a monotonic deadline.
+static struct timespec slowed_down(const struct timespec *until)
+{
+    int64_t since_ns = shift()->speed_since_ns;
+    if (shift()->speed <= 1)
+        return *until;
+    return moment_of(since_ns + (ns_of(until) - since_ns) / shift()->speed);
 }
 
 static int read_shifted(clockid_t clock, struct timespec *now)
@@ -40,7 +84,10 @@ static int read_shifted(clockid_t clock, struct timespec *now)
     // Allocators read a clock before any constructor runs, and dlsym may allocate.
     int status = shift()->read_real != NULL ? shift()->read_real(clock, now)
                                             : (int)syscall(SYS_clock_gettime, clock, now);
-    if (status == 0 && (clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE))
+    bool is_wall = clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE;
+    if (status == 0 && (is_wall || clock == CLOCK_MONOTONIC || clock == CLOCK_MONOTONIC_COARSE))
+        *now = sped_up(now);
+    if (status == 0 && is_wall)
         now->tv_sec += shift()->seconds;
     return status;
 }
@@ -87,10 +134,24 @@ time_t time(time_t *out)
 int pthread_cond_timedwait(pthread_cond_t *condition, pthread_mutex_t *mutex,
                            const struct timespec *until)
 {
-    if (until->tv_sec < WALL_MIN_S)
-        return pthread_cond_clockwait(condition, mutex, CLOCK_MONOTONIC, until);
-    const struct timespec real = unshifted(until);
-    return pthread_cond_clockwait(condition, mutex, CLOCK_REALTIME, &real);
+    bool is_wall = until->tv_sec >= WALL_MIN_S;
+    const struct timespec real = is_wall ? unshifted(until) : slowed_down(until);
+    return pthread_cond_clockwait(condition, mutex, is_wall ? CLOCK_REALTIME : CLOCK_MONOTONIC,
+                                  &real);
+}
+
+int epoll_pwait(int poller, struct epoll_event *events, int events_max, int timeout_ms,
+                const sigset_t *blocked)
+{
+    if (shift()->speed > 1 && timeout_ms > 0)
+        timeout_ms = (timeout_ms - 1) / shift()->speed + 1;
+    return (int)syscall(SYS_epoll_pwait, poller, events, events_max, timeout_ms, blocked,
+                        (size_t)NSIG / 8);
+}
+
+int epoll_wait(int poller, struct epoll_event *events, int events_max, int timeout_ms)
+{
+    return epoll_pwait(poller, events, events_max, timeout_ms, NULL);
 }
 
 int pthread_mutex_timedlock(pthread_mutex_t *mutex, const struct timespec *until)

@@ -26,3 +26,18 @@ export function setClock(seconds) {
     const aheadMs = (Number(process.env.CLOCK_SHIFT_S) - ownShift) * 1000;
     Date.now = () => ownNow() + aheadMs;
 }
+
+/** Wall and monotonic clocks that run faster, for nodes and devchain. The script and the kernel,
+ *  and thus the timers of TCP, keep the real time. */
+export class FastClock {
+    /** @param {number} seconds since 1970, at which it starts */
+    constructor(seconds, speed) {
+        this.variables = { ...clockVariables(seconds), CLOCK_SPEED: speed,
+                           CLOCK_SPEED_SINCE_S: process.hrtime()[0] };
+    }
+
+    /** Moves the wall clock of the processes that start from now on. */
+    skip(seconds) {
+        this.variables.CLOCK_SHIFT_S = Number(this.variables.CLOCK_SHIFT_S) + seconds;
+    }
+}

@@ -56,6 +56,7 @@ export class Node {
         node.program = options.program ?? SHOAL;
         delete node.flags.program;
         node.through = []; // a wrapper command, such as for a network namespace
+        node.env = {};
         node.process = null;
         return node;
     }
@@ -64,7 +65,7 @@ export class Node {
         const flags = Object.entries(this.flags).map(([key, value]) => `--${key}=${value}`);
         const daemons = this.daemons.map((url) => `--daemon=${url}`);
         const [command, ...args] = [...this.through, this.program, 'node', ...flags, ...daemons];
-        this.process = new Process(this.name, command, args, { isTested: true });
+        this.process = new Process(this.name, command, args, { isTested: true, env: this.env });
     }
 
     async start(secondsMax = WAIT_S) {
