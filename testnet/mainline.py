@@ -22,6 +22,8 @@ SETTINGS: dict[str, object] = {
     "enable_lsd": False,
     "enable_upnp": False,
     "enable_natpmp": False,
+    # Each session would read all interfaces and routes again whenever a test changes one.
+    "enable_ip_notifier": False,
     # All nodes have the same private address, so the limits for one address must be off.
     "dht_restrict_routing_ips": False,
     "dht_restrict_search_ips": False,
