@@ -12,7 +12,8 @@ import { WatchedPage, withBrowser } from './lib/browser.mjs';
 import { WAIT_S, check, checkEqual, checkReached, script, skip, sleep, waitFor }
     from './lib/checks.mjs';
 import { Cluster } from './lib/cluster.mjs';
-import { Devchain, Dogecoind, Litecoind } from './lib/daemons.mjs';
+import { Devchain, Dogecoind, Litecoind, MWEB_HEIGHT, activateMweb, sendToMweb }
+    from './lib/daemons.mjs';
 import { auxBlocksAbove, ownBlocksAbove } from './lib/merged.mjs';
 import { enterOwnNetwork } from './lib/netns.mjs';
 import { OpenCoins, TX_SIZE } from './lib/open_coins.mjs';
@@ -25,7 +26,6 @@ import { PHONE, codeInLog, enterCode, startNode, toScreen } from './lib/setup.mj
 import { Node, shoal } from './lib/shoal.mjs';
 
 const AUX_BITS = '207fffff';
-const MWEB_HEIGHT = 432; // of litecoind's regtest
 const BLOCK_SIZE = 1000000; // without witnesses
 const FULL_BLOCKS = 4; // two for the pool, then two solo
 const AUX_TXS = 20; // for each block
@@ -49,15 +49,8 @@ class Borrowing {
         await rpc.call('createwallet', '');
         const address = await rpc.call('getnewaddress');
         this.coins = await OpenCoins.beginOnCore(this.daemon, 5000n);
-        await rpc.call('generatetoaddress', MWEB_HEIGHT - 1 - await rpc.call('getblockcount'),
-                       address);
-        await this.sendToMweb(100); // the first block with MWEB must contain such a transaction
+        await activateMweb(rpc, address, 100);
         await rpc.call('generatetoaddress', 1, address);
-    }
-
-    async sendToMweb(amount) {
-        const { rpc } = this.daemon;
-        await rpc.call('sendtoaddress', await rpc.call('getnewaddress', '', 'mweb'), amount);
     }
 
     async startAuxDaemon() {
@@ -133,7 +126,7 @@ class Borrowing {
 
     // Finds a block of both coins, and returns what the daemons have at their tips then.
     async findFullBlock(find) {
-        await this.sendToMweb(1); // for this block or the next
+        await sendToMweb(this.daemon.rpc, 1); // for this block or the next
         await this.fillAux();
         const share = await find();
         const [own, aux] = await Promise.all([this.daemon, this.aux].map(({ rpc }) =>

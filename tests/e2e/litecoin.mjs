@@ -8,25 +8,13 @@ import { addressOf } from './lib/addresses.mjs';
 import { reversed } from './lib/bytes.mjs';
 import { WAIT_S, check, checkEqual, checkReached, part, script, waitFor } from './lib/checks.mjs';
 import { Cluster } from './lib/cluster.mjs';
-import { Lcoin, Litecoind } from './lib/daemons.mjs';
+import { Lcoin, Litecoind, activateMweb, sendToMweb } from './lib/daemons.mjs';
 import { BIN, folder, quoted } from './lib/processes.mjs';
 import { Rig, steadyPool } from './lib/rig.mjs';
 import { Run } from './lib/run.mjs';
 
 const BLOCKS_BEFORE = 12; // before MWEB
 const ORPHANS = 2;
-const MWEB_HEIGHT = 432; // of litecoind's regtest
-
-// Sends coins to an MWEB address of the daemon's own wallet, from its MWEB balance if sufficient.
-async function sendToMweb(rpc, amount) {
-    await rpc.call('sendtoaddress', await rpc.call('getnewaddress', '', 'mweb'), amount);
-}
-
-// The first block with MWEB must contain a transaction to it, else the daemon gives no template.
-async function activateMweb({ daemon: { rpc } }, address) {
-    await rpc.call('generatetoaddress', MWEB_HEIGHT - 1 - await rpc.call('getblockcount'), address);
-    await sendToMweb(rpc, 10);
-}
 
 // Foreign blocks replace the last ones of the pool.
 async function reorganise(run, address) {
@@ -186,7 +174,7 @@ async function mineOnLitecoinCore() {
     await run.mine(BLOCKS_BEFORE);
     check('the daemon reports new blocks by long-poll',
           (await run.node.ask('daemons')).daemons[0].has_longpoll);
-    await activateMweb(run, address);
+    await activateMweb(rpc, address, 10);
     await run.mine(6);
     await reorganise(run, address);
     await sendToMweb(rpc, 1);

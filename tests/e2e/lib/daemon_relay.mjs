@@ -2,6 +2,8 @@
 // overrides `exchange` to delay, change or record calls and answers.
 import { createServer, request } from 'node:http';
 
+const DOWNLOADING = { code: -10, message: 'Bitcoin is downloading blocks...' };
+
 /** @typedef {{status: number, body: string}} Reply */
 
 export class DaemonRelay {
@@ -49,6 +51,24 @@ export class DaemonRelay {
     close() {
         this.server.closeAllConnections();
         this.server.close();
+    }
+}
+
+// Shows a daemon as one in its first sync, which has only a part of the coin's blocks.
+export class SyncingDaemon extends DaemonRelay {
+    isSyncing = true;
+    headers = 0; // the height of the coin
+
+    async exchange(call, send) {
+        const { method, id } = JSON.parse(call);
+        if (this.isSyncing && method === 'getblocktemplate')
+            return { status: 500, body: JSON.stringify({ id, result: null, error: DOWNLOADING }) };
+        if (!this.isSyncing || method !== 'getblockchaininfo')
+            return send(call);
+        const answer = JSON.parse((await send(call)).body);
+        Object.assign(answer.result, { initialblockdownload: true, headers: this.headers,
+                                       verificationprogress: answer.result.blocks / this.headers });
+        return { status: 200, body: JSON.stringify(answer) };
     }
 }
 

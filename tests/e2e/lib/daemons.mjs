@@ -22,6 +22,7 @@ import { Rpc } from './rpc.mjs';
 import { MissingProgram, WAIT_S, waitFor } from './checks.mjs';
 
 const PACKAGES = join(TOP, 'tests/e2e/node_modules');
+export const MWEB_HEIGHT = 432; // of litecoind's regtest
 const TEN_YEARS_S = 3653 * 86400;
 const DEVCHAINS = { '--scrypt': 'devchain-scrypt', '--aux': 'devchain-aux',
                     '--cash': 'bitcoincash-regtest' }; // by option
@@ -142,6 +143,18 @@ export class Litecoind extends Core {
     }
 }
 
+// Sends coins to an MWEB address of litecoind's own wallet, from its MWEB balance if sufficient.
+export async function sendToMweb(rpc, amount) {
+    await rpc.call('sendtoaddress', await rpc.call('getnewaddress', '', 'mweb'), amount);
+}
+
+// Mines to this address of the wallet until the next block is the first with MWEB. That block must
+// contain a transaction to MWEB, else litecoind gives no template.
+export async function activateMweb(rpc, address, amount) {
+    await rpc.call('generatetoaddress', MWEB_HEIGHT - 1 - await rpc.call('getblockcount'), address);
+    await sendToMweb(rpc, amount);
+}
+
 export class Bitcoind extends Core {
     // program: path of bitcoind
     static make(name, program) {
@@ -218,9 +231,9 @@ export class Devchain extends Daemon {
         return daemon;
     }
 
-    async start(more = []) {
+    async start(more = [], env = {}) {
         this.launch(join(BIN, 'devchain'), [...this.options, '--port', String(this.port),
-            ...this.access, ...more]);
+            ...this.access, ...more], env);
         await this.ready();
     }
 

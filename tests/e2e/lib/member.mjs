@@ -7,21 +7,13 @@ import { dirname, join } from 'node:path';
 import { Chroot } from '../../package/chroot.mjs';
 import { Asker } from './asker.mjs';
 import { WAIT_S, waitFor } from './checks.mjs';
-import { startMainline } from './mainline.mjs';
 import { BIN, Process, folder, runCommand } from './processes.mjs';
 import { Home, run } from './routers.mjs';
 
 // Nodes behind routers meet in their second or third look-up in the DHT.
 export const MEET_S = 240;
 
-const DHT_ADDRESS = '198.18.0.2'; // has only a route, as in slow/strangers.mjs
 const CONFIG = '/etc/shoal/shoal.conf';
-
-/** Starts the private DHT of all members, and returns its address. */
-export async function startDht() {
-    await run([], ['ip', 'route', 'add', 'local', DHT_ADDRESS, 'dev', 'lo']);
-    return startMainline('mainline', DHT_ADDRESS);
-}
 
 // Both return the machine's root, its data directory, and the words that run a command there.
 async function installBuild(name, settings) {

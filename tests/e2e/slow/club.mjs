@@ -9,8 +9,9 @@ import { reversed } from '../lib/bytes.mjs';
 import { judgeStep, openPhone } from '../lib/calm_phone.mjs';
 import { WAIT_S, check, checkEqual, checkReached, script, skip, waitFor } from '../lib/checks.mjs';
 import { fillConnect, waitForMiner } from '../lib/connect.mjs';
-import { Litecoind } from '../lib/daemons.mjs';
-import { MEET_S, Member, startDht } from '../lib/member.mjs';
+import { Litecoind, activateMweb } from '../lib/daemons.mjs';
+import { startDht } from '../lib/mainline.mjs';
+import { MEET_S, Member } from '../lib/member.mjs';
 import { folder } from '../lib/processes.mjs';
 import { enterInternet } from '../lib/routers.mjs';
 import { submitCard } from '../lib/settings_steps.mjs';
@@ -18,9 +19,22 @@ import { choosePool, enterCode, finish, judgeLook, startNode, toScreen } from '.
 import { StratumMiner } from '../lib/stratum.mjs';
 
 const RPC = { port: 19443, user: 'club', password: 'the password of the daemon' };
+// Nearly the greatest depth of a new pool's anchor, which here is block 0.
+const BLOCKS = 2150;
 const { address } = addressOf('litecoin-regtest', 'p2wpkh', 'friend');
 
 const reason = await enterInternet(import.meta.url);
+
+async function growChain({ rpc }) {
+    // Blocks that are made at once would run ahead of the clock.
+    await rpc.call('setmocktime', Math.floor(Date.now() / 1000) - 3600);
+    await rpc.call('createwallet', '');
+    await activateMweb(rpc, await rpc.call('getnewaddress'), 10);
+    await rpc.call('unloadwallet', '');
+    await rpc.call('generatetoaddress', BLOCKS - await rpc.call('getblockcount'),
+                   addressOf('litecoin-regtest', 'p2wpkh', 'x').address);
+    await rpc.call('setmocktime', 0);
+}
 
 async function begin(browser, member, choice) {
     member.start();
@@ -113,8 +127,7 @@ await script('club', async () => {
     const daemon =
         await Litecoind.make('litecoind', [`-rpcauth=${RPC.user}:salt$${hash}`], RPC.port);
     const [dht] = await Promise.all([startDht(), daemon.start()]);
-    await daemon.rpc.call('generatetoaddress', 1,
-                          addressOf('litecoin-regtest', 'p2wpkh', 'x').address);
+    await growChain(daemon);
     const founder = await Member.install({ name: 'founder', suite: 'bookworm', dht });
     const friend = await Member.install({ name: 'friend', suite: 'trixie', dht });
     await founder.home.lend(RPC.port);

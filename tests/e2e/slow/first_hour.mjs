@@ -1,5 +1,5 @@
 // The first miner of an empty public pool, with a phone and one Bitaxe: the setup, mining at the
-// old pool, a daemon that syncs, and a second node. Both nodes are behind routers.
+// old pool, a daemon that syncs, and a second node without one. Both nodes are behind routers.
 import { createHmac } from 'node:crypto';
 import { addressOf } from '../lib/addresses.mjs';
 import { withBrowser } from '../lib/browser.mjs';
@@ -7,9 +7,10 @@ import { judgeStep, openPhone } from '../lib/calm_phone.mjs';
 import { WAIT_S, check, checkEqual, checkReached, script, skip, waitFor } from '../lib/checks.mjs';
 import { USUAL_DAY_S, setClock } from '../lib/clock.mjs';
 import { fillConnect, readSettings, waitForMiner } from '../lib/connect.mjs';
-import { DaemonRelay } from '../lib/daemon_relay.mjs';
+import { SyncingDaemon } from '../lib/daemon_relay.mjs';
 import { Devchain } from '../lib/daemons.mjs';
-import { MEET_S, Member, startDht } from '../lib/member.mjs';
+import { startDht } from '../lib/mainline.mjs';
+import { MEET_S, Member } from '../lib/member.mjs';
 import { MockPool } from '../lib/mock_pool.mjs';
 import { relay } from '../lib/relay.mjs';
 import { enterInternet } from '../lib/routers.mjs';
@@ -18,16 +19,17 @@ import { SteadyMiner } from '../lib/steady_miner.mjs';
 
 const CHAIN = 'bitcoincash-regtest';
 const RPC_PORT = 18443;
-const BLOCKS = 20; // of the coin, before the pool finds one
-const DOWNLOADING = { code: -10, message: 'Bitcoin is downloading blocks...' };
+// Of the coin, from the anchor until the pool finds one. Regtest halves the subsidy every 150
+// blocks, so many more would leave less than the smallest payout.
+const BLOCKS = 2100;
 const HASHES_PER_BLOCK = 2;
 const { address } = addressOf(CHAIN, 'p2pkh', 'owner');
 
 const reason = await enterInternet(import.meta.url);
 
 // A daemon in its first sync. It admits only the login in its configuration.
-class NewDaemon extends DaemonRelay {
-    isSyncing = true;
+class NewDaemon extends SyncingDaemon {
+    headers = BLOCKS;
     configuration = '';
 
     async pass(port, call, answer) {
@@ -36,18 +38,6 @@ class NewDaemon extends DaemonRelay {
         const isKnown = login[0] === user &&
             createHmac('sha256', salt).update(login[1]).digest('hex') === hash;
         return isKnown ? super.pass(port, call, answer) : answer.writeHead(401).end();
-    }
-
-    async exchange(call, send) {
-        const { method, id } = JSON.parse(call);
-        if (this.isSyncing && method === 'getblocktemplate')
-            return { status: 500, body: JSON.stringify({ id, result: null, error: DOWNLOADING }) };
-        if (!this.isSyncing || method !== 'getblockchaininfo')
-            return send(call);
-        const answer = JSON.parse((await send(call)).body);
-        Object.assign(answer.result, { initialblockdownload: true, headers: BLOCKS,
-                                       verificationprogress: answer.result.blocks / BLOCKS });
-        return { status: 200, body: JSON.stringify(answer) };
     }
 }
 
@@ -152,8 +142,7 @@ async function poolFigures({ miner, coin }) {
 async function meetSecondNode(story, dht) {
     const { watched, owner, coin } = story;
     const second = await Member.install({ name: 'second', suite: 'trixie', dht });
-    await second.home.lend(coin.port);
-    second.start(`--pool=${CHAIN}`, `--daemon=${coin.url}`);
+    second.start(`--pool=${CHAIN}`, '--borrow-templates=1');
     await waitFor('the nodes to meet', MEET_S, async () =>
         (await owner.ask('status')).network.peers === 1);
     await watched.waitForText('#checklist', 'Moving to this pool');

@@ -4,17 +4,13 @@
 import { addressOf } from '../lib/addresses.mjs';
 import { WAIT_S, check, checkReached, part, script, skip, waitFor } from '../lib/checks.mjs';
 import { Litecoind } from '../lib/daemons.mjs';
-import { startMainline } from '../lib/mainline.mjs';
-import { runCommand } from '../lib/processes.mjs';
+import { startDht } from '../lib/mainline.mjs';
 import { Rig } from '../lib/rig.mjs';
 import { Home, enterInternet } from '../lib/routers.mjs';
 import { Node, shoal } from '../lib/shoal.mjs';
 
 // The link target gets harder while links come fast, so the rigs meet an eighth of the easiest one.
 const POOL = { path: 'litecoin-regtest', chain: 'litecoin-regtest', easiest_bits: '200fffff' };
-// libtorrent binds to the interface that has its address, and then receives from no other. So this
-// address has only a route.
-const DHT_ADDRESS = '198.18.0.2';
 const PORT = 8400;
 const MEET_S = 120;
 const JOIN_S = 30;
@@ -59,7 +55,7 @@ async function mineUntilBothArePaid(daemon, nodes) {
 }
 
 async function tryMeeting(daemon) {
-    const dht = await startMainline('mainline', DHT_ADDRESS);
+    const dht = await startDht();
     const pair = [await settle('ann', daemon, dht), await settle('ben', daemon, dht)];
     const third = await settle('cho', daemon, dht, { keepsPorts: false });
     pair.forEach((node) => node.launch());
@@ -76,16 +72,19 @@ async function tryMeeting(daemon) {
 
 // In a DHT of their own, these two find no node of the other part.
 async function tryRandomPorts(daemon) {
-    const dht = await startMainline('mainline-apart', DHT_ADDRESS);
+    const dht = await startDht('mainline-apart');
     const pair = [await settle('dan', daemon, dht),
                   await settle('eva', daemon, dht, { keepsPorts: false })];
     pair.forEach((node) => node.launch());
-    const text = `nodes found, none reachable: forward port ${PORT}`;
+    // No knock is answered, so the addresses may be false, and the port is only a hint.
+    const text = `forward port ${PORT}`;
     await checkReached('with a router that randomises ports, both nodes name the port', MEET_S,
-                       async () => (await Promise.all(pair.map(networkOf)))
-                           .every(({ problem }) => problem === text));
+        async () => (await Promise.all(pair.map((node) => node.ask('status'))))
+            .every(({ network, banner }) =>
+                network.problem === 'no other node found' && banner.advice.includes(text)));
     const { out } = await shoal('status', '--data', pair[1].data);
-    check('"shoal status" shows it', out.includes(text), out);
+    check('"shoal status" shows the state, and no warning yet',
+          out.includes('no other node found') && !/^warning/m.test(out), out);
     await pair[1].home.forward(PORT);
     await checkReached('they become peers when it is forwarded', MEET_S, () => areSynced(pair));
 }
@@ -93,7 +92,6 @@ async function tryRandomPorts(daemon) {
 await script('strangers', async () => {
     if (reason !== '')
         return skip('strangers behind routers', reason);
-    await runCommand('ip', ['route', 'add', 'local', DHT_ADDRESS, 'dev', 'lo']);
     const daemon = await Litecoind.make('litecoind');
     await daemon.start();
     await daemon.rpc.call('generatetoaddress', 1, addressOf(POOL.chain, 'p2wpkh', 'other').address);
