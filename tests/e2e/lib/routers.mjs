@@ -7,18 +7,37 @@
 import { readlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { WAIT_S, waitFor } from './checks.mjs';
+import { MissingProgram, WAIT_S, waitFor } from './checks.mjs';
 import { enterOwnNetwork } from './netns.mjs';
-import { Process, folder, runCommand } from './processes.mjs';
+import { Process, findProgram, folder, runCommand } from './processes.mjs';
 import { relay } from './relay.mjs';
 
 // The script's address, at which all homes reach what listens on it.
 export const INTERNET = '198.18.0.1';
+// Its address for the homes that have called plugIn, also while their line is down.
+export const NEARBY = '10.0.0.1';
 
 const RELAY = fileURLToPath(new URL('relay.mjs', import.meta.url));
 const FORWARDING = '/proc/sys/net/ipv4/ip_forward';
+const UDP_TIMEOUTS_S = { udp_timeout: 30, udp_timeout_stream: 120 }; // the defaults of Linux
+// miniupnpd maps no port if its outside address is a reserved one, such as 198.18.N.2. The script's
+// internet has no route to the real owner of this network.
+const UPNP_NETWORK = '11.0';
+// The names are the defaults of miniupnpd.
+const UPNP_RULES = `table inet filter {
+    chain miniupnpd {}
+    chain prerouting_miniupnpd {}
+    chain postrouting_miniupnpd {}
+    chain mapped { type nat hook prerouting priority dstnat; jump prerouting_miniupnpd; }
+}`;
+const UPNP_SETTINGS = `ext_ifname=wan
+listening_ip=lan
+secure_mode=yes
+uuid=00000000-0000-4000-8000-000000000001
+allow 1024-65535 192.168.0.0/16 1024-65535
+`;
 
-let homesCount = 0;
+let networksCount = 0;
 
 // `through` is the command that enters a namespace; [] for the script's own.
 export async function run(through, words, input) {
@@ -61,6 +80,7 @@ export async function enterInternet(url) {
     process.env.PATH += ':/usr/sbin:/sbin';
     try {
         await ip([], ['link set lo up', `address add ${INTERNET}/32 dev lo`,
+                      `address add ${NEARBY}/32 dev lo`,
                       'link add probe type veth', 'link delete probe']);
         await run([], ['nft', '--check', '-f', '-'], `${routerRules(false)}\n`);
         writeFileSync(FORWARDING, '1');
@@ -72,28 +92,79 @@ export async function enterInternet(url) {
 
 export class Home {
     // keepsPorts: false for a router that gives each connection a random port.
-    static async make(name, { keepsPorts = true } = {}) {
-        const home = new Home();
-        const n = ++homesCount;
+    // hasUpnp: the router runs miniupnpd. speed: that of the nodes' FastClock (clock.mjs).
+    static async make(name, { keepsPorts = true, hasUpnp = false, speed = 1 } = {}) {
+        const home = Object.assign(new Home(), { name, keepsPorts, hasUpnp });
+        const n = ++networksCount;
         const [router, inside] = await Promise.all([newNamespace(`${name}-router`),
                                                     newNamespace(`${name}-home`)]);
-        home.name = name;
-        home.publicAddress = `198.18.${n}.2`;
+        home.line = `home${n}`;
         home.address = `192.168.${n}.2`;
         home.through = inside.through; // put it before a command to run that in the home
+        home.pid = inside.pid;
         home.router = router.through;
-        await ip([], [`link add home${n} type veth peer name wan netns ${router.pid}`,
-                      `address add 198.18.${n}.1/24 dev home${n}`, `link set home${n} up`]);
+        await ip([], [`link add ${home.line} type veth peer name wan netns ${router.pid}`,
+                      `link set ${home.line} up`]);
         await ip(home.router, [
             `link add lan type veth peer name eth0 netns ${inside.pid}`,
-            `address add ${home.publicAddress}/24 dev wan`, `address add 192.168.${n}.1/24 dev lan`,
-            'link set wan up', 'link set lan up', `route add default via 198.18.${n}.1`]);
+            `address add 192.168.${n}.1/24 dev lan`, 'link set wan up', 'link set lan up']);
         await ip(home.through, [
             `address add ${home.address}/24 dev eth0`, 'link set lo up', 'link set eth0 up',
             `route add default via 192.168.${n}.1`]);
-        await nft(home.router, routerRules(keepsPorts));
-        await run(home.router, ['sh', '-c', `echo 1 >${FORWARDING}`]);
+        await home.connect(n);
+        await home.startRouter();
+        const timeouts = Object.entries(UDP_TIMEOUTS_S).map(([key, seconds]) =>
+            `echo ${Math.ceil(seconds / speed)} >/proc/sys/net/netfilter/nf_conntrack_${key}`);
+        await run(home.router, ['sh', '-ec', [`echo 1 >${FORWARDING}`, ...timeouts].join('\n')]);
         return home;
+    }
+
+    // Brings the line up, with a new address unless n is the number of an earlier network.
+    async connect(n = ++networksCount) {
+        const network = `${this.hasUpnp ? UPNP_NETWORK : '198.18'}.${n}`;
+        this.networkNumber = n;
+        this.publicAddress = `${network}.2`;
+        await ip([], [`address replace ${network}.1/24 dev ${this.line}`,
+                      `route replace ${this.publicAddress} dev ${this.line}`]);
+        await ip(this.router, [`address add ${this.publicAddress}/24 dev wan`,
+                               `route add default via ${network}.1`]);
+    }
+
+    // The router loses its address and its connections. Packets to that address get no answer.
+    async disconnect() {
+        await ip([], [`route replace blackhole ${this.publicAddress}`]);
+        await ip(this.router, [`address delete ${this.publicAddress}/24 dev wan`]);
+        await run(this.router, ['conntrack', '--flush']);
+    }
+
+    async changeAddress() {
+        await this.disconnect();
+        await this.connect();
+    }
+
+    // The router is off until `meanwhile` returns. It keeps its address, but no open port.
+    async reboot(meanwhile) {
+        await this.upnp?.kill();
+        await this.disconnect();
+        await meanwhile();
+        await this.startRouter();
+        await this.connect(this.networkNumber);
+    }
+
+    async startRouter() {
+        await nft(this.router, `flush ruleset\n${routerRules(this.keepsPorts)}`);
+        if (!this.hasUpnp)
+            return;
+        if (findProgram('miniupnpd') === undefined)
+            throw new MissingProgram('miniupnpd is not installed');
+        await nft(this.router, UPNP_RULES);
+        const path = join(folder('routers'), this.name);
+        writeFileSync(path, UPNP_SETTINGS);
+        const [command, ...args] =
+            [...this.router, 'miniupnpd', '-d', '-f', path, '-P', `${path}.pid`];
+        this.upnp = new Process(`${this.name}-upnp`, command, args);
+        await waitFor(`miniupnpd in ${this.name}`, WAIT_S,
+                      () => this.upnp.log().includes('HTTP listening'));
     }
 
     // Makes a port reachable from the internet, for TCP and UDP.
@@ -107,6 +178,17 @@ export class Home {
         return nft(this.router, `flush chain ip router through
             add rule ip router through ${packets} accept
             add rule ip router through iifname "lan" drop`);
+    }
+
+    // Adds a cable that leads only to NEARBY, and returns the home's address on it. Unlike a relay,
+    // it does not wait for the script.
+    async plugIn() {
+        const [cable, address] = [`${this.line}-near`, `10.0.${this.networkNumber}.2`];
+        await ip([], [`link add ${cable} type veth peer name eth1 netns ${this.pid}`,
+                      `link set ${cable} up`, `route add ${address} dev ${cable} src ${NEARBY}`]);
+        await ip(this.through, [`address add ${address} peer ${NEARBY} dev eth1`,
+                                'link set eth1 up']);
+        return address;
     }
 
     // What listens on this loopback port of the script appears on the home's loopback, too.
