@@ -204,7 +204,7 @@ void gossip_announce_block(struct gossip *gossip, const struct new_share *share,
 }
 
 // Pings the peers until one answers at its usual speed. A single answer is enough, so peers that
-// stall or delay their pongs cannot make an honest one wait.
+// delay their pongs cannot make an honest one wait.
 static bool probe_uplink(struct gossip *gossip, struct relayed_copy *copy, struct now now)
 {
     const struct gossip_events *events = &gossip->events;
@@ -244,6 +244,7 @@ static bool may_send_block(struct gossip *gossip, const struct gossip_block *ent
         copy->slow_count++;
         copy->patience = MONO_NEVER;
         // A router with a short queue delays no ping, but a second copy is slow behind it, too.
+        // Two peers that stall look the same.
         copy->is_thin |= small_count == 0 && copy->unsent->references_count > 2;
     }
     if (copy->unsent->references_count > 1 + copy->slow_count + small_count)
@@ -297,13 +298,11 @@ static void send_block(struct gossip *gossip, struct gossip_block *entry, struct
                        struct now now)
 {
     const struct network_chain *chain = gossip->chain;
-    bool was_spare = is_spare(entry, copy);
+    // A next block ends the pauses and not the copies: it may be our own, on a daemon that is cut
+    // off.
     entry->is_accepted = entry->coin == COIN_OWN && chain->is_daemon_tip != NULL &&
                          chain->is_daemon_tip(chain->context, &entry->id);
-    // Spare copies end with the next block, but become urgent again if the daemon has failed.
-    bool is_old = was_spare && !entry->is_accepted &&
-                  chain->awaits_block(chain->context, &entry->id, entry->coin) == FOUND_NO;
-    if (!is_old && send_copies(gossip, entry, copy, now)) {
+    if (send_copies(gossip, entry, copy, now)) {
         gossip_due(gossip, mono_after(now.mono, BLOCK_LOOK_MS));
         return;
     }

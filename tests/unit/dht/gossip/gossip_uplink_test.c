@@ -266,7 +266,7 @@ static void fast_line_has_no_pauses(void **state)
     assert_int_equal(line->arrived, PEERS - 1);
 }
 
-static void spare_copies_are_slow_and_end_with_the_next_block(void **state)
+static void spare_copies_are_slow_until_the_next_block(void **state)
 {
     struct line *line = *state;
     line->daemon_has_block = true;
@@ -274,8 +274,8 @@ static void spare_copies_are_slow_and_end_with_the_next_block(void **state)
     run(line, 40000);
     assert_int_equal(line->begun, 3);
     line->is_block_old = true;
-    run(line, 40000);
-    assert_int_equal(line->begun, 3);
+    run(line, (PEERS - 3) * COPY_MS);
+    assert_int_equal(line->arrived, PEERS);
 }
 
 static void pause_ends_when_the_daemon_loses_the_block(void **state)
@@ -316,7 +316,7 @@ int main(void)
         LINE_TEST(line_that_is_never_free_still_serves_all),
         LINE_TEST(small_block_waits_for_no_ping),
         LINE_TEST(fast_line_has_no_pauses),
-        LINE_TEST(spare_copies_are_slow_and_end_with_the_next_block),
+        LINE_TEST(spare_copies_are_slow_until_the_next_block),
         LINE_TEST(pause_ends_when_the_daemon_loses_the_block),
         LINE_TEST(short_queue_carries_two_spare_copies_at_a_time),
     };
