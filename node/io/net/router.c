@@ -158,7 +158,7 @@ bool router_map(const struct router *router, struct router_mapping *mapping, str
 
 bool router_has_mapping(const struct router *router, const struct net_address *outside)
 {
-    struct net_address present;
+    struct net_address present = {0};
     struct error reason;
     char port[8];
     // The sizes that upnpcommands.h demands.
