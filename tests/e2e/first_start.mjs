@@ -608,16 +608,17 @@ async function judgeLitecoinValues(watched) {
                'Antminer L\nGoldshell Mini-DOGE\nElphaPex DG Home 1, DG1\n' +
                'VolcMiner D1, Hammer D10\ncpuminer\nAnother device');
     await fillConnect(watched, { aux_address: addressOf('regtest', 'p2pkh', 'doge').address });
-    const minerOf = ({ Worker: user, Password: password }) => new StratumMiner(3336,
-        { host: HOME_IP, user, password, algorithm: 'scrypt', agent: 'Antminer L7/1' });
+    const minerOf = ({ Worker: user, Password: password }, agent) => new StratumMiner(3336,
+        { host: HOME_IP, user, password, algorithm: 'scrypt', agent });
     const settings = await readSettings(watched);
     checkEqual('a page on localhost names the address in the network', settings.URL,
                `stratum+tcp://${HOME_IP}:3336`);
-    await minerOf(settings).connect();
+    await minerOf(settings, 'Antminer L7/1').connect();
     check('the default pool of Litecoin accepts user name and password', true);
     await waitForMiner(watched, 'Miners with a dogecoin-regtest address get no work');
     await fillConnect(watched, { no_aux: true });
-    const miner = minerOf(await readSettings(watched));
+    // An ASIC gets at least difficulty 512, which is too hard for this script.
+    const miner = minerOf(await readSettings(watched), 'cpuminer/2.5.1');
     await miner.connect();
     await waitFor('a job', WAIT_S, () => miner.job !== null);
     await miner.find();
