@@ -403,8 +403,8 @@ static void begin_poll(struct mainline *mainline, struct now now)
     begin_round(mainline, 0, false, true);
 }
 
-// A node that has only the pool's anchor saves no look-ups of a block before. Polling all day would
-// more than double its traffic.
+// The rounds of a node that has only the pool's anchor are small, so polling all day would more
+// than double its traffic. It stops after ANCHOR_POLLS_MS.
 static struct mono_time next_poll_at(const struct mainline *mainline)
 {
     const struct mainline_standing *standing = &mainline->standing;

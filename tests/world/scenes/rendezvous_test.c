@@ -130,6 +130,9 @@ WORLD_TEST(invented_addresses_raise_no_alert_and_blame_no_mapped_port)
         assert_true(figure(ann, "addresses_found") > 0);
         assert_int_equal(strstr(text_at(shoal_ask(ann, "chain"), "problem"), "8400") == NULL,
                          has_upnp);
+        const char *checklist =
+            json_as_text(world, value_at(shoal_ask(ann, "status"), "checklist"));
+        assert_int_equal(strstr(checklist, "peer port") == NULL, has_upnp);
         world = world_begin_again(world);
     }
 }

@@ -711,6 +711,7 @@ static void daily_traffic_is_at_most_twice_that_without_the_fixed_key(void **sta
     } cases[] = {{true, false, false, 5669},
                  {true, false, true, 5669},
                  {true, true, false, 3601},
+                 {true, true, true, 3601},
                  {false, false, false, 3499}};
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         struct rig rig;
