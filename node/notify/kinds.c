@@ -228,52 +228,7 @@ static void write_problem(const struct draft *draft)
 // A phone may show only the title, so it states what is true now and does not repeat the problem.
 static const char *good_news_of(enum problem_kind kind)
 {
-    static const char *const news[PROBLEM_KINDS_COUNT + 1] = {
-        [PROBLEM_STOPPING] = "The node runs again",
-        [PROBLEM_DISK] = "The disk works again",
-        [PROBLEM_CLOCK] = "The clock is right again",
-        [PROBLEM_NO_DAEMON] = "A full node is ready again",
-        [PROBLEM_DAEMON_BEHIND] = "No full node is behind any more",
-        [PROBLEM_DAEMON_FORK] = "The full node no longer refuses the chain of the pool",
-        [PROBLEM_UNTRUSTED_LENDER] = "The node no longer mines on templates of strangers",
-        [PROBLEM_NO_LENDER] = "The node has templates again",
-        [PROBLEM_LENDER_LOST] = "The node no longer waits for a trusted lender",
-        [PROBLEM_BORROWING] = "The node no longer borrows templates",
-        [PROBLEM_LENDING_OFF] = "No member waits for this node to lend",
-        [PROBLEM_WORK_REFUSED] = "The full node accepts the blocks of this node again",
-        [PROBLEM_HEADERS] = "The node has all block headers",
-        [PROBLEM_DAEMON_SLOW] = "The full node is fast enough again",
-        [PROBLEM_DRAINED] = "The node accepts miners again",
-        [PROBLEM_PROXY] = "The proxy works again",
-        [PROBLEM_PROXY_SETTING] = "The node follows its proxy setting again",
-        [PROBLEM_TWIN] = "This node has its identity to itself again",
-        [PROBLEM_NETWORK] = "The wait for other nodes is over",
-        [PROBLEM_UPSTREAM_REJECTS] = "The trouble with the fall-back pool is over",
-        [PROBLEM_UPSTREAM] = "Miners have left the fall-back pool",
-        [PROBLEM_SPLIT] = "The trouble with the split is over",
-        [PROBLEM_SOLO] = "Solo mining has ended",
-        [PROBLEM_NO_SOLO] = "Miners get solo jobs again",
-        [PROBLEM_PAUSED] = "Miners get work again",
-        [PROBLEM_BLOCK_REJECTED] = "A day has passed without a rejected block",
-        [PROBLEM_BLOCK_LOST] = "No block of the last day is lost by a fault",
-        [PROBLEM_DAEMON_REFUSES] = "The self-check passes again",
-        [PROBLEM_SHARE_REFUSED] = "The self-check passes again",
-        [PROBLEM_CERTIFICATE] = "The certificate for Stratum V2 is current",
-        [PROBLEM_V2_FILES] = "The files for Stratum V2 are usable again",
-        [PROBLEM_AUTHORITY_KEY] = "The node has no unused authority key",
-        [PROBLEM_RULE_CHANGE] = "This node has the same rules as its peers",
-        [PROBLEM_DAEMON_DISAGREES] = "The node no longer uses a full node with other rules",
-        [PROBLEM_COIN_UPGRADE] = "The warning about the coin's upgrade has ended",
-        [PROBLEM_DAEMON_VERSION] = "The full nodes are recent enough",
-        [PROBLEM_TEMPLATE_SIZE] = "Block templates fit again",
-        [PROBLEM_DAEMON_WARNING] = "The full nodes report no warning",
-        [PROBLEM_MINERS_REFUSED] = "The node has room for your miners again",
-        [PROBLEM_BOOK_FULL] = "The node can list all workers again",
-        [PROBLEM_DEVICE_FAILS] = "No miner has failed on a long coinbase lately",
-        [PROBLEM_DEVICE_LIMIT] = "No miner is kept out by its coinbase limit",
-        [PROBLEM_RECEIVER] = "Notifications arrive again",
-    };
-    return news[kind] != NULL ? news[kind] : "The problem is over";
+    return kind < PROBLEM_KINDS_COUNT ? view_problem_row(kind)->solved : "The problem is over";
 }
 
 static void write_solved(const struct draft *draft)

@@ -24,8 +24,8 @@
 #define LOOKS_PER_AWAY 20
 #define STOP_WAIT_MS   1200 // libcurl notices a cancelled mail within a second
 #define STEP_ADDRESSES 256  // whose messages are written in one turn of the loop
-// A look follows a daemon's verdict after this time, in which other daemons answer and miners move.
-#define VERDICT_MS 2000
+// A look follows a refused block after this time, in which other daemons answer and miners move.
+#define REFUSAL_MS 2000
 #define TOPIC_SIZE 65
 
 // ntfy.sh accepts 60 messages at once and 250 a day from one IP address, for all topics together.
@@ -241,7 +241,7 @@ void notify_apply(struct notify *notify, const struct event *event)
 {
     if (event->kind == EVENT_SELF_CHECK ||
         (event->kind == EVENT_BLOCK && block_is_refused(event->block)))
-        notify->look_at = mono_min(notify->look_at, mono_after(now_of(notify).mono, VERDICT_MS));
+        notify->look_at = mono_min(notify->look_at, mono_after(now_of(notify).mono, REFUSAL_MS));
     if (event->kind == EVENT_CHAIN_REPLACED)
         report_now(notify, "chain_replaced", (struct notify_fact){.links_left = event->links_left});
     if (event->kind == EVENT_DEEP_FORK)

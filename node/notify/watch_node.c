@@ -215,13 +215,13 @@ static void see_problem(void *context, const struct view_problem *problem)
         leave_undecided(check->watch, problem->kind, problem->coin);
         return;
     }
-    // A daemon's verdict on a block is no short interruption that might end by itself.
+    // A refused or lost block is no short interruption that might end by itself.
     const struct watch_problem seen = {
         .code = view_problem_code(problem->kind, problem->coin),
         .text = problem->text,
         .advice = problem->advice,
         .effect = problem->names_upstream ? view_problem_code(PROBLEM_UPSTREAM, COIN_OWN) : NULL,
-        .is_urgent = view_problem_is_verdict(problem->kind),
+        .is_urgent = view_problem_row(problem->kind)->is_about_block,
         .happened_at = problem->happened_at,
         .affected = problem->affected};
     watch_node_see(check->watch, &seen, check->look);

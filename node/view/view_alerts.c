@@ -71,7 +71,7 @@ static bool loses_money(const struct view *view, const struct view_problem *prob
     const struct mining *mining = view->mining;
     bool has_lost_aux = problem->coin == COIN_AUX && !mining->work.plan.coins[COIN_AUX].is_mined &&
                         firsts_has(&mining->firsts, FIRST_AUX_TEMPLATE);
-    switch (view_problem_cost(problem->kind)) {
+    switch (view_problem_row(problem->kind)->cost) {
     case COST_NONE:
         break;
     case COST_DIRECT:
@@ -93,7 +93,7 @@ static const char *title_of(const struct view *view, const struct view_problem *
         return view_proxy(view).problem;
     if (problem->kind == PROBLEM_NETWORK && has_peers(view))
         return "Catching up with the pool";
-    return view_problem_title(problem->kind);
+    return view_problem_row(problem->kind)->title;
 }
 
 static void add(struct alerts *alerts, const struct view_problem *problem, const char *title)
@@ -146,7 +146,7 @@ static struct alert *find_cause(struct alerts *alerts, const struct view_problem
     enum problem_subject subject = view_problem_subject(problem->kind);
     bool needs_clock = problem->kind == PROBLEM_NO_DAEMON || problem->kind == PROBLEM_NETWORK ||
                        problem->kind == PROBLEM_NO_LENDER;
-    if (subject == SUBJECT_OWN || view_problem_is_verdict(problem->kind))
+    if (subject == SUBJECT_OWN || view_problem_row(problem->kind)->is_about_block)
         return NULL;
     if (problem->kind == PROBLEM_PAUSED && find_stop(alerts) == NULL) // of a new node
         return find(alerts, SUBJECT_FALL_BACK, COIN_OWN);
@@ -234,12 +234,27 @@ static void find_failed_spare(struct alerts *alerts, enum coin coin)
     }
 }
 
-static void visit_and_clear(struct alert *alert, view_alert_visit *visit, void *context)
+static const struct problem_action *action_of(const struct view *view, const struct alert *alert)
+{
+    static const struct problem_action change_seeds = {"Change the seeds", "#/settings/seeds"};
+    static const struct problem_action add_pool = {"Add a fall-back pool", "#/settings/fall-back"};
+    const struct problem_row *row = view_problem_row(alert->kind);
+    struct view_upstream upstream;
+    if (alert->is_about_seeds)
+        return &change_seeds;
+    if (alert->kind == PROBLEM_PAUSED && !view_upstream(view, &upstream))
+        return &add_pool;
+    return alert->coin == COIN_AUX && row->aux_action != NULL ? row->aux_action : row->action;
+}
+
+static void visit_and_clear(const struct view *view, struct alert *alert, view_alert_visit *visit,
+                            void *context)
 {
     static const char *const severities[SEVERITIES_COUNT] = {"loss", "warning", "info"};
     visit(context, &(struct view_alert){.code = view_problem_code(alert->kind, alert->coin),
                                         .severity = severities[alert->severity],
                                         .is_about_seeds = alert->is_about_seeds,
+                                        .action = action_of(view, alert),
                                         .title = problem_finish(&alert->title),
                                         .text = problem_finish(&alert->text),
                                         .advice = problem_finish(&alert->advice)});
@@ -267,7 +282,7 @@ void view_each_alert(const struct view *view, bool names_seeds, view_alert_visit
     for (enum severity severity = 0; severity < SEVERITIES_COUNT; severity++) {
         for (size_t i = 0; i < alerts.count; i++) {
             if (alerts.items[i].severity == severity)
-                visit_and_clear(&alerts.items[i], visit, context);
+                visit_and_clear(view, &alerts.items[i], visit, context);
         }
     }
     if (alerts.is_starting && find_stop(&alerts) == NULL)

@@ -5,6 +5,7 @@
 
 #include <stdbool.h>
 #include "node/view/view.h"
+#include "node/view/view_problem_kinds.h"
 
 #define VIEW_SEVERITIES "loss warning info"
 
@@ -13,6 +14,7 @@ struct view_alert {
     const char *code;     // that of its problem, or "starting"
     const char *severity; // "loss" only while the owner loses money
     const char *title, *text, *advice;
+    const struct problem_action *action; // may be NULL
     bool is_about_seeds;
 };
 typedef void view_alert_visit(void *context, const struct view_alert *alert);

@@ -1,119 +1,172 @@
 #include "node/view/view_problem_kinds.h"
 #include <string.h>
 
-static const struct {
-    const char *code;
-    const char *aux_code; // NULL: the same for both coins
-    bool is_verdict;
-} kinds[PROBLEM_KINDS_COUNT] = {
-    [PROBLEM_STOPPING] = {.code = "stopping"},
-    [PROBLEM_DISK] = {.code = "disk"},
-    [PROBLEM_CLOCK] = {.code = "clock"},
-    [PROBLEM_NO_DAEMON] = {.code = "daemon", .aux_code = "aux_daemon"},
-    [PROBLEM_DAEMON_BEHIND] = {.code = "daemon_behind", .aux_code = "aux_daemon_behind"},
-    [PROBLEM_DAEMON_FORK] = {.code = "daemon_fork"},
-    [PROBLEM_NO_LENDER] = {.code = "no_lender", .aux_code = "aux_no_lender"},
-    [PROBLEM_WORK_REFUSED] = {"work_refused", "aux_work_refused", .is_verdict = true},
-    [PROBLEM_HEADERS] = {.code = "headers"},
-    [PROBLEM_DAEMON_SLOW] = {.code = "daemon_slow"},
-    [PROBLEM_DRAINED] = {.code = "drained"},
-    [PROBLEM_PROXY] = {.code = "proxy"},
-    [PROBLEM_PROXY_SETTING] = {.code = "proxy_setting"},
-    [PROBLEM_TWIN] = {.code = "identity"},
-    [PROBLEM_NETWORK] = {.code = "network"},
-    [PROBLEM_UPSTREAM_REJECTS] = {.code = "upstream_rejects"},
-    [PROBLEM_UPSTREAM] = {.code = "upstream"},
-    [PROBLEM_SPLIT] = {.code = "split"},
-    [PROBLEM_SOLO] = {.code = "solo"},
-    [PROBLEM_NO_SOLO] = {.code = "no_solo"},
-    [PROBLEM_PAUSED] = {.code = "paused"},
-    [PROBLEM_BLOCK_REJECTED] = {"block_rejected", "aux_block_rejected", .is_verdict = true},
-    [PROBLEM_BLOCK_LOST] = {"block_lost", "aux_block_lost", .is_verdict = true},
-    [PROBLEM_DAEMON_REFUSES] = {"daemon_refuses", "aux_daemon_refuses", .is_verdict = true},
-    [PROBLEM_SHARE_REFUSED] = {"share_refused", "aux_share_refused", .is_verdict = true},
-    [PROBLEM_CERTIFICATE] = {.code = "certificate"},
-    [PROBLEM_V2_FILES] = {.code = "certificate_files"},
-    [PROBLEM_AUTHORITY_KEY] = {.code = "authority_key"},
-    [PROBLEM_RULE_CHANGE] = {.code = "rule_change"},
-    [PROBLEM_DAEMON_DISAGREES] = {.code = "daemon_disagrees"},
-    [PROBLEM_COIN_UPGRADE] = {.code = "coin_upgrade"},
-    [PROBLEM_DAEMON_VERSION] = {.code = "daemon_version"},
-    [PROBLEM_TEMPLATE_SIZE] = {.code = "template_size"},
-    [PROBLEM_DAEMON_WARNING] = {.code = "daemon_warning"},
-    [PROBLEM_MINERS_REFUSED] = {.code = "miners_refused"},
-    [PROBLEM_BOOK_FULL] = {.code = "workers"},
-    [PROBLEM_DEVICE_FAILS] = {.code = "device_fails"},
-    [PROBLEM_DEVICE_LIMIT] = {.code = "device_limit"},
-    [PROBLEM_UNTRUSTED_LENDER] = {.code = "untrusted_lender", .aux_code = "aux_untrusted_lender"},
-    [PROBLEM_LENDER_LOST] = {.code = "lender_lost"},
-    [PROBLEM_BORROWING] = {.code = "borrowing", .aux_code = "aux_borrowing"},
-    [PROBLEM_LENDING_OFF] = {.code = "lending_off"},
-    [PROBLEM_RECEIVER] = {.code = "notify"},
+static const struct problem_action check_daemon = {"Check the full node", "#/settings/daemon"};
+static const struct problem_action check_aux_daemon = {"Check the full node",
+                                                       "#/settings/aux-daemon"};
+static const struct problem_action add_daemon = {"Add a full node", "#/settings/daemon"};
+static const struct problem_action add_aux_daemon = {"Add its full node", "#/settings/aux-daemon"};
+static const struct problem_action read_choice = {"Read what to do", "#/manual/choice-of-work"};
+static const struct problem_action read_authority = {"Read what to do", "#/manual/authority-key"};
+static const struct problem_action choose_lender = {"Choose a lender", "#/settings/lender"};
+static const struct problem_action lend = {"Turn on lending", "#/settings/templates"};
+static const struct problem_action change_proxy = {"Change the proxy", "#/settings/proxy"};
+static const struct problem_action show_peers = {"Show the peers", "#/peers"};
+static const struct problem_action open_backup = {"Open Backup", "#/settings/backup"};
+static const struct problem_action check_pools = {"Check the fall-back pools",
+                                                  "#/settings/fall-back"};
+static const struct problem_action open_control = {"Open Node control", "#/settings/deeds"};
+static const struct problem_action show_blocks = {"Show the blocks", "#/blocks"};
+static const struct problem_action show_workers = {"Show the workers", "#/miners"};
+static const struct problem_action change_receivers = {"Change the notifications",
+                                                       "#/settings/notifications"};
+
+static const struct problem_row kinds[PROBLEM_KINDS_COUNT] = {
+    [PROBLEM_STOPPING] = {"stopping", "The node is stopping", "The node runs again",
+                          SUBJECT_OPERATOR, .cost = COST_NONE},
+    [PROBLEM_DISK] = {"disk", "The disk cannot save data", "The disk works again", SUBJECT_DISK,
+                      .cost = COST_NONE},
+    [PROBLEM_CLOCK] = {"clock", "The clock is wrong", "The clock is right again", SUBJECT_CLOCK,
+                       .cost = COST_NONE},
+    [PROBLEM_NO_DAEMON] = {"daemon", "Your full node is not working", "A full node is ready again",
+                           SUBJECT_SOURCE, .cost = COST_WORK, .action = &check_daemon,
+                           .aux_code = "aux_daemon", .aux_action = &check_aux_daemon},
+    [PROBLEM_DAEMON_BEHIND] = {"daemon_behind", "Your full node gets no blocks",
+                               "No full node is behind any more", SUBJECT_SOURCE, .cost = COST_WORK,
+                               .action = &read_choice, .aux_code = "aux_daemon_behind"},
+    [PROBLEM_DAEMON_FORK] = {"daemon_fork", "Your full node is on a fork",
+                             "The full node no longer refuses the chain of the pool", SUBJECT_OWN,
+                             .cost = COST_NONE, .action = &read_choice},
+    [PROBLEM_NO_LENDER] = {"no_lender", "No peer lends work", "The node has templates again",
+                           SUBJECT_SOURCE, .cost = COST_WORK, .action = &add_daemon,
+                           .aux_code = "aux_no_lender", .aux_action = &add_aux_daemon},
+    [PROBLEM_WORK_REFUSED] = {"work_refused", "Your full node refuses the work",
+                              "The full node accepts the blocks of this node again", SUBJECT_SOURCE,
+                              .cost = COST_WORK, .aux_code = "aux_work_refused",
+                              .is_about_block = true},
+    [PROBLEM_HEADERS] = {"headers", "Fetching block headers", "The node has all block headers",
+                         SUBJECT_SOURCE, .cost = COST_NONE},
+    [PROBLEM_DAEMON_SLOW] = {"daemon_slow", "Your full node is slow",
+                             "The full node is fast enough again", SUBJECT_SOURCE,
+                             .cost = COST_WORK, .action = &check_daemon},
+    [PROBLEM_DRAINED] = {"drained", "Drained by the operator", "The node accepts miners again",
+                         SUBJECT_OPERATOR, .cost = COST_NONE, .action = &open_control},
+    [PROBLEM_PROXY] = {"proxy", "The proxy is not usable", "The proxy works again", SUBJECT_PEERS,
+                       .cost = COST_WORK, .action = &change_proxy},
+    [PROBLEM_PROXY_SETTING] = {"proxy_setting", "Proxy and settings differ",
+                               "The node follows its proxy setting again", SUBJECT_OWN,
+                               .cost = COST_NONE, .action = &change_proxy},
+    [PROBLEM_TWIN] = {"identity", "A copy of this node is running",
+                      "This node has its identity to itself again", SUBJECT_PEERS,
+                      .cost = COST_NONE, .action = &open_backup},
+    [PROBLEM_NETWORK] = {"network", "No other node is connected",
+                         "The wait for other nodes is over", SUBJECT_PEERS, .cost = COST_NONE,
+                         .action = &show_peers},
+    [PROBLEM_UPSTREAM_REJECTS] = {"upstream_rejects", "A fall-back pool refuses work",
+                                  "The trouble with the fall-back pool is over", SUBJECT_FALL_BACK,
+                                  .cost = COST_DIRECT, .action = &check_pools},
+    [PROBLEM_UPSTREAM] = {"upstream", "Mining at a fall-back pool",
+                          "Miners have left the fall-back pool", SUBJECT_EFFECT, .cost = COST_NONE,
+                          .action = &check_pools},
+    [PROBLEM_SPLIT] = {"split", "The split leaves out miners", "The trouble with the split is over",
+                       SUBJECT_FALL_BACK, .cost = COST_NONE, .action = &check_pools},
+    [PROBLEM_SOLO] = {"solo", "Mining solo", "Solo mining has ended", SUBJECT_EFFECT,
+                      .cost = COST_NONE, .action = &show_peers},
+    [PROBLEM_NO_SOLO] = {"no_solo", "Solo mining is not possible", "Miners get solo jobs again",
+                         SUBJECT_OWN, .cost = COST_NONE, .action = &add_daemon},
+    [PROBLEM_PAUSED] = {"paused", "Miners get no work", "Miners get work again", SUBJECT_EFFECT,
+                        .cost = COST_WORK, .action = &check_pools},
+    [PROBLEM_BLOCK_REJECTED] = {"block_rejected", "A found block was rejected",
+                                "A day has passed without a rejected block", SUBJECT_OWN,
+                                .cost = COST_DIRECT, .action = &show_blocks,
+                                .aux_code = "aux_block_rejected", .is_about_block = true},
+    [PROBLEM_BLOCK_LOST] = {"block_lost", "A found block is missing",
+                            "No block of the last day is lost by a fault", SUBJECT_OWN,
+                            .cost = COST_DIRECT, .action = &show_blocks,
+                            .aux_code = "aux_block_lost", .is_about_block = true},
+    [PROBLEM_DAEMON_REFUSES] = {"daemon_refuses", "A test block was refused",
+                                "The self-check passes again", SUBJECT_OWN, .cost = COST_NONE,
+                                .action = &check_daemon, .aux_code = "aux_daemon_refuses",
+                                .aux_action = &check_aux_daemon, .is_about_block = true},
+    [PROBLEM_SHARE_REFUSED] = {"share_refused", "A miner makes invalid blocks",
+                               "The self-check passes again", SUBJECT_OWN, .cost = COST_NONE,
+                               .action = &show_workers, .aux_code = "aux_share_refused",
+                               .is_about_block = true},
+    [PROBLEM_CERTIFICATE] = {"certificate", "Renew the V2 certificate",
+                             "The certificate for Stratum V2 is current", SUBJECT_OWN,
+                             .cost = COST_DIRECT, .action = &read_authority},
+    [PROBLEM_V2_FILES] = {"certificate_files", "The V2 keys are unusable",
+                          "The files for Stratum V2 are usable again", SUBJECT_OWN,
+                          .cost = COST_NONE, .action = &open_control},
+    [PROBLEM_AUTHORITY_KEY] = {"authority_key", "The authority key is still here",
+                               "The node has no unused authority key", SUBJECT_OWN,
+                               .cost = COST_NONE, .action = &read_authority},
+    [PROBLEM_RULE_CHANGE] = {"rule_change", "Update this node",
+                             "This node has the same rules as its peers", SUBJECT_OWN,
+                             .cost = COST_NONE},
+    [PROBLEM_DAEMON_DISAGREES] = {"daemon_disagrees", "Update shoal and your full node",
+                                  "The node no longer uses a full node with other rules",
+                                  SUBJECT_SOURCE, .cost = COST_WORK, .action = &read_choice},
+    [PROBLEM_COIN_UPGRADE] = {"coin_upgrade", "The coin's upgrade may differ",
+                              "The warning about the coin's upgrade has ended", SUBJECT_OWN,
+                              .cost = COST_NONE, .action = &read_choice},
+    [PROBLEM_DAEMON_VERSION] = {"daemon_version", "A full node is too old",
+                                "The full nodes are recent enough", SUBJECT_OWN, .cost = COST_NONE,
+                                .action = &check_daemon},
+    [PROBLEM_TEMPLATE_SIZE] = {"template_size", "Block templates are too large",
+                               "Block templates fit again", SUBJECT_OWN, .cost = COST_NONE},
+    [PROBLEM_DAEMON_WARNING] = {"daemon_warning", "A full node reports a warning",
+                                "The full nodes report no warning", SUBJECT_OWN, .cost = COST_NONE},
+    [PROBLEM_MINERS_REFUSED] = {"miners_refused", "A limit keeps miners out",
+                                "The node has room for your miners again", SUBJECT_OWN,
+                                .cost = COST_DIRECT},
+    [PROBLEM_BOOK_FULL] = {"workers", "Too many workers to list",
+                           "The node can list all workers again", SUBJECT_OWN, .cost = COST_NONE},
+    [PROBLEM_DEVICE_FAILS] = {"device_fails", "A miner fails on this pool's jobs",
+                              "No miner has failed on a long coinbase lately", SUBJECT_OWN,
+                              .cost = COST_DIRECT, .action = &show_workers},
+    [PROBLEM_DEVICE_LIMIT] = {"device_limit", "Jobs may be too large for a miner",
+                              "No miner is kept out by its coinbase limit", SUBJECT_OWN,
+                              .cost = COST_DIRECT, .action = &show_workers},
+    [PROBLEM_UNTRUSTED_LENDER] = {"untrusted_lender", "A stranger builds your blocks",
+                                  "The node no longer mines on templates of strangers", SUBJECT_OWN,
+                                  .cost = COST_NONE, .action = &choose_lender,
+                                  .aux_code = "aux_untrusted_lender"},
+    [PROBLEM_LENDER_LOST] = {"lender_lost", "Your lender sends no work",
+                             "The node no longer waits for a trusted lender", SUBJECT_OWN,
+                             .cost = COST_NONE, .action = &choose_lender},
+    [PROBLEM_BORROWING] = {"borrowing", "Mining through peers",
+                           "The node no longer borrows templates", SUBJECT_SOURCE,
+                           .cost = COST_NONE, .aux_code = "aux_borrowing",
+                           .aux_action = &add_aux_daemon},
+    [PROBLEM_LENDING_OFF] = {"lending_off", "A member needs your templates",
+                             "No member waits for this node to lend", SUBJECT_OWN,
+                             .cost = COST_NONE, .action = &lend},
+    [PROBLEM_WORK_WASTED] = {"work_wasted", "Much of the work is wasted",
+                             "Little work is wasted now", SUBJECT_OWN, .cost = COST_DIRECT,
+                             .aux_code = "aux_work_wasted", .is_alert_only = true},
+    [PROBLEM_MINER_UNSERVED] = {"miner_unserved", "A miner gets no work",
+                                "No miner is sent away without work", SUBJECT_OWN,
+                                .cost = COST_DIRECT, .action = &show_workers,
+                                .is_alert_only = true},
+    [PROBLEM_OLD_TIPS] = {"old_tips", "New blocks look old", "New blocks have a current time again",
+                          SUBJECT_OWN, .cost = COST_DIRECT, .is_alert_only = true},
+    [PROBLEM_BLOCKS_ONLY] = {"blocks_only", "Your blocks earn no fees",
+                             "The full node receives transactions again", SUBJECT_OWN,
+                             .cost = COST_NONE, .aux_code = "aux_blocks_only",
+                             .is_alert_only = true},
+    [PROBLEM_RECEIVER] = {"notify", "Notifications do not arrive", "Notifications arrive again",
+                          SUBJECT_OWN, .cost = COST_NONE, .action = &change_receivers},
 };
 
-static const struct {
-    const char *title;
-    enum problem_subject subject;
-    enum problem_cost cost;
-} meanings[PROBLEM_KINDS_COUNT] = {
-    [PROBLEM_STOPPING] = {"The node is stopping", SUBJECT_OPERATOR, COST_NONE},
-    [PROBLEM_DISK] = {"The disk cannot save data", SUBJECT_DISK, COST_NONE},
-    [PROBLEM_CLOCK] = {"The clock is wrong", SUBJECT_CLOCK, COST_NONE},
-    [PROBLEM_NO_DAEMON] = {"Your full node is not working", SUBJECT_SOURCE, COST_WORK},
-    [PROBLEM_DAEMON_BEHIND] = {"Your full node gets no blocks", SUBJECT_SOURCE, COST_WORK},
-    [PROBLEM_DAEMON_FORK] = {"Your full node is on a fork", SUBJECT_OWN, COST_NONE},
-    [PROBLEM_NO_LENDER] = {"No peer lends work", SUBJECT_SOURCE, COST_WORK},
-    [PROBLEM_WORK_REFUSED] = {"Your full node refuses the work", SUBJECT_SOURCE, COST_WORK},
-    [PROBLEM_HEADERS] = {"Fetching block headers", SUBJECT_SOURCE, COST_NONE},
-    [PROBLEM_DAEMON_SLOW] = {"Your full node is slow", SUBJECT_SOURCE, COST_WORK},
-    [PROBLEM_DRAINED] = {"Drained by the operator", SUBJECT_OPERATOR, COST_NONE},
-    [PROBLEM_PROXY] = {"The proxy is not usable", SUBJECT_PEERS, COST_WORK},
-    [PROBLEM_PROXY_SETTING] = {"Proxy and settings differ", SUBJECT_OWN, COST_NONE},
-    [PROBLEM_TWIN] = {"A copy of this node is running", SUBJECT_PEERS, COST_NONE},
-    [PROBLEM_NETWORK] = {"No other node is connected", SUBJECT_PEERS, COST_NONE},
-    [PROBLEM_UPSTREAM_REJECTS] = {"A fall-back pool refuses work", SUBJECT_FALL_BACK, COST_DIRECT},
-    [PROBLEM_UPSTREAM] = {"Mining at a fall-back pool", SUBJECT_EFFECT, COST_NONE},
-    [PROBLEM_SPLIT] = {"The split leaves out miners", SUBJECT_FALL_BACK, COST_NONE},
-    [PROBLEM_SOLO] = {"Mining solo", SUBJECT_EFFECT, COST_NONE},
-    [PROBLEM_NO_SOLO] = {"Solo mining is not possible", SUBJECT_OWN, COST_NONE},
-    [PROBLEM_PAUSED] = {"Miners get no work", SUBJECT_EFFECT, COST_WORK},
-    [PROBLEM_BLOCK_REJECTED] = {"A found block was rejected", SUBJECT_OWN, COST_DIRECT},
-    [PROBLEM_BLOCK_LOST] = {"A found block is missing", SUBJECT_OWN, COST_DIRECT},
-    [PROBLEM_DAEMON_REFUSES] = {"A test block was refused", SUBJECT_OWN, COST_NONE},
-    [PROBLEM_SHARE_REFUSED] = {"A miner makes invalid blocks", SUBJECT_OWN, COST_NONE},
-    [PROBLEM_CERTIFICATE] = {"Renew the V2 certificate", SUBJECT_OWN, COST_DIRECT},
-    [PROBLEM_V2_FILES] = {"The V2 keys are unusable", SUBJECT_OWN, COST_NONE},
-    [PROBLEM_AUTHORITY_KEY] = {"The authority key is still here", SUBJECT_OWN, COST_NONE},
-    [PROBLEM_RULE_CHANGE] = {"Update this node", SUBJECT_OWN, COST_NONE},
-    [PROBLEM_DAEMON_DISAGREES] = {"Update shoal and your full node", SUBJECT_SOURCE, COST_WORK},
-    [PROBLEM_COIN_UPGRADE] = {"The coin's upgrade may differ", SUBJECT_OWN, COST_NONE},
-    [PROBLEM_DAEMON_VERSION] = {"A full node is too old", SUBJECT_OWN, COST_NONE},
-    [PROBLEM_TEMPLATE_SIZE] = {"Block templates are too large", SUBJECT_OWN, COST_NONE},
-    [PROBLEM_DAEMON_WARNING] = {"A full node reports a warning", SUBJECT_OWN, COST_NONE},
-    [PROBLEM_MINERS_REFUSED] = {"A limit keeps miners out", SUBJECT_OWN, COST_DIRECT},
-    [PROBLEM_BOOK_FULL] = {"Too many workers to list", SUBJECT_OWN, COST_NONE},
-    [PROBLEM_DEVICE_FAILS] = {"A miner fails on this pool's jobs", SUBJECT_OWN, COST_DIRECT},
-    [PROBLEM_DEVICE_LIMIT] = {"Jobs may be too large for a miner", SUBJECT_OWN, COST_DIRECT},
-    [PROBLEM_UNTRUSTED_LENDER] = {"A stranger builds your blocks", SUBJECT_OWN, COST_NONE},
-    [PROBLEM_LENDER_LOST] = {"Your lender sends no work", SUBJECT_OWN, COST_NONE},
-    [PROBLEM_BORROWING] = {"Mining through peers", SUBJECT_SOURCE, COST_NONE},
-    [PROBLEM_LENDING_OFF] = {"A member needs your templates", SUBJECT_OWN, COST_NONE},
-    [PROBLEM_RECEIVER] = {"Notifications do not arrive", SUBJECT_OWN, COST_NONE},
-};
-
-const char *view_problem_title(enum problem_kind kind)
+const struct problem_row *view_problem_row(enum problem_kind kind)
 {
-    return meanings[kind].title;
+    return &kinds[kind];
 }
 
 enum problem_subject view_problem_subject(enum problem_kind kind)
 {
-    return meanings[kind].subject;
-}
-
-enum problem_cost view_problem_cost(enum problem_kind kind)
-{
-    return meanings[kind].cost;
+    return kinds[kind].subject;
 }
 
 const char *view_problem_code(enum problem_kind kind, enum coin coin)
@@ -132,9 +185,4 @@ enum problem_kind view_problem_of_code(const char *code, enum coin *coin)
     }
     *coin = COIN_OWN;
     return PROBLEM_KINDS_COUNT;
-}
-
-bool view_problem_is_verdict(enum problem_kind kind)
-{
-    return kinds[kind].is_verdict;
 }

@@ -1,4 +1,5 @@
-// The kinds of problems that a node can have, and their public names. view_problems.h finds them.
+// The kinds of problems that a node can have, each in one row of a table. view_problems.h finds
+// them.
 #ifndef SHOAL_NODE_VIEW_VIEW_PROBLEM_KINDS_H
 #define SHOAL_NODE_VIEW_VIEW_PROBLEM_KINDS_H
 
@@ -47,7 +48,11 @@ enum problem_kind {
     PROBLEM_UNTRUSTED_LENDER,
     PROBLEM_LENDER_LOST, // the node mines empty blocks although it trusts a lender
     PROBLEM_BORROWING,
-    PROBLEM_LENDING_OFF, // a member asks for templates
+    PROBLEM_LENDING_OFF,    // a member asks for templates
+    PROBLEM_WORK_WASTED,    // by measurement, whatever the cause
+    PROBLEM_MINER_UNSERVED, // a miner of the owner was sent away without work
+    PROBLEM_OLD_TIPS,
+    PROBLEM_BLOCKS_ONLY, // the daemon accepts no transactions from its peers
     PROBLEM_RECEIVER,    // a receiver of notifications fails; only node/notify finds this one
     PROBLEM_KINDS_COUNT,
 };
@@ -71,15 +76,31 @@ enum problem_cost {
     COST_DIRECT, // it is about a miner or a block
 };
 
+// A link to the place in the dashboard that repairs a problem.
+struct problem_action {
+    const char *words, *href;
+};
+
+struct problem_row {
+    const char *code;
+    const char *title;  // one line on a phone, without a full stop
+    const char *solved; // the title of its end: it states what is true now
+    enum problem_subject subject;
+    enum problem_cost cost;
+    const struct problem_action *action;     // NULL: the manual's list of messages
+    const char *aux_code;                    // NULL: the same for both coins
+    const struct problem_action *aux_action; // the same
+    bool is_about_block;                     // of this node: a found one, or that of the self-check
+    // It is neither the banner nor listed in /healthz. Set it for each new kind: scripts rely on
+    // the meaning of these two.
+    bool is_alert_only;
+};
+
+const struct problem_row *view_problem_row(enum problem_kind kind);
 enum problem_subject view_problem_subject(enum problem_kind kind);
-enum problem_cost view_problem_cost(enum problem_kind kind);
-// One line on a phone, without a full stop.
-const char *view_problem_title(enum problem_kind kind);
 // The member `code` of the API and of notifications: "aux_daemon". It is stored, and never changes.
 const char *view_problem_code(enum problem_kind kind, enum coin coin);
 // The reverse, for a code that was stored. PROBLEM_KINDS_COUNT if this release does not know it.
 enum problem_kind view_problem_of_code(const char *code, enum coin *coin);
-// True for a daemon's verdict on a block of this node, be it a found one or that of the self-check.
-bool view_problem_is_verdict(enum problem_kind kind);
 
 #endif

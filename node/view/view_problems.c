@@ -583,8 +583,8 @@ bool view_problem_is_undecided(const struct view *view, enum problem_kind kind, 
     if (kind == PROBLEM_DAEMON_BEHIND || kind == PROBLEM_DAEMON_FORK)
         return view_has_daemon(view, coin) &&
                view->mining->coins[coin].daemons.lag.state != LAG_NONE;
-    bool is_of_self_check = view_problem_is_verdict(kind) && kind != PROBLEM_BLOCK_REJECTED &&
-                            kind != PROBLEM_BLOCK_LOST;
+    bool is_of_self_check = view_problem_row(kind)->is_about_block &&
+                            kind != PROBLEM_BLOCK_REJECTED && kind != PROBLEM_BLOCK_LOST;
     bool is_mined = view_has_daemon(view, coin);
     return is_of_self_check && is_mined &&
            view->mining->coins[coin].self_check.state == SELF_CHECK_NOT_YET;
@@ -647,18 +647,18 @@ static void for_each_coin(struct problem_search *search,
         find(search, COIN_AUX);
 }
 
-// These verdicts do not stop the own work.
-static void find_verdicts_beside_work(struct problem_search *search)
+// These do not stop the own work.
+static void find_blocks_beside_work(struct problem_search *search)
 {
     for_each_coin(search, problem_find_failed_blocks);
     for_each_coin(search, find_refusing_daemon);
     for_each_coin(search, find_refused_share);
 }
 
-static void find_verdicts(struct problem_search *search)
+static void find_block_problems(struct problem_search *search)
 {
     for_each_coin(search, find_refused_work);
-    find_verdicts_beside_work(search);
+    find_blocks_beside_work(search);
 }
 
 // The worst problem first, and causes before their effects: a wrong clock stops daemons and
@@ -700,7 +700,7 @@ static void find_all(struct problem_search *search)
     if (has_begun)
         find_pause(search);
     problem_find_unused_proxy(search);
-    find_verdicts_beside_work(search);
+    find_blocks_beside_work(search);
     find_v2_keys(search);
     find_rule_change(search);
     problem_find_coin_upgrade(search, &daemons);
@@ -736,9 +736,10 @@ void view_each_problem(const struct view *view, view_problem_visit *visit, void 
     problem_find_all(view, false, visit, context);
 }
 
-void view_each_verdict(const struct view *view, view_problem_visit *visit, void *context)
+void view_each_block_problem(const struct view *view, view_problem_visit *visit, void *context)
 {
-    run((struct problem_search){.view = view, .visit = visit, .context = context}, find_verdicts);
+    run((struct problem_search){.view = view, .visit = visit, .context = context},
+        find_block_problems);
 }
 
 void view_each_device_problem(const struct view *view, view_problem_visit *visit, void *context)
@@ -761,7 +762,7 @@ static void visit_first(void *context, const struct view_problem *problem)
     struct view_problem shown = *problem;
     struct buffer text;
     char host[VIEW_HOST_SIZE];
-    if (banner->is_found)
+    if (banner->is_found || view_problem_row(problem->kind)->is_alert_only)
         return;
     banner->is_found = true;
     buffer_init(&text, SIZE_MAX);

@@ -31,8 +31,8 @@ typedef void view_problem_visit(void *context, const struct view_problem *proble
 
 // Visits all problems, the most important first. Their texts may be shown to visitors.
 void view_each_problem(const struct view *view, view_problem_visit *visit, void *context);
-// The same for the verdicts of daemons only (view_problem_is_verdict).
-void view_each_verdict(const struct view *view, view_problem_visit *visit, void *context);
+// The same for the kinds that are about a block of this node.
+void view_each_block_problem(const struct view *view, view_problem_visit *visit, void *context);
 // The same for devices for which the coinbase is too long.
 void view_each_device_problem(const struct view *view, view_problem_visit *visit, void *context);
 // Visits the most important problem, with a sentence on where miners work meanwhile. False if there

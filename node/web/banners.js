@@ -15,46 +15,9 @@ const EPOCH_LEVELS = 6;
 /** @type {Record<Api['Alert']['severity'], Tone>} */
 const TONES = { loss: 'bad', warning: 'warn', info: 'info' };
 
-const PEERS = { words: 'Show the peers', href: '#/peers' };
+const INVITATION = { words: 'Show the invitation', href: '#/peers' };
 const HELP = { words: 'Read what to do', href: '#/manual/messages' };
 export const ADD_FALL_BACK = { words: 'Add a fall-back pool', href: '#/settings/fall-back' };
-
-/** @type {[Link, string[]][]} Each action with the codes of its alerts. All others lead to HELP. */
-const ACTIONS = [
-    [{ words: 'Check the full node', href: '#/settings/daemon' },
-     ['daemon', 'daemon_refuses', 'daemon_slow', 'daemon_version']],
-    [{ words: 'Check the full node', href: '#/settings/aux-daemon' },
-     ['aux_daemon', 'aux_daemon_refuses']],
-    [{ words: 'Add a full node', href: '#/settings/daemon' }, ['no_lender', 'no_solo']],
-    [{ words: 'Add its full node', href: '#/settings/aux-daemon' }, ['aux_no_lender', 'aux_borrowing']],
-    [{ words: 'Read what to do', href: '#/manual/choice-of-work' },
-     ['daemon_behind', 'aux_daemon_behind', 'daemon_fork', 'daemon_disagrees', 'coin_upgrade']],
-    [{ words: 'Choose a lender', href: '#/settings/lender' },
-     ['untrusted_lender', 'aux_untrusted_lender', 'lender_lost']],
-    [{ words: 'Turn on lending', href: '#/settings/templates' }, ['lending_off']],
-    [{ words: 'Change the proxy', href: '#/settings/proxy' }, ['proxy', 'proxy_setting']],
-    [PEERS, ['network', 'solo']],
-    [{ words: 'Open Backup', href: '#/settings/backup' }, ['identity']],
-    [{ words: 'Check the fall-back pools', href: '#/settings/fall-back' },
-     ['upstream', 'upstream_rejects', 'split', 'paused']],
-    [{ words: 'Open Node control', href: '#/settings/deeds' }, ['drained', 'certificate_files']],
-    [{ words: 'Show the blocks', href: '#/blocks' },
-     ['block_rejected', 'aux_block_rejected', 'block_lost', 'aux_block_lost']],
-    [{ words: 'Show the workers', href: '#/miners' },
-     ['device_fails', 'device_limit', 'share_refused', 'aux_share_refused']],
-    [{ words: 'Read what to do', href: '#/manual/authority-key' }, ['certificate', 'authority_key']],
-    [{ words: 'Change the notifications', href: '#/settings/notifications' }, ['notify']],
-];
-
-/** @param {Api['Alert']} alert @param {Api['Status']} status @returns {Link | undefined} */
-function actionOf({ code, severity, is_about_seeds: isAboutSeeds }, { upstream }) {
-    if (isAboutSeeds)
-        return { words: 'Change the seeds', href: '#/settings/seeds' };
-    if (code === 'paused' && upstream === null)
-        return ADD_FALL_BACK;
-    return ACTIONS.find(([, codes]) => codes.includes(code))?.[0] ??
-        (severity === 'info' ? undefined : HELP);
-}
 
 /**
  * Behind a load balancer, the status may come from an earlier release, which has only `banner`.
@@ -62,7 +25,7 @@ function actionOf({ code, severity, is_about_seeds: isAboutSeeds }, { upstream }
  * @returns {Api['Alert'][]}
  */
 function alertsOf({ alerts, banner }) {
-    return alerts ?? (banner === null ? [] : [{ ...banner, title: banner.text,
+    return alerts ?? (banner === null ? [] : [{ ...banner, title: banner.text, action: null,
         severity: banner.level === 'error' ? 'loss' : 'warning' }]);
 }
 
@@ -70,7 +33,8 @@ function alertsOf({ alerts, banner }) {
 function bannersOf(status) {
     return alertsOf(status).map((alert) => ({
         tone: TONES[alert.severity], title: alert.title, text: `${alert.text}\n${alert.advice}`,
-        link: actionOf(alert, status), isAside: alert.code === 'notify' }));
+        link: alert.action ?? (alert.severity === 'info' ? undefined : HELP),
+        isAside: alert.code === 'notify' }));
 }
 
 /** @param {Api['Status']} status */
@@ -123,7 +87,7 @@ function payoutNotices({ job, network, proxy, tip }) {
         return [{ tone: 'info', title: 'First node of a new pool',
                   text: `${proxy === null ? 'Other nodes need your invitation to join.' :
                       'Behind its proxy, no other node can join.'} ${job.explanation}`,
-                  link: proxy === null ? { ...PEERS, words: 'Show the invitation' } : undefined }];
+                  link: proxy === null ? INVITATION : undefined }];
     if (job.is_detached)
         return [{ tone: 'info', title: tip.height === 0 ? 'New pool' : 'Work is not recorded',
                   text: job.explanation }];

@@ -176,7 +176,8 @@ def check_pages(tree: Tree) -> Iterator[Finding]:
     pages = {path: tree.texts[path] for path in tree.paths(".js", ".html") if "node/web/" in path}
     settings = "".join(text for path, text in pages.items() if "settings" in path)
     places = set(PLACE.findall(settings))
-    for path, text in pages.items():
+    actions = {path: tree.texts[path] for path in tree.paths(".c") if "node/view/" in path}
+    for path, text in (pages | actions).items():
         for link in LINK.finditer(text):
             if not places.issuperset(filter(None, link.groups())):
                 yield Finding(path, line_of(text, link.start()), f"Settings lacks {link[0]}")
@@ -205,6 +206,7 @@ RULES = [
         refused=[
             sample('f("change peer-" // why\n  "listen, then");'),
             sample('#define A "first set " \\\n  "upnp"'),
+            sample('a = {"Open", "#/settings/other"};'),
             sample('f("it needs upnp = 0");'),
             sample('f("give it --other");'),
             sample('f("now delete a.key");'),

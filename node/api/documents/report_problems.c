@@ -95,7 +95,7 @@ void report_put_block_problems(struct sink *sink, const void *parent)
 {
     const struct report_sources *sources = sink->context;
     (void)parent;
-    view_each_verdict(sources->view, put_problem, sink);
+    view_each_block_problem(sources->view, put_problem, sink);
 }
 
 void report_put_device_problems(struct sink *sink, const void *parent)
@@ -103,6 +103,19 @@ void report_put_device_problems(struct sink *sink, const void *parent)
     const struct report_sources *sources = sink->context;
     (void)parent;
     view_each_device_problem(sources->view, put_problem, sink);
+}
+
+static const struct column action_columns[] = {
+    COLUMN("words", problem_action, words, TEXT, "Text of the link."),
+    COLUMN("href", problem_action, href, TEXT, "Its target, relative to the dashboard."),
+};
+static const struct schema action_schema = SCHEMA(problem_action, action_columns);
+
+static void put_action(struct sink *sink, const void *parent)
+{
+    const struct view_alert *alert = parent;
+    if (alert->action != NULL)
+        SINK_PUT(sink, alert->action);
 }
 
 static const struct column alert_columns[] = {
@@ -115,6 +128,8 @@ static const struct column alert_columns[] = {
     COLUMN("text", view_alert, text, TEXT, "The cause and its effects, in sentences."),
     COLUMN("advice", view_alert, advice, TEXT, "What to do about it."),
     COLUMN("is_about_seeds", view_alert, is_about_seeds, BOOL, "True if the seeds are the cause."),
+    NESTED_BY("action", put_action, action_schema, "Link to the remedy; null: none.",
+              .null = IF_UNSET),
 };
 const struct schema report_alert_schema =
     SCHEMA(view_alert, alert_columns, .name = "Alert", .doc = "A cause of problems.");
@@ -129,7 +144,8 @@ static void put_receiver_alert(void *sink, const struct view_problem *problem)
 {
     struct view_alert row = {.code = view_problem_code(problem->kind, problem->coin),
                              .severity = "warning",
-                             .title = view_problem_title(problem->kind),
+                             .action = view_problem_row(problem->kind)->action,
+                             .title = view_problem_row(problem->kind)->title,
                              .text = problem->text,
                              .advice = problem->advice};
     SINK_PUT(sink, &row);

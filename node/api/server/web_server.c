@@ -154,7 +154,8 @@ static void answer_ready(const struct node_dashboard *dashboard, struct http_rep
 // Only the code: any client may read the health, and the texts contain addresses.
 static void write_problem(void *context, const struct view_problem *problem)
 {
-    json_write_text(context, NULL, view_problem_code(problem->kind, problem->coin));
+    if (!view_problem_row(problem->kind)->is_alert_only)
+        json_write_text(context, NULL, view_problem_code(problem->kind, problem->coin));
 }
 
 static void answer_health(const struct node_dashboard *dashboard, struct http_reply *reply)

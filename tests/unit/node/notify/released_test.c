@@ -107,7 +107,9 @@ static void codes_of_problems_stay(void **state)
                         "daemon_version template_size daemon_warning "
                         "miners_refused workers device_fails device_limit "
                         "untrusted_lender aux_untrusted_lender "
-                        "lender_lost borrowing aux_borrowing lending_off notify ");
+                        "lender_lost borrowing aux_borrowing lending_off "
+                        "work_wasted aux_work_wasted miner_unserved old_tips "
+                        "blocks_only aux_blocks_only notify ");
     buffer_clear(&codes);
 }
 
