@@ -19,6 +19,12 @@
 #define SCRYPT_LINK_BITS  0x2007ffffu // 32
 #define EASIEST_BITS      0x207fffffu // 2
 
+// The tip of a peer, on its way to a daemon with a delay.
+struct late_tip {
+    const struct block_entry *block;
+    struct mono_time due;
+};
+
 struct coin_daemon {
     struct world *world;
     struct net_loop *loop;
@@ -30,6 +36,10 @@ struct coin_daemon {
     struct coin_daemon *peers[PEERS_MAX];
     size_t peers_count;
     bool is_isolated;
+    int64_t delay_ms;
+    struct late_tip *late_tips; // oldest first
+    size_t late_count, late_capacity;
+    struct net_timer *late_timer;
 };
 
 static struct wall_time wall_of(const struct coin_daemon *daemon)
@@ -38,19 +48,41 @@ static struct wall_time wall_of(const struct coin_daemon *daemon)
 }
 
 // Returns true if the tip of `to` has changed.
-static bool copy_blocks(const struct coin_daemon *from, struct coin_daemon *to)
+static bool copy_blocks(const struct block_entry *tip, struct coin_daemon *to)
 {
     const struct block_entry *old_tip = chain_tip(to->core->chain);
-    const struct block_entry *known = chain_tip(from->core->chain);
+    const struct block_entry *known = tip;
     while (chain_find(to->core->chain, &known->block.id) == NULL)
         known = known->parent;
     if (chain_find(to->core->chain, &known->block.id)->is_invalid)
         return false;
-    for (int64_t height = known->height + 1; height <= coin_daemon_height(from); height++) {
-        const struct block *block = &chain_at(from->core->chain, height)->block;
-        daemon_submit(to->core, block->bytes, block->size, wall_of(to));
+    for (int64_t height = known->height + 1; height <= tip->height; height++) {
+        const struct block_entry *next = tip;
+        while (next->height > height)
+            next = next->parent;
+        daemon_submit(to->core, next->block.bytes, next->block.size, wall_of(to));
     }
     return chain_tip(to->core->chain) != old_tip;
+}
+
+static void send_late(const struct block_entry *tip, struct coin_daemon *to)
+{
+    if (chain_find(to->core->chain, &tip->block.id) != NULL)
+        return;
+    for (size_t i = 0; i < to->late_count; i++) {
+        if (to->late_tips[i].block == tip)
+            return;
+    }
+    to->late_tips =
+        memory_grow(to->late_tips, to->late_count, &to->late_capacity, sizeof *to->late_tips);
+    to->late_tips[to->late_count++] =
+        (struct late_tip){tip, {net_loop_now(to->loop).mono.ms + to->delay_ms}};
+    net_timer_start(to->late_timer, to->late_tips[0].due);
+}
+
+static bool is_reachable(const struct coin_daemon *daemon)
+{
+    return daemon->server != NULL && !daemon->is_isolated;
 }
 
 static void refill_mempool(struct daemon *core)
@@ -69,9 +101,28 @@ static void relay(void *context) // NOLINT(misc-no-recursion): ends when all hav
     http_wake(daemon->server);
     for (size_t i = 0; i < daemon->peers_count && !daemon->is_isolated; i++) {
         struct coin_daemon *peer = daemon->peers[i];
-        if (peer->server != NULL && !peer->is_isolated && copy_blocks(daemon, peer))
+        const struct block_entry *tip = chain_tip(daemon->core->chain);
+        if (!is_reachable(peer))
+            continue;
+        if (peer->delay_ms > 0)
+            send_late(tip, peer);
+        else if (copy_blocks(tip, peer))
             relay(peer);
     }
+}
+
+static void receive_late(void *context, struct now now)
+{
+    (void)now;
+    struct coin_daemon *daemon = context;
+    const struct block_entry *tip = daemon->late_tips[0].block;
+    daemon->late_count--;
+    memmove(daemon->late_tips, daemon->late_tips + 1,
+            daemon->late_count * sizeof *daemon->late_tips);
+    if (daemon->late_count > 0)
+        net_timer_start(daemon->late_timer, daemon->late_tips[0].due);
+    if (is_reachable(daemon) && copy_blocks(tip, daemon))
+        relay(daemon);
 }
 
 static void relay_both_ways(struct coin_daemon *daemon)
@@ -120,6 +171,8 @@ static void end(void *context)
     struct coin_daemon *daemon = context;
     coin_daemon_stop(daemon);
     daemon_free(daemon->core);
+    net_timer_free(daemon->late_timer);
+    free(daemon->late_tips);
     free(daemon);
 }
 
@@ -185,6 +238,7 @@ static struct coin_daemon *make_unsynced(struct world *world, const char *name,
     daemon->loop = host_loop(host);
     daemon->host = host;
     daemon->port = COIN_DAEMON_PORT;
+    daemon->late_timer = net_timer_new(daemon->loop, receive_late, daemon);
     daemon->core = daemon_new(world_env(world), options, net_loop_now(daemon->loop), &error);
     world_at_end(world, end, daemon);
     coin_daemon_start(daemon);
@@ -396,6 +450,14 @@ void coin_daemon_connect(struct coin_daemon *a, struct coin_daemon *b)
 void coin_daemon_isolate(struct coin_daemon *daemon, bool is_isolated)
 {
     daemon->is_isolated = is_isolated;
+    relay_both_ways(daemon);
+}
+
+void coin_daemon_set_delay(struct coin_daemon *daemon, int64_t delay_ms)
+{
+    daemon->delay_ms = delay_ms;
+    daemon->late_count = 0;
+    net_timer_stop(daemon->late_timer);
     relay_both_ways(daemon);
 }
 

@@ -83,6 +83,9 @@ void coin_daemon_set_warning(struct coin_daemon *daemon, const char *text);
 void coin_daemon_connect(struct coin_daemon *a, struct coin_daemon *b);
 // An isolated daemon answers calls, but exchanges no blocks or headers. Afterwards it catches up.
 void coin_daemon_isolate(struct coin_daemon *daemon, bool is_isolated);
+// From now on, each block of a connected daemon reaches it this much later, with its header. Its
+// own blocks leave at once. With 0 it catches up.
+void coin_daemon_set_delay(struct coin_daemon *daemon, int64_t delay_ms);
 // It finds the next new block invalid, from whatever source. getchaintips lists that block as
 // "invalid", and its descendants stay unknown.
 void coin_daemon_reject_next_block(struct coin_daemon *daemon);

@@ -35,6 +35,21 @@ WORLD_TEST(a_host_has_clocks_of_its_own)
     assert_int_equal(integer_at(status, "uptime_s"), 360);
 }
 
+WORLD_TEST(a_daemon_with_a_delay_gets_each_block_that_much_later)
+{
+    struct coin_daemon *network = coin_daemon_new(world, "network", "devchain");
+    struct coin_daemon *late = coin_daemon_new(world, "late", "devchain");
+    coin_daemon_connect(late, network);
+    coin_daemon_set_delay(late, 150 * SECOND);
+    for (int blocks = 1; blocks <= 5; blocks++) {
+        coin_daemon_mine(network, 1);
+        world_advance(world, MINUTE);
+        assert_int_equal(coin_daemon_height(late), HISTORY + (blocks > 2 ? blocks - 2 : 0));
+    }
+    coin_daemon_set_delay(late, 0);
+    assert_int_equal(coin_daemon_height(late), HISTORY + 5);
+}
+
 WORLD_TEST(a_killed_node_loses_what_its_disk_did_not_take)
 {
     struct scene scene = scene_begin(world);
