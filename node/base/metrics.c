@@ -106,7 +106,12 @@ void metrics_write_info(struct metrics_text *text, const char *name, const char 
                         const struct metrics_label *labels, size_t count)
 {
     metrics_begin(text, name, help, NULL);
-    write_format(text->out, "%s{", name);
+    metrics_add_info(text, labels, count);
+}
+
+void metrics_add_info(struct metrics_text *text, const struct metrics_label *labels, size_t count)
+{
+    write_format(text->out, "%s{", text->name);
     for (size_t i = 0; i < count; i++) {
         write_format(text->out, "%s%s=\"", i > 0 ? "," : "", labels[i].name);
         metrics_write_label(text->out, labels[i].value);

@@ -26,6 +26,8 @@ void metrics_add(struct metrics_text *text, const char *value, double number);
 // Writes a metric that is always 1, and has its facts in several labels.
 void metrics_write_info(struct metrics_text *text, const char *name, const char *help,
                         const struct metrics_label *labels, size_t count);
+// Adds such a series to the metric that was begun last.
+void metrics_add_info(struct metrics_text *text, const struct metrics_label *labels, size_t count);
 // Appends the value of a label without its quotes.
 void metrics_write_label(struct buffer *out, const char *value);
 

@@ -19,7 +19,7 @@ struct alert {
     enum problem_kind kind;
     enum coin coin;
     enum severity severity;
-    bool names_upstream, is_about_seeds;
+    bool names_upstream, is_about_seeds, has_failed_daemon;
     struct buffer title, text, advice;
 };
 
@@ -75,7 +75,7 @@ static bool loses_money(const struct view *view, const struct view_problem *prob
     case COST_NONE:
         break;
     case COST_DIRECT:
-        return problem->is_error || problem->idles_miner;
+        return (problem->is_error || problem->idles_miner) && !problem->may_be_stranger;
     case COST_WORK:
         return (problem->is_error || has_lost_aux) && !problem->is_intended &&
                view_has_miners(view) && !is_covered(view, problem->coin);
@@ -109,6 +109,8 @@ static void add(struct alerts *alerts, const struct view_problem *problem, const
                             .coin = problem->coin,
                             .is_about_seeds = problem->is_about_seeds,
                             .names_upstream = problem->names_upstream,
+                            .has_failed_daemon =
+                                view_problem_row(problem->kind)->is_failed_daemon && !is_calm,
                             .severity = loses_money(view, problem) ? SEVERITY_LOSS
                                         : is_calm                  ? SEVERITY_INFO
                                                                    : SEVERITY_WARNING};
@@ -167,6 +169,8 @@ static void add_effect(const struct view *view, struct alert *cause,
 {
     if (loses_money(view, effect))
         cause->severity = SEVERITY_LOSS;
+    cause->has_failed_daemon |=
+        view_problem_row(effect->kind)->is_failed_daemon && cause->severity != SEVERITY_INFO;
     if (effect->kind == PROBLEM_PAUSED && cause->kind != PROBLEM_WORK_REFUSED)
         write_format(&cause->text, " Miners get no work. %s", effect->advice);
     else if (effect->kind != PROBLEM_PAUSED && !(effect->names_upstream && cause->names_upstream))
@@ -254,6 +258,8 @@ static void visit_and_clear(const struct view *view, struct alert *alert, view_a
     visit(context, &(struct view_alert){.code = view_problem_code(alert->kind, alert->coin),
                                         .severity = severities[alert->severity],
                                         .is_about_seeds = alert->is_about_seeds,
+                                        .is_loss = alert->severity == SEVERITY_LOSS,
+                                        .has_failed_daemon = alert->has_failed_daemon,
                                         .action = action_of(view, alert),
                                         .title = problem_finish(&alert->title),
                                         .text = problem_finish(&alert->text),

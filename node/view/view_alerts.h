@@ -15,7 +15,8 @@ struct view_alert {
     const char *severity; // "loss" only while the owner loses money
     const char *title, *text, *advice;
     const struct problem_action *action; // may be NULL
-    bool is_about_seeds;
+    bool is_loss, is_about_seeds;
+    bool has_failed_daemon; // as its cause or among its effects
 };
 typedef void view_alert_visit(void *context, const struct view_alert *alert);
 

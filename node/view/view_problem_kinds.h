@@ -91,6 +91,7 @@ struct problem_row {
     const char *aux_code;                    // NULL: the same for both coins
     const struct problem_action *aux_action; // the same
     bool is_about_block;                     // of this node: a found one, or that of the self-check
+    bool is_failed_daemon; // it fails the strict check, even if other work replaces the daemon's
     // It is neither the banner nor listed in /healthz. Set it for each new kind: scripts rely on
     // the meaning of these two.
     bool is_alert_only;

@@ -17,10 +17,11 @@ struct view_problem {
     bool names_upstream; // its text says that miners work for a fall-back pool
     bool is_pause_cause; // its text is the reason to give while miners are not served
     bool is_about_seeds;
-    bool idles_miner;   // a warning by which one miner earns nothing
-    bool is_step;       // of a new node, and no fault (view_checklist.h)
-    const char *text;   // sentences; the first one names the problem
-    const char *advice; // what to do
+    bool idles_miner;     // a warning by which one miner earns nothing
+    bool may_be_stranger; // the affected miner is not known as the owner's, so it is no loss
+    bool is_step;         // of a new node, and no fault (view_checklist.h)
+    const char *text;     // sentences; the first one names the problem
+    const char *advice;   // what to do
     // For a problem that is an incident and not a state: the time of the newest one. For one
     // that gets worse in steps: the time of the last step. Each is notified. Else 0.
     struct wall_time happened_at;

@@ -3,8 +3,8 @@
 #include "node/api/documents/report_problems.h"
 #include <string.h>
 #include "node/notify/notify.h"
-#include "node/view/view_alerts.h"
 #include "node/view/view_checklist.h"
+#include "node/view/view_verdict.h"
 
 struct banner_row {
     const char *code, *level, *text, *advice;
@@ -135,44 +135,84 @@ const struct schema report_alert_schema =
     SCHEMA(view_alert, alert_columns, .name = "Alert", .doc = "A cause of problems.");
 
 struct alerts_visit {
-    struct sink *sink;
+    const struct report_sources *sources;
     enum api_role role;
+    view_alert_visit *visit;
+    void *context;
     bool has_seen_receivers;
 };
 
-static void put_receiver_alert(void *sink, const struct view_problem *problem)
+static void visit_receiver_alert(void *context, const struct view_problem *problem)
 {
-    struct view_alert row = {.code = view_problem_code(problem->kind, problem->coin),
-                             .severity = "warning",
-                             .action = view_problem_row(problem->kind)->action,
-                             .title = view_problem_row(problem->kind)->title,
-                             .text = problem->text,
-                             .advice = problem->advice};
-    SINK_PUT(sink, &row);
+    const struct alerts_visit *alerts = context;
+    const struct problem_row *row = view_problem_row(problem->kind);
+    alerts->visit(alerts->context, &(struct view_alert){.code = row->code,
+                                                        .severity = "warning",
+                                                        .action = row->action,
+                                                        .title = row->title,
+                                                        .text = problem->text,
+                                                        .advice = problem->advice});
 }
 
 // A failing receiver is the last of the warnings.
-static void end_warnings(struct alerts_visit *visit)
+static void end_warnings(struct alerts_visit *alerts)
 {
-    if (!visit->has_seen_receivers)
-        visit_receivers(visit->sink->context, visit->role, put_receiver_alert, visit->sink);
-    visit->has_seen_receivers = true;
+    if (!alerts->has_seen_receivers)
+        visit_receivers(alerts->sources, alerts->role, visit_receiver_alert, alerts);
+    alerts->has_seen_receivers = true;
 }
 
-static void put_alert(void *context, const struct view_alert *alert)
+static void visit_alert(void *context, const struct view_alert *alert)
 {
-    struct alerts_visit *visit = context;
+    struct alerts_visit *alerts = context;
     if (strcmp(alert->severity, "info") == 0)
-        end_warnings(visit);
-    SINK_PUT(visit->sink, alert);
+        end_warnings(alerts);
+    alerts->visit(alerts->context, alert);
+}
+
+void report_each_alert(const struct report_sources *sources, enum api_role role,
+                       view_alert_visit *visit, void *context)
+{
+    struct alerts_visit alerts = {
+        .sources = sources, .role = role, .visit = visit, .context = context};
+    view_each_alert(sources->view, role >= API_VIEWER, visit_alert, &alerts);
+    end_warnings(&alerts);
+}
+
+static void put_alert(void *sink, const struct view_alert *alert)
+{
+    SINK_PUT(sink, alert);
 }
 
 void report_put_alerts_for(struct sink *sink, enum api_role role)
 {
+    report_each_alert(sink->context, role, put_alert, sink);
+}
+
+static const struct column verdict_columns[] = {
+    COLUMN("code", view_verdict, code, TEXT,
+           "That of the worst alert. Otherwise starting, no_work, client_refused, workers_stopped, "
+           "workers_slow, working, no_shares or ready."),
+    COLUMN("severity", view_verdict, severity, TEXT,
+           "\"loss\" if any alert has it; \"ok\" only while the owner's workers send shares.",
+           .words = VIEW_VERDICT_SEVERITIES),
+    COLUMN("label", view_verdict, label, TEXT, "One word, such as Working or Problem."),
+    COLUMN("title", view_verdict, title.text, TEXT, "One line that follows the label."),
+    COLUMN("text", view_verdict, text.text, TEXT, "More about it, in sentences; may be empty."),
+    COLUMN("is_alert", view_verdict, is_alert, BOOL, "True if it repeats the first of `alerts`."),
+    COLUMN("has_failed_daemon", view_verdict, has_failed_daemon, BOOL,
+           "True if a full node of the owner has failed, even if miners have other work."),
+};
+const struct schema report_verdict_schema = SCHEMA(view_verdict, verdict_columns, .name = "Verdict",
+                                                   .doc = "Whether the owner's work earns.");
+
+void report_put_verdict(struct sink *sink, const void *parent)
+{
     const struct report_sources *sources = sink->context;
-    struct alerts_visit visit = {.sink = sink, .role = role};
-    view_each_alert(sources->view, role >= API_VIEWER, put_alert, &visit);
-    end_warnings(&visit);
+    struct view_verdict verdict;
+    (void)parent;
+    view_verdict(sources->view, &verdict);
+    SINK_PUT(sink, &verdict);
 }
 
 static const struct column step_columns[] = {

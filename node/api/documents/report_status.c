@@ -293,7 +293,9 @@ static const struct column status_columns[] = {
     COLUMN("started_at", status_page, node.started_at, TIME,
            "When the node was started. A live upgrade does not change it."),
     COLUMN("uptime_s", status_page, node.uptime_s, COUNT, NULL),
-    NESTED_BY("banner", put_banner, report_banner_schema, "The most important problem; null: none.",
+    NESTED_BY("verdict", report_put_verdict, report_verdict_schema, NULL),
+    NESTED_BY("banner", put_banner, report_banner_schema,
+              "The most important problem; null: none. Some kinds are only in `alerts`.",
               .null = IF_UNSET),
     LIST("alerts", put_alerts, report_alert_schema,
          "One for each cause of problems, the most severe first. Open steps of `checklist` are "

@@ -3,9 +3,11 @@
 #include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
 #include <unistd.h>
+#include "node/api/documents/report_problems.h"
 #include "node/api/metrics/meter_state.h"
 #include "node/api/traces/exporter.h"
 #include "node/base/commit.h"
@@ -15,6 +17,31 @@
 #include "node/view/view_node.h"
 #include "node/view/view_stratum.h"
 #include "node/view/view_work.h"
+
+struct alert_series {
+    struct metrics_text *text;
+    // The severity that each code was last written with. Two causes can have one code.
+    const char *written[PROBLEM_KINDS_COUNT + 1][COINS_COUNT];
+};
+
+static void add_alert(void *context, const struct view_alert *alert)
+{
+    struct alert_series *series = context;
+    const struct metrics_label labels[] = {{"code", alert->code}, {"severity", alert->severity}};
+    enum coin coin;
+    enum problem_kind kind = view_problem_of_code(alert->code, &coin);
+    const char **written = &series->written[kind][coin];
+    if (*written == NULL || strcmp(*written, alert->severity) != 0)
+        metrics_add_info(series->text, labels, sizeof(labels) / sizeof(labels[0]));
+    *written = alert->severity;
+}
+
+static void write_alerts(const struct report_sources *sources, struct metrics_text *text)
+{
+    metrics_begin(text, "shoal_alert",
+                  "1 for each current alert, by code and severity: loss, warning or info.", NULL);
+    report_each_alert(sources, API_PUBLIC, add_alert, &(struct alert_series){.text = text});
+}
 
 static void write_connections(struct metrics_text *text, const struct stratum_totals *totals)
 {
@@ -410,6 +437,7 @@ void meter_write(const struct meter *meter, const struct http_server_counts *htt
 {
     struct metrics_text text = {.out = out};
     meter_write_columns(meter->sources, &text);
+    write_alerts(meter->sources, &text);
     write_miners(meter->sources, &text);
     write_work(meter, &text);
     write_chain(meter, &text);

@@ -19,6 +19,8 @@ static const struct command_option status_options[] = {
      false},
     {"json", NULL, "print all fields as JSON", false},
     {"live", NULL, "also succeed while the node waits for its setup, for health checks", false},
+    {"strict", NULL,
+     "like --check, but also fail on any loss of money, and if your full node has failed", false},
     {0},
 };
 
@@ -134,11 +136,11 @@ const struct command command_table[] = {
      .description = "The first line is the verdict. Any problems follow, each with its remedy. A "
                     "new node also shows its checklist. Then come miners, earnings, blocks, full "
                     "nodes and peers.\n\nThe exit status is 0 whenever the node answers, unless "
-                    "you add --check.\n\n" JSON_HELP,
+                    "you add --check or --strict.\n\n" JSON_HELP,
      .examples = "# See whether everything works\n"
                  "shoal status\n"
                  "# Check the node from a script\n"
-                 "shoal status --check > status.txt\n",
+                 "shoal status --check --strict > status.txt\n",
      .keys = COMMAND_KEYS_DATA, .options = status_options, .run = command_query},
     {"top", COMMAND_GROUP_ASK, "", "show live status in the terminal",
      .description =
