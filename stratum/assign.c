@@ -121,6 +121,8 @@ static void adopt_job(struct channel *channel, struct sent_job *sent, double wan
     sent->made_ms = (uint32_t)stratum->now.mono.ms;
     sent->extranonce = channel->extranonce;
     sent->job->refs++;
+    if (channel->difficulty_sent <= 0)
+        owners_settle(channel, REBUFF_NO_WORK);
     channel->offer = stratum->offers.count;
     channel->is_offered = false;
     channel->is_job_due = false;
@@ -148,6 +150,8 @@ static void send_job(struct channel *channel, double wanted)
     struct job *job = hold_job(channel);
     if (channel->is_closed || job == NULL) {
         engine_release_job(stratum, job);
+        if (!channel->is_closed)
+            owners_note_rebuff(channel, REBUFF_NO_WORK);
         channel_end(channel, STRATUM_CLOSE_NO_JOB);
         return;
     }

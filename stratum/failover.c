@@ -36,6 +36,8 @@ bool failover_refuse_probe(struct session *session, const struct request_id *id)
     if (refusal == NULL || (!device_is_still_refused(&session->channel, refusal) &&
                             !needs_were_unmet(&session->channel)))
         return false;
+    if (needs_were_unmet(&session->channel))
+        owners_note_rebuff(&session->channel, REBUFF_NO_WORK);
     refusal->refused_at = session->engine->now.mono;
     device_refuse(&session->channel, id, refusal->device.reason, NULL);
     return true;

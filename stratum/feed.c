@@ -136,6 +136,12 @@ static void return_or_refuse(struct channel *channel)
         needs_refuse(channel, &mismatch);
 }
 
+static void disconnect_unserved(struct channel *channel)
+{
+    owners_note_rebuff(channel, REBUFF_NO_WORK);
+    channel_end(channel, STRATUM_CLOSE_PAUSED);
+}
+
 bool feed_settle(struct channel *channel)
 {
     const struct feed_miners *list = channel->list;
@@ -144,7 +150,7 @@ bool feed_settle(struct channel *channel)
     if (list->dismissal == DISMISSAL_END_DIVERSION)
         notes_set(channel->session, NOTE_NOT_DIVERTED, 1, NOT_DIVERTED_MS);
     if (list->dismissal == DISMISSAL_DISCONNECT)
-        channel_end(channel, STRATUM_CLOSE_PAUSED);
+        disconnect_unserved(channel);
     else if (list->dismissal == DISMISSAL_REFUSE)
         return_or_refuse(channel);
     else

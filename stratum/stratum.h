@@ -109,8 +109,9 @@ const char *stratum_close_text(enum stratum_close reason);
 // Address of a miner.
 struct stratum_peer {
     struct ip ip;
-    char text[64]; // for people, with the port: "192.0.2.1:40312"
-    bool is_guest; // a stranger at a public node: it is never split, and gives way (guests.c)
+    char text[64];    // for people, with the port: "192.0.2.1:40312"
+    bool is_guest;    // a stranger at a public node: it is never split, and gives way (guests.c)
+    bool is_neighbor; // it has the IP address of the node's machine, or its IPv6 /64; not saved
 };
 
 // Trusted addresses. Misbehaviour from them ends a connection but never leads to a ban; an operator
@@ -250,6 +251,7 @@ struct stratum_refused_device {
     bool is_presumed;             // only a presumed coinbase_max keeps it out
     bool is_diverted; // it gets the fall-back pool instead; `time` is then renewed with its jobs
     bool is_guest;
+    bool is_known;    // as the owner's (owners.c)
     char reason[320]; // the message sent to the device
 };
 
@@ -515,6 +517,8 @@ struct stratum_feed_view stratum_feed_view(const struct stratum_feed *feed, stru
 
 // Disconnects one miner for the operator. It can reconnect. Returns false if it does not exist.
 bool stratum_disconnect(struct stratum *stratum, struct channel_id id, struct now now);
+// The same for a miner for which the node has no work.
+void stratum_turn_away(struct stratum *stratum, struct channel_id id, struct now now);
 // Bans an address for this time, even in a trusted network, and closes its sessions. Returns their
 // number. An IPv6 address stands for its /64, here and below.
 size_t stratum_ban(struct stratum *stratum, const struct ip *address, int64_t ms, struct now now);
@@ -646,6 +650,21 @@ typedef void stratum_refused_visitor(void *context, const struct stratum_refused
 void stratum_each_refused(const struct stratum *stratum, stratum_refused_visitor *visitor,
                           void *context);
 
+// The miners that are known to be the owner's (owners.c) and cannot mine, up to 32 of each kind.
+#define STRATUM_LOGIN_REFUSED_MS 180000
+#define STRATUM_UNSERVED_MS      900000 // a miner at its backup pool tries again within ten minutes
+struct stratum_turned_away {
+    size_t refused;  // for their user name or password, without a valid login since
+    size_t unserved; // sent away without work while others were admitted, and without a job since
+};
+struct stratum_turned_away stratum_turned_away(const struct stratum *stratum, struct now now);
+// The node has work for this group again, although its miners may not have returned yet.
+void stratum_forget_unserved(struct stratum *stratum, enum stratum_group group);
+// True if the owner has a worker of this name that has mined here, and does not now. It gets the
+// context of struct stratum_events, and must not call the engine.
+typedef bool stratum_recognizer(void *context, const struct script *payout, const char *worker);
+void stratum_set_recognizer(struct stratum *stratum, stratum_recognizer *recognizer);
+
 typedef void stratum_ban_visitor(void *context, const struct ip *address, struct wall_time until);
 // Visits all banned addresses in no particular order. The visitor must not call the engine.
 void stratum_each_ban(const struct stratum *stratum, struct now now, stratum_ban_visitor *visitor,
@@ -677,6 +696,8 @@ struct stratum_totals {
     // The limit that has refused one of the owner's miners in the last STRATUM_REFUSING_MS;
     // STRATUM_CONNECTED if none has.
     enum stratum_refusal refusing;
+    bool is_refusing_known;   // a limit has refused a host that is known as the owner's (owners.c)
+    bool has_seen_known_host; // such a host has tried to connect since the start
     uint64_t closes[STRATUM_CLOSES_COUNT];
     uint64_t jobs_sent;
     uint64_t jobs_replaced;   // dropped for a newer one because the miner read too slowly

@@ -327,6 +327,7 @@ static void accept_work(struct stratum *stratum, struct channel *channel,
     channel->rejects_since = MONO_NEVER;
     floor_note_share(channel, checked->hash_difficulty);
     guests_note_share(channel->session);
+    owners_note_share(channel);
     // Credited shares never count as a flood, also if another pool credits them.
     if (is_credited)
         session_return_token(channel->session);

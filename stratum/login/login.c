@@ -46,8 +46,10 @@ static void record(struct channel *channel, const struct login *login, const cha
     log_event(stratum->env->log, is_due ? session_log_level(channel->session, LOG_WARN) : LOG_DEBUG,
               "stratum", "user name refused", LOG_TEXT("address", channel->session->peer.text),
               LOG_TEXT("user", device.user), LOG_TEXT("why", why));
-    if (!session_has_miner(channel->session))
-        failover_begin(channel->session, name->text);
+    if (session_has_miner(channel->session))
+        return;
+    owners_note_rebuff(channel, REBUFF_LOGIN);
+    failover_begin(channel->session, name->text);
 }
 
 // Sets the miner's script on the auxiliary chain. Returns false and the reason if it has none and
@@ -232,6 +234,7 @@ bool login_accept(struct channel *channel, const struct login *login, const stru
     channel->user = login->fields.name;
     channel->payee = login->payee;
     set_options(channel, &login->fields);
+    owners_settle(channel, REBUFF_LOGIN);
     if (channel->session->is_subscribed && !device_check(channel, id))
         return false;
     channel_set_authorized(channel, true);

@@ -232,8 +232,10 @@ void miner_book_connected(struct miner_book *book, const struct stratum_session_
         return;
     owner->entry = worker->entry;
     // Reconnecting without a share does not end a worker's silence.
-    if (worker->connections == 0 && now.wall.ms - worker->seen_at.ms >= SILENT_MS_MIN)
+    if (worker->connections == 0 && now.wall.ms - worker->seen_at.ms >= SILENT_MS_MIN) {
         worker->silent_since = now.mono;
+        worker->has_worked = false;
+    }
     if (worker->connections == 0)
         worker_begin(worker, now);
     struct worker_facts facts = *worker->facts;
@@ -252,6 +254,7 @@ static void note_departure(struct miner_book *book, struct worker *worker, bool 
     struct worker_facts facts = *worker->facts;
     facts.is_sent_away = is_sent_away && (facts.is_sent_away || !worker_is_silent(worker, now));
     worker_facts_set(book->facts, &worker->facts, &facts);
+    worker->has_left_idle |= !is_sent_away && !worker->has_worked;
     worker->is_changed = true;
 }
 
@@ -338,15 +341,45 @@ static void tally_add(struct tally *tally, const struct stratum_checked_share *c
     tally->best_at = now.wall;
 }
 
-bool worker_is_silent(const struct worker *worker, struct now now)
+static bool is_long_silence(const struct worker *worker, int64_t silence_ms)
 {
     const struct rate *rate = &worker->tally.rate;
-    int64_t silence_ms = now.mono.ms - worker->silent_since.ms;
     if (silence_ms < SILENT_MS_MIN)
         return false;
     double hashrate = rate_get(rate, RATE_1H, rate->at);
     double share_ms = hashrate > 0 ? 1000 * (double)worker->share_work / hashrate : 0;
     return (double)silence_ms >= SILENT_SHARES * share_ms;
+}
+
+bool worker_is_silent(const struct worker *worker, struct now now)
+{
+    return is_long_silence(worker, now.mono.ms - worker->silent_since.ms);
+}
+
+struct mono_time worker_worked_at(const struct worker *worker)
+{
+    return worker->has_worked ? worker->silent_since : worker->tally.rate.at;
+}
+
+bool worker_is_overdue(const struct worker *worker, struct now now)
+{
+    return is_long_silence(worker, now.mono.ms - worker_worked_at(worker).ms);
+}
+
+static void note_work(struct worker *worker, struct now now)
+{
+    worker->silent_since = now.mono;
+    worker->has_worked = true;
+    worker->has_left_idle = false;
+}
+
+// Call it before the tally has the share. A pause does not count as a lower hashrate.
+static void follow_trend(struct worker *worker, double hashes, struct now now)
+{
+    int64_t gap_ms = now.mono.ms - worker->tally.rate.at.ms;
+    if (!worker->pace.is_low && !is_long_silence(worker, gap_ms))
+        worker_trend_add(&worker->pace.trend, (float)hashes, (float)gap_ms / 1000,
+                         worker->pace.usual);
 }
 
 // Devices with one name can work for different pools, so they get the average of a minute's work.
@@ -395,6 +428,8 @@ static void worker_add(const struct miner_book *book, struct worker *worker,
     int64_t at_s = wall_seconds(now.wall);
     if (is_good && worker_is_silent(worker, now))
         worker_begin(worker, now);
+    if (is_good)
+        follow_trend(worker, hashes, now);
     tally_add(&worker->tally, checked, hashes, now);
     // A new worker is saved soon anyway, so invented names cause no rows.
     work_days_count(book->days, worker->entry, checked, is_best && !worker->is_changed, at_s);
@@ -409,7 +444,7 @@ static void worker_add(const struct miner_book *book, struct worker *worker,
     if (!is_good)
         return;
     worker->share_work = (float)hashes;
-    worker->silent_since = now.mono;
+    note_work(worker, now);
 }
 
 // The worker named by the share: a proxy's connection carries shares of many.
@@ -488,7 +523,7 @@ void miner_book_checked(struct miner_book *book, const struct stratum_checked_sh
         worker_recount(book, worker, now);
     }
     if (owner != NULL && owner->worker != NULL && is_good)
-        owner->worker->silent_since = now.mono; // a proxy may not mine itself
+        note_work(owner->worker, now); // a proxy may not mine itself
 }
 
 static int compare_seen(const void *a, const void *b)

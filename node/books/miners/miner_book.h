@@ -104,6 +104,16 @@ enum worker_state {
 // "away"
 const char *worker_state_text(enum worker_state state);
 
+// What a worker does, by its shares. A login changes its state, but is no work.
+enum worker_activity {
+    ACTIVITY_NONE,    // inactive
+    ACTIVITY_WAITING, // connected without a share yet: it starts, or has this node as a backup
+    ACTIVITY_MINING,
+    ACTIVITY_SLOW,    // it mines, but is low or slow (worker_trend.h)
+    ACTIVITY_STOPPED, // its shares have ended within WORKER_INACTIVE_MS, or are all rejected
+    ACTIVITIES_COUNT
+};
+
 // What documents show of a worker just as the book keeps it.
 struct worker_facts {
     // Of its last connection.
@@ -124,6 +134,8 @@ struct worker_view {
     bool is_guest;
     enum worker_state state;
     struct wall_time since; // when the state began; of a mining worker: when it connected
+    enum worker_activity activity;
+    struct wall_time stopped_at; // with ACTIVITY_STOPPED
     // Of a connected worker: is_low, has_rejects and the figures behind them.
     const struct worker_pace *pace;
     struct miner_figures figures;
@@ -208,6 +220,11 @@ size_t miner_book_next_workers(const struct miner_book *book, struct worker_plac
 #define WORKERS_COUNTED_AHEAD 2048
 struct worker_counts miner_book_count_workers(const struct miner_book *book,
                                               const struct script *payout, struct now now);
+// The same by activity, for the workers of all addresses that are no guests.
+struct activity_counts {
+    size_t of[ACTIVITIES_COUNT];
+};
+struct activity_counts miner_book_count_own(const struct miner_book *book, struct now now);
 
 struct miner_span {
     enum miner_history history;

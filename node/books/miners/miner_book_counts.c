@@ -7,6 +7,7 @@
 static void count(struct miner_book *book, const struct worker *worker, size_t change)
 {
     struct payout_group *groups[] = {worker->group, book->whole};
+    book->activities.of[worker->counted_activity] += change;
     for (size_t i = 0; i < 2; i++) {
         groups[i]->counts.of[worker->counted_state] += change;
         groups[i]->divided_count += worker->is_divided ? change : 0;
@@ -25,14 +26,23 @@ void worker_leave_counts(struct miner_book *book, const struct worker *worker)
     count(book, worker, (size_t)-1);
 }
 
+static enum worker_activity own_activity(const struct worker *worker, enum worker_state state,
+                                         struct now now)
+{
+    return worker->origin == ORIGIN_GUEST ? ACTIVITY_NONE : worker_activity_of(worker, state, now);
+}
+
 void worker_recount(struct miner_book *book, struct worker *worker, struct now now)
 {
     enum worker_state state = worker_state_of(worker, now);
+    enum worker_activity activity = own_activity(worker, state, now);
     bool is_divided = worker->facts->solo_percent > 0 || worker->facts->foreign_percent > 0;
-    if (state == worker->counted_state && is_divided == worker->is_divided)
+    if (state == worker->counted_state && activity == worker->counted_activity &&
+        is_divided == worker->is_divided)
         return;
     worker_leave_counts(book, worker);
     worker->counted_state = state & 7u;
+    worker->counted_activity = activity & 7u;
     worker->is_divided = is_divided;
     worker_enter_counts(book, worker);
 }
@@ -114,5 +124,16 @@ struct worker_counts miner_book_count_workers(const struct miner_book *book,
         worker_order_walk(payout == NULL ? &book->workers : &group->workers, 0);
     for (const struct worker *worker; (worker = worker_order_next(&walk)) != NULL;)
         counts.of[worker_state_of(worker, now)]++;
+    return counts;
+}
+
+struct activity_counts miner_book_count_own(const struct miner_book *book, struct now now)
+{
+    struct activity_counts counts = {{0}};
+    if (book->workers.count >= WORKERS_COUNTED_AHEAD)
+        return book->activities;
+    struct worker_walk walk = worker_order_walk(&book->workers, 0);
+    for (const struct worker *worker; (worker = worker_order_next(&walk)) != NULL;)
+        counts.of[own_activity(worker, worker_state_of(worker, now), now)]++;
     return counts;
 }

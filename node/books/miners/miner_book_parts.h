@@ -63,16 +63,19 @@ struct worker {
     // The time of its last accepted share, or of its connection: the worker is silent since then.
     struct mono_time silent_since;
     uint32_t connections;
-    uint16_t first_day;               // of its chart, since 1970
-    unsigned counted_state : 3;       // enum worker_state, as the counts have it
-    unsigned origin : 2;              // enum miner_origin
-    bool is_divided : 1;              // it is in divided_count
-    bool is_changed : 1;              // in a way that the log lacks: it is saved within a minute
-    bool has_new_figures : 1;         // it is saved within an hour
-    bool has_separator : 1;           // in its name
-    bool is_proxied : 1;              // it has shares in the session of another worker
-    bool is_saved : 1;                // it has a record
-    bool is_removed : 1;              // a tick will forget it
+    uint16_t first_day;            // of its chart, since 1970
+    unsigned counted_state : 3;    // enum worker_state, as the counts have it
+    unsigned counted_activity : 3; // the same for enum worker_activity; NONE for a guest
+    bool has_worked : 1;           // silent_since is the time of a share
+    bool has_left_idle : 1;        // since its last share, it has returned and left again by itself
+    unsigned origin : 2;           // enum miner_origin
+    bool is_divided : 1;           // it is in divided_count
+    bool is_changed : 1;           // in a way that the log lacks: it is saved within a minute
+    bool has_new_figures : 1;      // it is saved within an hour
+    bool has_separator : 1;        // in its name
+    bool is_proxied : 1;           // it has shares in the session of another worker
+    bool is_saved : 1;             // it has a record
+    bool is_removed : 1;           // a tick will forget it
     const struct worker_facts *facts; // see worker_facts_set
     struct work_entry *entry;         // with its name
     struct tally tally;
@@ -134,6 +137,7 @@ struct miner_book {
     struct group_list idle_guest_groups;              // the same, after those without work
     TAILQ_HEAD(, worker) idle_guests;                 // the idlest first
     size_t guest_groups_count, guest_workers_count;
+    struct activity_counts activities;
     size_t evicted_count;            // groups with is_evicted
     size_t removed_count;            // workers with is_removed
     struct worker_order workers;     // of all addresses
@@ -180,6 +184,10 @@ void miner_book_left_out(struct miner_book *book, struct wall_time seen_at, stru
 void miner_book_see(const struct miner_book *book, struct wall_time *seen_at, struct now now);
 // For a connected worker: no accepted share for a long time.
 bool worker_is_silent(const struct worker *worker, struct now now);
+// The time of its last accepted share, or of one that it has passed on as a proxy.
+struct mono_time worker_worked_at(const struct worker *worker);
+// Luck does not explain the time since then, whatever its connections were.
+bool worker_is_overdue(const struct worker *worker, struct now now);
 
 // miner_book_workers.c
 // The worker of this name for the shares of a session, which is added if `may_add`. NULL if there
@@ -216,6 +224,8 @@ void miner_book_clear_workers(struct miner_book *book);
 // Its own, or the one of its proxy.
 uint32_t worker_connections(const struct worker *worker, struct now now);
 enum worker_state worker_state_of(const struct worker *worker, struct now now);
+enum worker_activity worker_activity_of(const struct worker *worker, enum worker_state state,
+                                        struct now now);
 
 // miner_book_counts.c
 void worker_enter_counts(struct miner_book *book, const struct worker *worker);

@@ -118,6 +118,24 @@ enum worker_state worker_state_of(const struct worker *worker, struct now now)
     return find_state(worker, now, &since);
 }
 
+enum worker_activity worker_activity_of(const struct worker *worker, enum worker_state state,
+                                        struct now now)
+{
+    const struct worker_pace *pace = &worker->pace;
+    if (state == WORKER_AWAY || state == WORKER_INACTIVE)
+        return state == WORKER_AWAY ? ACTIVITY_STOPPED : ACTIVITY_NONE;
+    if (!worker->has_worked && worker->tally.work_accepted <= 0) {
+        bool is_rejected = pace->rejected > 0 || pace->has_rejects;
+        return state == WORKER_SILENT && is_rejected ? ACTIVITY_STOPPED : ACTIVITY_WAITING;
+    }
+    if (!worker_is_overdue(worker, now))
+        return pace->is_low || pace->trend.is_slow ? ACTIVITY_SLOW : ACTIVITY_MINING;
+    // After a pause, one login gets the usual time for a share, which is long for a slow miner.
+    bool is_starting = state != WORKER_SILENT && !worker->has_left_idle;
+    bool is_expected = now.mono.ms - worker_worked_at(worker).ms < WORKER_INACTIVE_MS;
+    return is_expected && !is_starting ? ACTIVITY_STOPPED : ACTIVITY_WAITING;
+}
+
 void miner_book_glance_worker(const struct worker *worker, struct now now, struct worker_view *view)
 {
     *view = (struct worker_view){
@@ -128,6 +146,10 @@ void miner_book_glance_worker(const struct worker *worker, struct now now, struc
         .pace = &worker->pace,
     };
     view->state = find_state(worker, now, &view->since);
+    view->activity = worker_activity_of(worker, view->state, now);
+    if (view->activity == ACTIVITY_STOPPED)
+        view->stopped_at =
+            worker_is_overdue(worker, now) ? to_wall(worker_worked_at(worker), now) : view->since;
     view_tally(&worker->tally, &view->figures);
 }
 

@@ -29,8 +29,10 @@ static void check_hashrate(struct worker_pace *pace, double seconds, struct now 
     if (!was_low)
         pace->low_since = pace->began;
     pace->hashrate = (float)(pace->hashes / seconds);
-    pace->is_low =
-        pace->hashrate < part * pace->usual && now.mono.ms - pace->low_since.ms < LOW_MS_MAX;
+    bool has_lapsed = now.mono.ms - pace->low_since.ms >= LOW_MS_MAX;
+    pace->is_low = pace->hashrate < part * pace->usual && !has_lapsed;
+    if (was_low && has_lapsed)
+        worker_trend_forget(&pace->trend);
     pace->is_checked = true;
     worker_pace_restart(pace, now);
 }

@@ -9,6 +9,7 @@
 
 #include <stdbool.h>
 #include <stdint.h>
+#include "node/books/miners/worker_trend.h"
 #include "stratum/rate.h"
 
 // A worker without accepted shares for this long is away. Before that it may be reconnecting.
@@ -37,6 +38,7 @@ struct worker_pace {
     float usual;         // what it was compared with; stays the same while the worker is low
     float rejected_part; // of all shares
     struct mono_time low_since;
+    struct worker_trend trend; // finds smaller losses; it rests while the worker is low
 };
 
 // Begins a new stretch: after a connection or a silence, time without work does not count.

@@ -528,6 +528,7 @@ void miners_init(struct node_miners *miners)
     struct stratum_events events;
     miners_fill_events(miners, &events);
     miners->stratum = stratum_new(miners->core->env, &events, &stratum);
+    stratum_set_recognizer(miners->stratum, miners_recognize);
     miners->timer = net_timer_new(miners->core->loop, on_timer, miners);
     miners->hasher =
         hasher_new(miners->core->loop, miners->core->pool->chain->pow, miners_hashed, miners);

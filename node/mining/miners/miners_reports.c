@@ -83,6 +83,16 @@ static void on_worker_rate_changed(void *context, struct channel_id channel, dou
     miner_book_set_speed(miners->books->miner_book, channel, hashrate);
 }
 
+bool miners_recognize(void *context, const struct script *payout, const char *name)
+{
+    const struct node_miners *miners = context;
+    struct worker_view worker;
+    return miner_book_find_worker(miners->books->miner_book, payout, name,
+                                  net_loop_now(miners->core->loop), &worker) &&
+           !worker.is_guest && worker.figures.work_accepted > 0 &&
+           worker.activity != ACTIVITY_MINING && worker.activity != ACTIVITY_SLOW;
+}
+
 void miners_fill_reports(struct stratum_events *events)
 {
     events->share_checked = on_share_checked;

@@ -259,6 +259,21 @@ enum pools_offer feeds_offer(const struct feeds *feeds)
     return feeds->have_pools_failed ? POOLS_OFFER_FAILED : POOLS_OFFER_USABLE;
 }
 
+static bool has_own_jobs(const struct work_plan *plan, enum stratum_group group)
+{
+    return plan->supply[group] == SUPPLY_OWN || plan->supply[group] == SUPPLY_RESERVE;
+}
+
+// A miner may stay at its backup pool for long after the node has work for it again.
+static void forget_unserved(const struct feeds *feeds, const struct work_plan *plan)
+{
+    bool gains_solo = plan->allows_solo && !feeds->plan.allows_solo;
+    for (enum stratum_group group = 0; group < STRATUM_GROUPS_COUNT; group++) {
+        if (has_own_jobs(plan, group) && (gains_solo || !has_own_jobs(&feeds->plan, group)))
+            stratum_forget_unserved(feeds->options.stratum, group);
+    }
+}
+
 void feeds_follow(struct feeds *feeds, const struct work_plan *plan)
 {
     struct now now = now_of(feeds);
@@ -267,6 +282,7 @@ void feeds_follow(struct feeds *feeds, const struct work_plan *plan)
         wake(feeds);
     else if (plan->reason == REASON_STARTING && feeds->plan.reason == REASON_STARTING)
         return; // A live upgrade may have brought miners without their jobs, which follow at once.
+    forget_unserved(feeds, plan);
     feeds->plan = *plan;
     for (enum stratum_group group = 0; group < STRATUM_GROUPS_COUNT; group++) {
         struct fallback *fallback = &feeds->groups[group];

@@ -183,9 +183,11 @@ static bool place(struct upstreams *upstreams, struct channel_id channel, bool i
         return true;
     if (is_split)
         return false;
-    if (!miner.is_guest && !stratum_is_node(miner.user_agent))
+    if (stratum_is_node(miner.user_agent))
+        return stratum_disconnect(stratum, channel, now);
+    if (!miner.is_guest)
         upstreams->full_until = mono_after(now.mono, STRATUM_REFUSING_MS);
-    stratum_disconnect(stratum, channel, now); // The miner then looks for work elsewhere.
+    stratum_turn_away(stratum, channel, now); // The miner then looks for work elsewhere.
     return true;
 }
 
