@@ -290,3 +290,17 @@ WORLD_TEST(block_outlasts_a_submission_that_was_given_up)
     world_advance(world, 11 * MINUTE);
     await_delivery(&loan.scene);
 }
+
+WORLD_TEST(borrower_leaves_the_empty_job_of_a_new_tip_as_soon_as_its_lender)
+{
+    struct loan loan = begin(scene_prepare(world));
+    struct coin_daemon *daemon = loan.scene.daemon;
+    coin_daemon_break(daemon, FAULT_SLOW, "getblocktemplate");
+    coin_daemon_mine(daemon, 1);
+    world_until(world, rig_works_on(loan.rig, coin_daemon_tip(daemon).id), 2 * SECOND);
+    coin_daemon_fill(daemon, 5, 200);
+    coin_daemon_break(daemon, FAULT_OFF, NULL);
+    world_advance(world, 2 * SECOND);
+    assert_true(loans_find_block(&loan.scene, loan.rig));
+    assert_true(coin_daemon_tip(daemon).transactions > 5);
+}
