@@ -293,6 +293,17 @@ static void poll_headers(struct mining *mining, struct now now)
         swarm_poll_headers(mining->swarm, now);
 }
 
+static void follow_tip(struct mining *mining, struct now now)
+{
+    const struct block_template *newest = mining->work.block_template;
+    if (newest == NULL)
+        return;
+    const struct header_node *tip =
+        header_chain_find(sharechain_headers(mining->core->sharechain), &newest->prev);
+    if (tip != NULL)
+        tip_ages_follow(&mining->tip_ages, tip->height, tip->time, now);
+}
+
 void mining_turn_ended(struct mining *mining, struct now now)
 {
     commit_shares(mining, now);
@@ -303,6 +314,7 @@ void mining_turn_ended(struct mining *mining, struct now now)
         stopwatch_work_sent(&mining->stopwatch);
     chain_watch_turn_ended(&mining->chain_watch, mining->swarm, now);
     miners_deadline(&mining->miners);
+    follow_tip(mining, now);
     follow_books(mining, now);
     const bool is_synced = mining->chain_watch.is_synced;
     const bool is_alone = work_is_alone(&mining->work) && swarm_is_alone(mining->swarm);

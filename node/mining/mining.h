@@ -11,6 +11,7 @@
 #include "node/mining/loans/borrower.h"
 #include "node/mining/chain_watch.h"
 #include "node/mining/clock.h"
+#include "node/mining/tip_ages.h"
 #include "node/mining/work/coin_mining.h"
 #include "node/mining/loans/lender.h"
 #include "node/mining/work/merged.h"
@@ -31,6 +32,7 @@ struct mining {
     struct node_borrower *borrower;
     struct chain_watch chain_watch;
     struct node_clock clock;
+    struct tip_ages tip_ages;
     struct node_merged merged;
     struct node_work work;
     struct node_own_shares own_shares;

@@ -47,6 +47,9 @@ void problem_find_limits(struct problem_search *search);
 // view_problems_proxy.c
 void problem_find_unused_proxy(struct problem_search *search);
 void problem_find_lost_proxy(struct problem_search *search);
+// view_problems_templates.c
+void problem_find_old_tips(struct problem_search *search);
+bool problem_is_template_undecided(const struct view *view, enum problem_kind kind);
 
 // view_problems_activation.c
 void problem_find_disagreement(struct problem_search *search);

@@ -1,0 +1,40 @@
+#include "node/mining/tip_ages.h"
+
+#define OLD_COUNT_MIN 10
+#define STEADY_MIN_S  120 // a shorter series is one late delivery
+// Well below TIP_OLD_S, so that ages near that limit do not begin and end the state in turn.
+#define CURRENT_S 300
+
+int64_t tip_ages_last_s(const struct tip_ages *ages, struct now now)
+{
+    return wall_seconds(now.wall) - (now.mono.ms - ages->last.at.ms) / 1000 - ages->last.time_s;
+}
+
+static void count_old_tip(struct tip_ages *ages)
+{
+    if (ages->old_count++ == 0)
+        ages->first_old = ages->last;
+    if (ages->old_count < OLD_COUNT_MIN)
+        return;
+    int64_t arrived_in_s = (ages->last.at.ms - ages->first_old.at.ms) / 1000;
+    int64_t mined_in_s = ages->last.time_s - ages->first_old.time_s;
+    bool is_catching_up = arrived_in_s < STEADY_MIN_S || 2 * arrived_in_s < mined_in_s;
+    if (!is_catching_up)
+        ages->state = TIPS_OLD;
+    ages->old_count = 0;
+}
+
+void tip_ages_follow(struct tip_ages *ages, int64_t height, int64_t time_s, struct now now)
+{
+    bool is_first = ages->last.time_s == 0; // it arrived before the node's start
+    bool is_new = !is_first && height > ages->last.height;
+    if (is_first || is_new)
+        ages->last = (struct tip_arrival){height, time_s, now.mono};
+    int64_t age_s = tip_ages_last_s(ages, now);
+    if (age_s <= CURRENT_S)
+        ages->state = TIPS_CURRENT;
+    if (age_s <= TIP_OLD_S)
+        ages->old_count = 0;
+    else if (is_new)
+        count_old_tip(ages);
+}

@@ -1,0 +1,35 @@
+// Finds that new blocks are steadily old when they reach the node's work. Either this machine's
+// clock is ahead, or the source of the templates is late. Unlike clock.h this needs no peers, but
+// it cannot tell the two causes apart, and so stops no work.
+#ifndef SHOAL_NODE_MINING_TIP_AGES_H
+#define SHOAL_NODE_MINING_TIP_AGES_H
+
+#include <stdbool.h>
+#include <stdint.h>
+#include "node/base/time.h"
+
+// A block has the time of its job, so an age of a minute or two is normal.
+#define TIP_OLD_S 600
+
+struct tip_arrival {
+    int64_t height;
+    int64_t time_s; // of its header
+    struct mono_time at;
+};
+
+enum tips_state { TIPS_UNDECIDED, TIPS_CURRENT, TIPS_OLD };
+
+// Begins as zeros.
+struct tip_ages {
+    enum tips_state state;
+    struct tip_arrival last;
+    struct tip_arrival first_old;
+    unsigned old_count; // in a row, from first_old on
+};
+
+// Call at each turn of the loop with the block that the template builds on.
+void tip_ages_follow(struct tip_ages *ages, int64_t height, int64_t time_s, struct now now);
+// The age of the last tip at its arrival, by the present setting of the clock.
+int64_t tip_ages_last_s(const struct tip_ages *ages, struct now now);
+
+#endif

@@ -1,0 +1,43 @@
+// The finders for templates that arrive, but give blocks of little worth (view_problems_search.h).
+#include "node/base/text/units.h"
+#include "node/view/view_problems_search.h"
+
+// Slow blocks may be dated two hours ahead. Jobs also have a right time if the clock of the
+// template's source is right.
+static bool are_blocks_at_risk(const struct view *view, const struct block_template *newest)
+{
+    const struct header_node *best = header_chain_best(sharechain_headers(view->core->sharechain));
+    return pace_is_fast(best->pace, newest->height) &&
+           wall_seconds(view_now(view).wall) - newest->time < TIP_OLD_S / 2;
+}
+
+void problem_find_old_tips(struct problem_search *search)
+{
+    const struct node_work *work = &search->mining->work;
+    const struct tip_ages *ages = &search->mining->tip_ages;
+    char age[UNITS_TEXT_SIZE];
+    if (ages->state != TIPS_OLD || work->block_template == NULL || work->facts.wrong_clock != NULL)
+        return;
+    bool is_borrowed = block_template_is_borrowed(work->block_template);
+    bool is_at_risk = are_blocks_at_risk(search->view, work->block_template);
+    units_duration(tip_ages_last_s(ages, view_now(search->view)), age);
+    write_format(&search->text,
+                 "New blocks are about %s old when they arrive. This machine's clock is ahead, or "
+                 "%s gets them late.",
+                 age, is_borrowed ? "a peer's full node" : "your full node");
+    if (is_at_risk)
+        write_text(&search->text, " A block that your miners find would probably be lost.");
+    write_format(&search->advice,
+                 "Set the clock, best by NTP: \"sudo timedatectl set-ntp true\". If the clock is "
+                 "right, %s.",
+                 is_borrowed ? "use another lender or your own full node"
+                             : "check the full node's peers, network connection and disk");
+    problem_add(search,
+                (struct view_problem){.kind = PROBLEM_OLD_TIPS,
+                                      .is_error = is_at_risk && work->plan.jobs != WORK_JOBS_NONE});
+}
+
+bool problem_is_template_undecided(const struct view *view, enum problem_kind kind)
+{
+    return kind == PROBLEM_OLD_TIPS && view->mining->tip_ages.state != TIPS_CURRENT;
+}

@@ -1,0 +1,84 @@
+// Which series of old tips show a wrong clock or a late daemon.
+#include "node/mining/tip_ages.h"
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <cmocka.h>
+
+#define START_S INT64_C(1800000000)
+
+struct followed_chain {
+    struct tip_ages ages;
+    int64_t height, elapsed_s;
+};
+
+static enum tips_state look(struct followed_chain *chain, int64_t age_s)
+{
+    int64_t clock_s = START_S + chain->elapsed_s;
+    tip_ages_follow(&chain->ages, chain->height, clock_s - age_s,
+                    (struct now){.mono = {chain->elapsed_s * 1000}, .wall = {clock_s * 1000}});
+    return chain->ages.state;
+}
+
+static enum tips_state arrive(struct followed_chain *chain, int count, int64_t every_s,
+                              int64_t age_s)
+{
+    for (int i = 0; i < count; i++) {
+        chain->height++;
+        chain->elapsed_s += every_s;
+        look(chain, age_s);
+    }
+    return chain->ages.state;
+}
+
+static void ten_old_tips_in_a_row_count_until_a_current_one_arrives(void **state)
+{
+    (void)state;
+    struct followed_chain chain = {0};
+    assert_int_equal(look(&chain, 3000), TIPS_UNDECIDED);
+    assert_int_equal(arrive(&chain, 9, 60, 601), TIPS_UNDECIDED);
+    assert_int_equal(arrive(&chain, 1, 60, 600), TIPS_UNDECIDED);
+    assert_int_equal(arrive(&chain, 9, 60, 601), TIPS_UNDECIDED);
+    assert_int_equal(arrive(&chain, 1, 60, 601), TIPS_OLD);
+    assert_int_equal(arrive(&chain, 3, 60, 550), TIPS_OLD);
+    assert_int_equal(arrive(&chain, 1, 60, 120), TIPS_CURRENT);
+}
+
+static void rare_blocks_of_old_jobs_are_current(void **state)
+{
+    (void)state;
+    struct followed_chain chain = {0};
+    assert_int_equal(arrive(&chain, 30, 3600, 180), TIPS_CURRENT);
+}
+
+static void daemon_that_catches_up_is_not_late(void **state)
+{
+    (void)state;
+    for (int64_t every_s = 0; every_s < 300; every_s += 20) {
+        struct followed_chain chain = {0};
+        for (int64_t age_s = 86400; age_s > 0; age_s -= 600 - every_s)
+            assert_int_not_equal(arrive(&chain, 1, every_s, age_s), TIPS_OLD);
+    }
+}
+
+static void changes_between_known_tips_are_no_arrivals(void **state)
+{
+    (void)state;
+    struct followed_chain chain = {0};
+    arrive(&chain, 5, 60, 0);
+    for (int i = 0; i < 20; i++) {
+        chain.height -= 2;
+        assert_int_equal(arrive(&chain, 2, 60, 1000), TIPS_CURRENT);
+    }
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(ten_old_tips_in_a_row_count_until_a_current_one_arrives),
+        cmocka_unit_test(rare_blocks_of_old_jobs_are_current),
+        cmocka_unit_test(daemon_that_catches_up_is_not_late),
+        cmocka_unit_test(changes_between_known_tips_are_no_arrivals),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
