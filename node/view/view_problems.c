@@ -577,7 +577,7 @@ static void find_refused_share(struct problem_search *search, enum coin coin)
 
 bool view_problem_is_undecided(const struct view *view, enum problem_kind kind, enum coin coin)
 {
-    if (problem_is_loan_undecided(view, kind, coin) ||
+    if (problem_is_loan_undecided(view, kind, coin) || problem_is_template_undecided(view, kind) ||
         problem_is_activation_undecided(view, kind) || problem_is_device_undecided(view, kind))
         return true;
     if (kind == PROBLEM_DAEMON_BEHIND || kind == PROBLEM_DAEMON_FORK)
@@ -704,6 +704,7 @@ static void find_all(struct problem_search *search)
     find_v2_keys(search);
     find_rule_change(search);
     problem_find_coin_upgrade(search, &daemons);
+    problem_find_old_tips(search);
     find_daemon_warnings(search);
     problem_find_limits(search);
     problem_find_lost_proxy(search);

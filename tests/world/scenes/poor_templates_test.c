@@ -1,0 +1,65 @@
+// The owner is told if the node's templates give blocks of little worth.
+#include <string.h>
+#include "tests/world/actors/inbox.h"
+#include "tests/world/scenes/loans.h"
+
+// "" without this alert.
+static const char *severity_of(struct shoal *node, const char *code)
+{
+    struct json_value alert = json_first(value_at(shoal_ask(node, "status"), "alerts"));
+    while (json_exists(alert) && !json_text_equals(value_at(alert, "code"), code))
+        alert = json_next(alert);
+    return json_exists(alert) ? text_at(alert, "severity") : "";
+}
+
+static void mine_each_minute(const struct scene *scene, int blocks)
+{
+    for (int i = 0; i < blocks; i++) {
+        coin_daemon_mine(scene->daemon, 1);
+        world_advance(scene->world, MINUTE);
+    }
+}
+
+static struct scene begin_fast(struct world *world)
+{
+    world_set_start(world, CASH_ACTIVATION_TIME + 3600);
+    coin_daemon_set_history(world, HISTORY_SHORT);
+    struct scene scene = scene_prepare_cash(world);
+    coin_daemon_activate(scene.daemon);
+    scene_start(&scene);
+    return scene;
+}
+
+WORLD_TEST(clock_that_spoils_fast_blocks_is_a_loss_until_it_is_set)
+{
+    struct scene scene = begin_fast(world);
+    struct inbox *hook = inbox_new(world, "hook");
+    struct shoal *node = loans_add_newcomer(&scene, "ahead", scene.node);
+    shoal_configure(node, "notify = http://hook/");
+    loans_start(&scene, node, "ben");
+    host_set_clock(shoal_host(node), 20 * MINUTE);
+    mine_each_minute(&scene, 9);
+    assert_string_equal(severity_of(node, "old_tips"), "");
+    mine_each_minute(&scene, 1);
+    assert_string_equal(severity_of(node, "old_tips"), "loss");
+    assert_string_equal(severity_of(scene.node, "old_tips"), "");
+    world_until(world, inbox_count(hook, "old_tips") == 1, 5 * MINUTE);
+
+    assert_true(shoal_upgrade(node));
+    mine_each_minute(&scene, 11);
+    assert_string_equal(severity_of(node, "old_tips"), "loss");
+    assert_int_equal(inbox_count(hook, "old_tips"), 1);
+    host_set_clock(shoal_host(node), 0);
+    world_advance(world, 2 * SECOND);
+    assert_string_equal(severity_of(node, "old_tips"), "");
+    world_until(world, inbox_count(hook, "old_tips") == 2, 10 * MINUTE);
+}
+
+WORLD_TEST(clock_that_is_ahead_is_a_warning_while_jobs_have_the_time_of_the_daemon)
+{
+    struct scene scene = begin_fast(world);
+    host_set_clock(shoal_host(scene.node), 20 * MINUTE);
+    mine_each_minute(&scene, 10);
+    assert_string_equal(severity_of(scene.node, "old_tips"), "warning");
+    assert_true(loans_find_block(&scene, scene.rig));
+}
