@@ -25,14 +25,16 @@ static const struct header_node *find_best(const struct ledger *ledger, enum coi
 }
 
 // True if the ledger has all blocks from this one up to the tip. They may have reached the daemon
-// through this node alone.
+// through this node alone. A find that the daemon has taken stays pending if the daemon then
+// answers no more questions.
 static bool has_only_own_above(const struct coin_book *book, const struct ledger_block *block)
 {
     int64_t next = block->height + 1;
     for (size_t i = coin_book_index(book, next);
          i < book->blocks.count && book->blocks.items[i]->height <= next; i++) {
-        if (block_is_paying(book->blocks.items[i]))
-            next = book->blocks.items[i]->height + 1;
+        const struct ledger_block *above = book->blocks.items[i];
+        if (block_is_paying(above) || (above->state == BLOCK_PENDING && block_is_taken(above)))
+            next = above->height + 1;
     }
     return next > book->tip.height;
 }

@@ -277,6 +277,17 @@ WORLD_TEST(recorded_payment_is_taken_back_and_returns_if_its_branch_wins)
     }
 }
 
+WORLD_TEST(payment_is_taken_back_below_a_find_that_the_daemon_has_not_confirmed)
+{
+    struct stuck stuck = begin_stuck(world, COIN_OWN);
+    const char *txid = find_block(&stuck);
+    coin_daemon_break(stuck.daemon, FAULT_GARBAGE, "getblockhash");
+    find_block(&stuck);
+    assert_int_equal(count_in_file(stuck.node, txid), 1);
+    leave_tip(&stuck);
+    assert_int_equal(count_in_file(stuck.node, txid), 0);
+}
+
 WORLD_TEST(share_cannot_dispute_an_auxiliary_block_that_other_pools_build_on)
 {
     struct stuck stuck = begin_stuck(world, COIN_AUX);
