@@ -47,6 +47,8 @@
 
 // architecture.md, "Durability"; the book of miners is put into the store once a minute
 #define DELAY_SAVE (90 * SECOND)
+// p2p.md, "Finding nodes"
+#define DELAY_PEERS_SAVE (5 * MINUTE)
 
 // events.md, "Events"
 #define DELAY_NOTIFY        MINUTE

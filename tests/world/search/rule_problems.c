@@ -49,6 +49,7 @@ static const struct {
     {"lender_lost", CAUSE_DAEMON, true},
     {"lending_off", CAUSE_NO_LENDING, true},
     {"no_lender", CAUSE_NO_LOAN, false},
+    {"no_solo", CAUSE_NO_LOAN, false},
     {"block_lost", CAUSE_BLOCK, true},
     {"block_rejected", CAUSE_BLOCK, true},
     {"paused", CAUSE_NO_WORK, false},
@@ -72,6 +73,7 @@ enum trouble { TROUBLE_DAEMON, TROUBLE_AUX_DAEMON, TROUBLE_DISK, TROUBLE_LOSS, T
 struct site_problems {
     struct spell causes[COINS_COUNT][CAUSES_COUNT];
     struct spell is_shown[TROUBLES_COUNT];
+    struct spell lists_loss;          // even if /healthz passes
     size_t messages_count;            // that the judge has read
     bool is_notified[TROUBLES_COUNT]; // since the trouble was last over
     struct spell is_untold[TROUBLES_COUNT];
@@ -251,7 +253,9 @@ static const char *find_trouble(const struct judge *judge, const struct site *si
     const struct coin_sources *own = &judge->sources.sites[site->number].coins[coin];
     if (own->disagrees.is_on && shows_other_activation(site->daemons[coin]))
         return "its full node has another activation";
-    if (!own->is_down.is_on && !own->is_behind.is_on)
+    // A first sync is a step of the checklist, and may stand still for longer than a story lasts.
+    bool is_first_sync = own->trails_own_headers.is_on && !own->has_been_ready;
+    if (!own->is_down.is_on && (!own->is_behind.is_on || is_first_sync))
         return NULL;
     return coin == COIN_AUX ? "its Dogecoin daemon is down or behind"
                             : "its full node is down or behind";
@@ -286,6 +290,7 @@ static void read_health(struct judge *judge, const struct site *site,
         shown[TROUBLE_LOSS] = true; // beside the banner
         problems->is_notified[TROUBLE_LOSS] |= problems->has_open_device_message;
     }
+    spell_set(&problems->lists_loss, shown[TROUBLE_LOSS], stage_now(stage));
     // A node whose devices hash on a dead tip must not pass for healthy.
     for (size_t i = 0; i < stage->devices_count; i++) {
         if (stage->devices[i].site == site && judge->jobs[i] == JOB_WASTED && health.status == 200)
@@ -346,7 +351,7 @@ static void check_site(struct judge *judge, const struct site *site, struct site
     // While these last, a trouble that comes and goes needs only one message.
     const struct spell *const episodes[TROUBLES_COUNT] = {
         &problems->causes[COIN_OWN][CAUSE_DAEMON], &problems->causes[COIN_AUX][CAUSE_DAEMON],
-        &problems->causes[COIN_OWN][CAUSE_DISK], &problems->is_shown[TROUBLE_LOSS]};
+        &problems->causes[COIN_OWN][CAUSE_DISK], &problems->lists_loss};
     const struct spell *runs = &judge->sources.sites[site->number].runs;
     const char *text = judge_banner(judge, site, "text");
     bool serves = spell_has_lasted(runs, DELAY_LOOK) && !site->is_drained;
@@ -409,13 +414,12 @@ static bool is_lost_by_fault(const struct stage *stage, const struct find *find,
            (!block->is_active && find->lacks_daemon[coin]);
 }
 
-// borrowing.md, "Found blocks": a Dogecoin block "may be lost" if no lent template builds on it.
-static bool is_in_doubt(const struct judge *judge, const struct find *find)
+// borrowing.md, "Found blocks": only a lent template that builds on a block shows its delivery.
+static bool is_in_doubt(const struct judge *judge, const struct find *find, enum coin coin)
 {
-    const struct site_sources *own = &judge->sources.sites[find->device->site->number];
-    return find->is_block[COIN_AUX] && find->lacks_daemon[COIN_AUX] &&
-           !own->coins[COIN_AUX].is_good.is_on &&
-           own->coins[COIN_AUX].is_good.since_ms < find->at_ms + SECOND;
+    const struct coin_sources *own = &judge->sources.sites[find->device->site->number].coins[coin];
+    return find->is_block[coin] && find->lacks_daemon[coin] && !own->is_good.is_on &&
+           own->is_good.since_ms < find->at_ms + SECOND;
 }
 
 static void read_finds(const struct judge *judge, struct problems_memory *memory)
@@ -431,7 +435,8 @@ static void read_finds(const struct judge *judge, struct problems_memory *memory
         const struct find *find = &stage->finds[memory->finds_count];
         if (stage_now(stage) - find->at_ms < DELAY_LOOK)
             break;
-        memory->has_lost_block[COIN_AUX] |= is_in_doubt(judge, find);
+        for (enum coin coin = 0; coin < stage->coins; coin++)
+            memory->has_lost_block[coin] |= is_in_doubt(judge, find, coin);
         if (find->is_for_pool && find->is_on_tip[COIN_OWN])
             check_credit(judge, find, &memory->sites[find->device->site->number]);
     }

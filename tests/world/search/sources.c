@@ -54,6 +54,9 @@ static void update_evidence(struct coin_sources *own, const struct stage *stage,
               is_stalled && stall->way == STALL_GETS_HEADERS &&
                   trails_network(stage, site, coin, 2),
               now);
+    own->has_been_ready |=
+        own->is_current.is_on ||
+        (spell_has_lasted(&own->is_astray, DELAY_LOOK) && !own->trails_own_headers.is_on);
     spell_set(&own->trails_pool, is_stalled && is_above(stage, site, coin, heard, 2), now);
     spell_set(&own->stands_still,
               is_stalled && hash_equal(&own->tip, stage_tip(site->daemons[coin])), now);
@@ -104,6 +107,24 @@ static bool are_peers(const struct sources *sources, const struct site *a, const
 {
     return may_be_peers(sources, a, b) && !sources->sites[a->number].may_search &&
            !sources->sites[b->number].may_search;
+}
+
+// Until it has saved its peers, a node that starts again can reach them only through its seed.
+static void update_search(struct sources *sources, const struct stage *stage,
+                          const struct site *site)
+{
+    struct site_sources *own = &sources->sites[site->number];
+    if (own->peers_saved_ms == 0 && spell_has_lasted(&own->has_peer, DELAY_PEERS_SAVE))
+        own->peers_saved_ms = stage_now(stage);
+    if (site->forgot_ms > own->peers_saved_ms && site->remembers_ms < own->peers_saved_ms)
+        own->peers_saved_ms = 0;
+    if (stage->plan->has_rendezvous)
+        own->may_search = !spell_has_lasted(&own->runs, DELAY_MEETING) ||
+                          has_new_address(stage, site, DELAY_MEETING);
+    else
+        own->may_search = site != stage->sites && own->peers_saved_ms == 0 &&
+                          (own->may_search || !own->runs.is_on) &&
+                          !may_be_peers(sources, site, stage->sites);
 }
 
 // A node whose daemon stands still asks its peers for headers, so it needs no shares to notice.
@@ -320,9 +341,7 @@ void sources_update(struct sources *sources, const struct stage *stage,
         spell_set(&own->runs, shoal_is_running(site->node) && own->started_ms == site->started_ms,
                   stage_now(stage));
         own->started_ms = site->started_ms;
-        own->may_search =
-            stage->plan->has_rendezvous && (!spell_has_lasted(&own->runs, DELAY_MEETING) ||
-                                            has_new_address(stage, site, DELAY_MEETING));
+        update_search(sources, stage, site);
         for (enum coin coin = 0; coin < stage->coins; coin++) {
             update_daemon(own, stage, site, coin);
             if (coin == COIN_OWN)

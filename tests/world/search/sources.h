@@ -21,6 +21,7 @@ struct coin_sources {
     struct spell is_down;
     struct spell is_current;
     struct spell is_astray; // it answers, but is cut off, on another tip, or disagrees
+    bool has_been_ready;    // while the node used it, it has answered without syncing
     // It has another activation than the node, which cannot know which of the two is right.
     struct spell disagrees;
     // The evidence against a daemon that is astray.
@@ -39,7 +40,8 @@ struct site_sources {
     struct spell runs;
     struct spell has_peer;
     bool may_have_peer;
-    bool may_search; // it need not have met the others by rendezvous yet
+    int64_t peers_saved_ms; // when its store first had them; 0: it may have none
+    bool may_search;        // it need not have met the others yet
     struct coin_sources coins[COINS_COUNT];
     struct spell has_work; // the node can make good jobs for its devices
     int64_t payouts;       // of its last job
