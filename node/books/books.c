@@ -57,14 +57,17 @@ bool books_open(struct books *books, struct error *error)
     books->ledger = ledger_new(books->env, books->sharechain, books->store,
                                wall_seconds(net_loop_now(books->loop).wall));
     books->aux_book = aux_book_new(books->env, books->sharechain, books->store);
+    efficiency_open(&books->efficiency, books->store, now_of(books));
     books->timer = net_timer_new(books->loop, on_timer, books);
     return true;
 }
 
 void books_close(struct books *books)
 {
-    if (books->miner_book != NULL)
+    if (books->miner_book != NULL) {
         miner_book_free(books->miner_book, now_of(books));
+        efficiency_save(&books->efficiency, now_of(books));
+    }
     credited_days_free(books->credited_days);
     ledger_free(books->ledger);
     aux_book_free(books->aux_book);
@@ -75,6 +78,7 @@ void books_close(struct books *books)
 void books_save(struct books *books)
 {
     miner_book_save(books->miner_book, now_of(books));
+    efficiency_save(&books->efficiency, now_of(books));
 }
 
 bool books_save_some(struct books *books, size_t *done)
@@ -108,6 +112,16 @@ void books_apply(struct books *books, const struct event *event)
         miner_book_gone(books->miner_book, event->miner->channel, now_of(books));
 }
 
+static void follow_efficiency(struct books *books, struct now now)
+{
+    const struct pool *pool = books->pool;
+    const struct header_node *best = header_chain_best(sharechain_headers(books->sharechain));
+    const uint32_t spacings_s[COINS_COUNT] = {
+        [COIN_OWN] = chain_block_spacing(pool->chain, best->pace, best->height + 1),
+        [COIN_AUX] = pool->aux_chain == NULL ? 0 : pool->aux_chain->params.spacing};
+    efficiency_follow(&books->efficiency, spacings_s, now);
+}
+
 void books_follow(struct books *books, const struct books_tips *tips, struct now now)
 {
     book_clock_follow(&books->clock, tips->block_s, now);
@@ -117,6 +131,7 @@ void books_follow(struct books *books, const struct books_tips *tips, struct now
     if (standings_follow(books->standings, tips->is_behind))
         next = mono_after(now.mono, STEP_MS);
     credited_days_follow(books->credited_days, book_clock_now(&books->clock, now));
+    follow_efficiency(books, book_clock_now(&books->clock, now));
     bool has_more = ledger_follow(books->ledger);
     aux_book_follow(books->aux_book, tips->aux_prev);
     if (has_more || aux_book_has_more(books->aux_book))

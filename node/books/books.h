@@ -5,6 +5,7 @@
 
 #include "node/base/error.h"
 #include "node/books/book_clock.h"
+#include "node/books/efficiency.h"
 #include "node/event.h"
 #include "node/books/miners/miner_book.h"
 #include "node/books/miners/work_days.h"
@@ -27,6 +28,7 @@ struct books {
     struct credited_days *credited_days;
     struct ledger *ledger;
     struct aux_book *aux_book;
+    struct efficiency_book efficiency;
     // State
     double hashes_per_difficulty; // work of a share of difficulty 1
     struct book_clock clock;

@@ -76,6 +76,7 @@ static const struct record_row kinds[RECORD_KINDS_COUNT] = {
     [RECORD_NOTIFY_PAID] = CARRIED(STORE_META, "notify-paid", CARRY_REPLACE),
     [RECORD_RESTORED] = KIND(STORE_META, "restored"),
     [RECORD_FORGOTTEN] = CARRIED(STORE_META, "forgotten", CARRY_ADD),
+    [RECORD_EFFICIENCY] = KIND(STORE_META, "efficiency"),
 };
 
 enum record_carry record_carry(enum record_kind kind)

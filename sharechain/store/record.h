@@ -66,6 +66,7 @@ enum record_kind {
     RECORD_NOTIFY_PAID,     // notify/paid_marks.c
     RECORD_RESTORED,        // io/data_store.c
     RECORD_FORGOTTEN,       // books/payments/forgotten.c
+    RECORD_EFFICIENCY,      // books/efficiency.c
     RECORD_KINDS_COUNT
 };
 

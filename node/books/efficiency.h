@@ -1,0 +1,89 @@
+// Counts what became of the work of the owner's miners: for each coin, by the hour, over one day.
+// node/mining/waste.h supplies the facts. Work is measured in units of difficulty.
+//
+// Two findings rest on the *watch period*, which is 36 block intervals and at least two hours. Each
+// begins as soon as a tenth of a whole period is lost, and ends below 7.5 %.
+//
+// Hours run with the monotonic clock. The wall clock only tells how long the node was down.
+#ifndef SHOAL_NODE_BOOKS_EFFICIENCY_H
+#define SHOAL_NODE_BOOKS_EFFICIENCY_H
+
+#include "node/base/coin.h"
+#include "node/base/time.h"
+
+#define EFFICIENCY_HOURS  25 // the current one, and a day before it
+#define EFFICIENCY_DAY_MS INT64_C(86400000)
+
+struct store;
+
+// The order is that of the stored record.
+enum efficiency_counter {
+    // Each share adds its work to one of these.
+    COUNTED_USEFUL,   // accepted, on a job of this node
+    COUNTED_LATE,     // the same, but on an old block
+    COUNTED_UPSTREAM, // accepted, on a job of a fall-back pool
+    COUNTED_REJECTED,
+    // The others.
+    COUNTED_SHARES,
+    COUNTED_SQUARES,   // of the work of each share
+    COUNTED_MINING_MS, // the time in which shares arrived
+    COUNTED_COMPARED,  // work on jobs of this node while another node was mining
+    COUNTED_FORWARDED_SHARES,
+    COUNTED_FORWARDED,      // their work, at the fall-back pool's difficulty
+    COUNTED_FORWARDED_LOST, // the part that the pool has rejected or not answered
+    COUNTED_DAEMON_LATE_MS,
+    COUNTERS_COUNT
+};
+
+struct efficiency_counts {
+    double of[COUNTERS_COUNT];
+};
+
+// It begins as zeros.
+struct efficiency_tally {
+    struct efficiency_counts hours[EFFICIENCY_HOURS]; // the current one first
+    int64_t hour_ms;                                  // the part of it that has passed
+    int64_t quiet_ms;                                 // since the last share
+    int64_t period_ms;
+    bool is_wasting;     // the miners' work is lost
+    bool is_daemon_late; // it lacks a block that the node has, whether or not miners work on it
+    bool is_changed;     // since the last save
+};
+
+void efficiency_add_share(struct efficiency_tally *tally, enum efficiency_counter fate, double work,
+                          bool is_compared);
+void efficiency_add_forwarded(struct efficiency_tally *tally, uint64_t shares, double difficulty,
+                              bool is_lost);
+// So much of the newest useful work has turned out to be late.
+void efficiency_mark_late(struct efficiency_tally *tally, double work);
+// The daemon has adopted a block, and has been behind for this time since its last one.
+void efficiency_add_daemon_delay(struct efficiency_tally *tally, double ms);
+
+enum waste_cause { WASTE_REJECTED, WASTE_UPSTREAM, WASTE_LATE, WASTE_CAUSES_COUNT };
+
+// Parts are from 0 to 1. Those of the work are NaN if there was none.
+struct efficiency_figures {
+    double useful_part;
+    double lost_parts[WASTE_CAUSES_COUNT];
+    double unchecked_part;   // whose lateness the node could not see
+    double daemon_late_part; // of the time
+    uint64_t shares;
+};
+// Of the last span_ms, at most a day. The oldest hour counts in proportion.
+struct efficiency_figures efficiency_figures(const struct efficiency_tally *tally, int64_t span_ms);
+
+struct efficiency_book {
+    struct efficiency_tally coins[COINS_COUNT];
+    struct store *store; // borrowed; NULL until it is opened
+    struct mono_time followed_at, save_at;
+};
+
+// A record that cannot be read counts as none: no money depends on it.
+void efficiency_open(struct efficiency_book *book, struct store *store, struct now now);
+// Call it at each turn of the loop, with each coin's time between blocks. It lets the hours pass,
+// renews the findings, and saves now and then.
+void efficiency_follow(struct efficiency_book *book, const uint32_t spacings_s[COINS_COUNT],
+                       struct now now);
+void efficiency_save(struct efficiency_book *book, struct now now);
+
+#endif

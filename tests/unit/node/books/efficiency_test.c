@@ -1,0 +1,184 @@
+#include <math.h>
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <cmocka.h>
+#include "node/books/efficiency.h"
+#include "sharechain/store/record.h"
+
+#define MINUTE INT64_C(60000)
+#define HOUR   (60 * MINUTE)
+
+static struct efficiency_book book;
+static struct efficiency_tally *const own = &book.coins[COIN_OWN];
+static struct now now;
+static uint32_t spacing_s;
+
+static int begin(void **state)
+{
+    now = (struct now){.mono = {1000}, .wall = {INT64_C(1800000000000)}};
+    spacing_s = 150;
+    *state = store_memory_new();
+    efficiency_open(&book, *state, now);
+    return 0;
+}
+
+static int end(void **state)
+{
+    store_close(*state);
+    return 0;
+}
+
+static void pass(int64_t ms)
+{
+    now.mono.ms += ms;
+    now.wall.ms += ms;
+    efficiency_follow(&book, (uint32_t[]){spacing_s, 60}, now);
+}
+
+// Each `every`th share has this fate, and the others are useful.
+static void mine(int64_t duration_ms, int64_t gap_ms, int64_t every, enum efficiency_counter fate)
+{
+    for (int64_t i = 1; i <= duration_ms / gap_ms; i++) {
+        efficiency_add_share(own, i % every == 0 ? fate : COUNTED_USEFUL, 1, true);
+        pass(gap_ms);
+    }
+}
+
+static double useful_part(int64_t span_ms)
+{
+    return efficiency_figures(own, span_ms).useful_part;
+}
+
+static void finding_begins_above_a_tenth_and_ends_well_below_it(void **state)
+{
+    (void)state;
+    mine(4 * HOUR, 3000, 11, COUNTED_REJECTED);
+    assert_false(own->is_wasting);
+    mine(2 * HOUR, 3000, 9, COUNTED_REJECTED);
+    assert_true(own->is_wasting);
+    mine(4 * HOUR, 3000, 11, COUNTED_REJECTED);
+    assert_true(own->is_wasting);
+    mine(2 * HOUR, 3000, 15, COUNTED_REJECTED);
+    assert_false(own->is_wasting);
+}
+
+static void ten_minute_blocks_need_a_tenth_of_six_hours(void **state)
+{
+    (void)state;
+    spacing_s = 600;
+    mine(71 * MINUTE, 3000, 2, COUNTED_LATE);
+    assert_false(own->is_wasting);
+    mine(2 * MINUTE, 3000, 2, COUNTED_LATE);
+    assert_true(own->is_wasting);
+}
+
+static void rejects_need_300_shares(void **state)
+{
+    (void)state;
+    mine(299 * INT64_C(20000), 20000, 2, COUNTED_REJECTED);
+    assert_false(own->is_wasting);
+    mine(20000, 20000, 2, COUNTED_REJECTED);
+    assert_true(own->is_wasting);
+}
+
+static void late_work_needs_only_ten_shares(void **state)
+{
+    (void)state;
+    mine(90 * MINUTE, 5 * MINUTE, 2, COUNTED_LATE);
+    assert_false(own->is_wasting);
+    mine(10 * MINUTE, 5 * MINUTE, 2, COUNTED_LATE);
+    assert_true(own->is_wasting);
+}
+
+static void one_heavy_share_among_many_light_ones_is_no_finding(void **state)
+{
+    (void)state;
+    mine(2 * HOUR, 3000, 1, COUNTED_USEFUL);
+    efficiency_add_share(own, COUNTED_REJECTED, 1000, true);
+    efficiency_add_share(own, COUNTED_LATE, 1000, true);
+    pass(MINUTE);
+    assert_true(useful_part(2 * HOUR) < 0.6);
+    assert_false(own->is_wasting);
+}
+
+static void answers_of_a_fall_back_pool_are_a_sample_of_the_work_for_it(void **state)
+{
+    (void)state;
+    mine(2 * HOUR, 3000, 2, COUNTED_UPSTREAM);
+    efficiency_add_forwarded(own, 149, 1e6, false);
+    efficiency_add_forwarded(own, 150, 1e6, true);
+    pass(MINUTE);
+    assert_false(own->is_wasting);
+    efficiency_add_forwarded(own, 1, 1e6, false);
+    pass(MINUTE);
+    assert_true(own->is_wasting);
+    assert_float_equal(useful_part(EFFICIENCY_DAY_MS), 0.75, 1e-6);
+}
+
+static void late_work_is_lost_in_its_own_hours_and_leaves_after_a_day(void **state)
+{
+    (void)state;
+    mine(4 * HOUR, MINUTE, 1, COUNTED_USEFUL);
+    efficiency_mark_late(own, 120);
+    assert_float_equal(useful_part(2 * HOUR), 0, 1e-6);
+    assert_float_equal(useful_part(EFFICIENCY_DAY_MS), 0.5, 1e-6);
+    mine(23 * HOUR, MINUTE, 1, COUNTED_USEFUL);
+    assert_float_equal(useful_part(EFFICIENCY_DAY_MS), 23.0 / 24, 1e-6);
+    mine(HOUR, MINUTE, 1, COUNTED_USEFUL);
+    assert_float_equal(useful_part(EFFICIENCY_DAY_MS), 1, 1e-6);
+}
+
+static void daemon_is_late_only_after_four_late_blocks(void **state)
+{
+    (void)state;
+    for (int i = 1; i <= 4; i++) {
+        efficiency_add_daemon_delay(own, 20 * MINUTE);
+        pass(20 * MINUTE);
+        assert_int_equal(own->is_daemon_late, i == 4);
+    }
+}
+
+static void counts_age_while_the_node_is_down_but_not_by_a_clock_that_was_reset(void **state)
+{
+    mine(2 * HOUR, 3000, 2, COUNTED_REJECTED);
+    efficiency_save(&book, now);
+    efficiency_open(&book, *state, (struct now){.mono = now.mono, .wall = {0}});
+    assert_true(own->is_wasting);
+    assert_int_equal(efficiency_figures(own, EFFICIENCY_DAY_MS).shares, 2400);
+    now.wall.ms += 23 * HOUR;
+    efficiency_open(&book, *state, now);
+    pass(1000);
+    assert_false(own->is_wasting);
+    assert_int_equal(efficiency_figures(own, EFFICIENCY_DAY_MS).shares, 1200);
+}
+
+static void damaged_record_counts_as_none(void **state)
+{
+    const uint8_t coin = COIN_OWN, cut[40] = {1, [17] = 1};
+    record_put(*state, RECORD_EFFICIENCY, (struct bytes_view){&coin, 1},
+               (struct bytes_view){cut, sizeof(cut)});
+    efficiency_open(&book, *state, now);
+    assert_false(own->is_wasting);
+    assert_true(isnan(useful_part(EFFICIENCY_DAY_MS)));
+}
+
+#define TEST(name) cmocka_unit_test_setup_teardown(name, begin, end)
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        TEST(finding_begins_above_a_tenth_and_ends_well_below_it),
+        TEST(ten_minute_blocks_need_a_tenth_of_six_hours),
+        TEST(rejects_need_300_shares),
+        TEST(late_work_needs_only_ten_shares),
+        TEST(one_heavy_share_among_many_light_ones_is_no_finding),
+        TEST(answers_of_a_fall_back_pool_are_a_sample_of_the_work_for_it),
+        TEST(late_work_is_lost_in_its_own_hours_and_leaves_after_a_day),
+        TEST(daemon_is_late_only_after_four_late_blocks),
+        TEST(counts_age_while_the_node_is_down_but_not_by_a_clock_that_was_reset),
+        TEST(damaged_record_counts_as_none),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
