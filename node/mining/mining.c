@@ -15,6 +15,7 @@ static void on_share_became_valid(void *context, const struct new_share *news)
     }
     swarm_share_became_valid(mining->swarm, news);
     chain_lag_note_share(&mining->coins[COIN_AUX].daemons.lag, news);
+    waste_share_became_valid(&mining->waste, news);
     if (!news->is_announced)
         core_publish(mining->core, &(struct event){.kind = EVENT_GRAIN, .grain = news});
 }
@@ -168,6 +169,7 @@ void mining_init(struct mining *mining, struct node_core *core, struct books *bo
     mining->clock = (struct node_clock){.core = core, .swarm = swarm};
     mining->merged = (struct node_merged){
         .core = core, .swarm = swarm, .daemons = &mining->coins[COIN_AUX].daemons};
+    mining->waste = (struct node_waste){.work = &mining->work, .books = books};
     mining->own_shares = (struct node_own_shares){.core = core,
                                                   .stopwatch = stopwatch,
                                                   .swarm = swarm,
@@ -179,6 +181,7 @@ void mining_init(struct mining *mining, struct node_core *core, struct books *bo
                                           .swarm = swarm,
                                           .books = books,
                                           .work = &mining->work,
+                                          .waste = &mining->waste,
                                           .own_shares = &mining->own_shares,
                                           .coins = mining->coins};
     miners_init(&mining->miners); // makes the engine that gets the work
@@ -315,6 +318,7 @@ void mining_turn_ended(struct mining *mining, struct now now)
     chain_watch_turn_ended(&mining->chain_watch, mining->swarm, now);
     miners_deadline(&mining->miners);
     follow_tip(mining, now);
+    waste_turn_ended(&mining->waste, now);
     follow_books(mining, now);
     const bool is_synced = mining->chain_watch.is_synced;
     const bool is_alone = work_is_alone(&mining->work) && swarm_is_alone(mining->swarm);

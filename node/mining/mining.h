@@ -21,6 +21,7 @@
 #include "node/mining/self_check/self_check.h"
 #include "node/mining/stopwatch.h"
 #include "node/mining/swarm/swarm.h"
+#include "node/mining/waste.h"
 #include "node/mining/work/work.h"
 
 struct mining {
@@ -35,6 +36,7 @@ struct mining {
     struct tip_ages tip_ages;
     struct node_merged merged;
     struct node_work work;
+    struct node_waste waste;
     struct node_own_shares own_shares;
     struct node_miners miners;
     struct firsts firsts;

@@ -3,6 +3,8 @@
 // 1. The source of each coin's template. The peers count only if the owner allows borrowing.
 //
 //   daemons               peers         source  seeks peers  may lend
+//   lagging               AHEAD         peers   yes          no
+//   lagging               other         daemon  yes          as GOOD
 //   GOOD                  any           daemon  no           yes, unless it refuses or is dubious
 //   TRAILING              AHEAD         peers   yes          no
 //   TRAILING              other         daemon  no           as GOOD
@@ -14,7 +16,10 @@
 //   STARTING              other         none    no           no
 //   LATE, NONE, EXPIRED   other         none    yes          no
 //
-// So a trailing daemon neither begins a loan nor ends one. A working daemon that refuses the node's
+// A *lagging* daemon is GOOD or TRAILING, but steadily late. Its loan stays open, and bridges the
+// delay of each block.
+//
+// A trailing daemon neither begins a loan nor ends one. A working daemon that refuses the node's
 // blocks begins none either: that fault may lie in the node's own coinbases. While the daemon
 // disagrees about the coin's upgrade, the node neither borrows nor lends, and needs no sync.
 //
@@ -65,6 +70,7 @@ static const struct {
     [REASON_NO_AUX] = {"no_aux_work", "the full node for merged mining provides no work"},
     [REASON_AUX_BEHIND] = {"aux_daemon_behind",
                            "the full node for merged mining does not get new blocks"},
+    [REASON_LAGGING] = {"daemon_late", "the full node gets new blocks late"},
     [REASON_BORROWING] = {"borrowing", "no full node provides work, so the node uses its peers"},
     [REASON_DOUBTED] = {"daemon_failed", "the full node has just failed"},
     [REASON_DUBIOUS] = {"daemon_dubious", "the full node may have left the coin's chain"},
@@ -76,10 +82,20 @@ const char *plan_reason_code(enum work_reason reason)
     return reasons[reason].code;
 }
 
+static bool is_working(const struct coin_facts *facts)
+{
+    return facts->daemon == DAEMON_OFFER_GOOD || facts->daemon == DAEMON_OFFER_TRAILING;
+}
+
+bool plan_is_lagging(const struct coin_facts *facts)
+{
+    return facts->lags && is_working(facts);
+}
+
 static enum work_source choose_source(const struct coin_facts *facts)
 {
     bool has_loan = facts->peers == PEERS_OFFER_LEVEL || facts->peers == PEERS_OFFER_AHEAD;
-    switch (facts->daemon) {
+    switch (plan_is_lagging(facts) ? DAEMON_OFFER_TRAILING : facts->daemon) {
     case DAEMON_OFFER_GOOD:
         return WORK_SOURCE_DAEMON;
     case DAEMON_OFFER_TRAILING:
@@ -102,14 +118,13 @@ static enum work_source choose_source(const struct coin_facts *facts)
 static struct coin_plan choose_coin(const struct coin_facts *facts)
 {
     enum work_source source = choose_source(facts);
-    bool is_content = source == WORK_SOURCE_DAEMON && (facts->daemon == DAEMON_OFFER_GOOD ||
-                                                       facts->daemon == DAEMON_OFFER_TRAILING);
+    bool is_content = source == WORK_SOURCE_DAEMON && is_working(facts);
     bool is_starting = source == WORK_SOURCE_NONE && facts->daemon == DAEMON_OFFER_STARTING;
     return (struct coin_plan){.source = source,
                               .is_mined = source == WORK_SOURCE_PEERS ||
                                           (source == WORK_SOURCE_DAEMON && !facts->is_refused),
-                              .seeks_peers = facts->peers != PEERS_OFFER_FORBIDDEN && !is_content &&
-                                             !is_starting,
+                              .seeks_peers = facts->peers != PEERS_OFFER_FORBIDDEN &&
+                                             (!is_content || facts->lags) && !is_starting,
                               .may_lend = is_content && !facts->is_refused && !facts->is_dubious};
 }
 
@@ -196,7 +211,9 @@ static enum work_supply choose_jobs(const struct work_facts *facts, struct work_
         plan->reason = REASON_ALONE;
         return facts->has_split ? SUPPLY_OWN : prefer_pool(facts);
     }
-    if (own->source == WORK_SOURCE_PEERS)
+    if (plan_is_lagging(&facts->coins[COIN_OWN]) && !facts->coins[COIN_OWN].is_dubious)
+        plan->reason = REASON_LAGGING;
+    else if (own->source == WORK_SOURCE_PEERS)
         plan->reason = REASON_BORROWING;
     else if (facts->coins[COIN_OWN].is_dubious)
         plan->reason = REASON_DUBIOUS;

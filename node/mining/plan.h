@@ -40,6 +40,7 @@ struct coin_facts {
     enum daemon_offer daemon;
     enum peers_offer peers;
     bool is_dubious; // the daemon may have left the coin's chain, but no better work is known
+    bool lags;       // the daemon steadily gets new blocks late (node/books/efficiency.h)
     bool is_refused; // the daemon refuses the node's blocks (self_check.h)
     bool disagrees;  // the daemon has other rules for fast blocks than the pool (agreement.h)
 };
@@ -88,6 +89,7 @@ enum work_reason {
     REASON_ALONE,
     REASON_NO_AUX,
     REASON_AUX_BEHIND,
+    REASON_LAGGING,
     REASON_BORROWING,
     REASON_DOUBTED,
     REASON_DUBIOUS,
@@ -115,6 +117,8 @@ struct work_plan {
 struct work_plan plan_choose(const struct work_facts *facts);
 // True if the source of this coin is a daemon that is behind.
 bool plan_is_behind(const struct work_facts *facts, const struct work_plan *plan, enum coin coin);
+// True if the daemon works, but lags.
+bool plan_is_lagging(const struct coin_facts *facts);
 // True if the miners get the same under both plans, at the same time.
 bool plan_moves_alike(const struct work_plan *a, const struct work_plan *b);
 // The public name of a reason: "daemon_behind". It never changes.

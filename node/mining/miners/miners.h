@@ -30,6 +30,7 @@ struct node_miners {
     struct swarm *swarm;
     const struct books *books;
     struct node_work *work;
+    struct node_waste *waste;
     struct node_own_shares *own_shares;
     const struct coin_mining *coins; // COINS_COUNT of them
     // Created by miners_init

@@ -26,6 +26,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
+#include "node/books/efficiency.h"
 #include "node/mining/upstream/foreign_work.h"
 #include "node/mining/upstream/pool_logins_state.h"
 
@@ -62,10 +63,18 @@ static bool is_in_split(const struct pool_connection *connection)
            pool_login_use(connection->logins, connection->login) == UPSTREAMS_SPLIT;
 }
 
+static void count_fate(const struct pool_connection *connection, uint64_t count, bool is_lost)
+{
+    if (!connection->is_guest && count > 0)
+        efficiency_add_forwarded(connection->logins->options->efficiency, count,
+                                 connection->terms.difficulty, is_lost);
+}
+
 static void count_lost(const struct pool_connection *connection, uint64_t count)
 {
     struct pool_logins *logins = connection->logins;
     logins->shares->lost += count;
+    count_fate(connection, count, true);
     if (count > 0)
         warnings_lost(&logins->pools->warnings, &connection->url, logins->shares->lost,
                       pool_logins_now(logins));
@@ -393,6 +402,7 @@ static void on_answered(void *context, const struct upstream_answer *answer)
     struct pool_connection *connection = context;
     connection->unanswered--;
     connection->logins->shares->unanswered--;
+    count_fate(connection, 1, answer->rejection != NULL);
     if (answer->rejection != NULL)
         warnings_rejected(&connection->logins->pools->warnings, answer->rejection,
                           pool_logins_now(connection->logins));

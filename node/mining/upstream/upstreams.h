@@ -18,6 +18,7 @@
 #include "sharechain/store/store.h"
 #include "stratum/stratum.h"
 
+struct efficiency_tally;
 struct upstreams;
 
 struct upstreams_options {
@@ -26,8 +27,9 @@ struct upstreams_options {
     const struct config *config; // the keys upstream-*
     struct stratum *stratum;
     struct store *store;
-    enum pow_kind pow;                 // of the pool's coin
-    const struct aux_chain *aux_chain; // of the pool; NULL: no merged mining
+    struct efficiency_tally *efficiency; // counts the pools' answers to the owner's miners
+    enum pow_kind pow;                   // of the pool's coin
+    const struct aux_chain *aux_chain;   // of the pool; NULL: no merged mining
     // Finds a node of the same pool that serves miners, for the URL "pool". `host` has room for 46
     // characters. False if there is none. NULL: not available.
     bool (*find_node)(void *context, char *host, uint16_t *port);

@@ -97,11 +97,13 @@ struct coin_facts sources_look(struct coin_sources *sources, struct now now)
         agreement_judge(&sources->agreement, sources->daemons->core, sources->daemons->backend,
                         sources->own);
     enum daemon_offer daemon = look_at_daemons(sources, now);
-    return (struct coin_facts){.daemon = daemon,
-                               .peers = look_at_peers(sources, now),
-                               .is_dubious = lag->is_on_fork || lag->is_still,
-                               .is_refused = sources->is_refused,
-                               .disagrees = sources->agreement.state == AGREEMENT_DIFFERS};
+    return (struct coin_facts){
+        .daemon = daemon,
+        .peers = look_at_peers(sources, now),
+        .is_dubious = lag->is_on_fork || lag->is_still,
+        .lags = sources->books->efficiency.coins[sources->daemons->coin].is_daemon_late,
+        .is_refused = sources->is_refused,
+        .disagrees = sources->agreement.state == AGREEMENT_DIFFERS};
 }
 
 struct chosen_template sources_follow(struct coin_sources *sources, const struct coin_plan *plan,

@@ -105,12 +105,30 @@ static void lender_that_is_as_far_behind_as_the_daemon_is_no_way_out(void **stat
     assert_int_equal(plan.supply[STRATUM_ONE_COIN], SUPPLY_RESERVE);
 }
 
+static void lagging_daemon_yields_only_to_a_higher_template(void **state)
+{
+    (void)state;
+    for (enum peers_offer peers = 0; peers <= PEERS_OFFER_AHEAD; peers++) {
+        const struct work_facts facts = {
+            .coins = {{.daemon = DAEMON_OFFER_GOOD, .peers = peers, .lags = true}},
+            .pools = POOLS_OFFER_USABLE};
+        const struct work_plan plan = plan_choose(&facts);
+        const struct coin_plan *own = &plan.coins[COIN_OWN];
+        assert_int_equal(own->source == WORK_SOURCE_PEERS, peers == PEERS_OFFER_AHEAD);
+        assert_int_equal(own->may_lend, peers != PEERS_OFFER_AHEAD);
+        assert_int_equal(own->seeks_peers, peers != PEERS_OFFER_FORBIDDEN);
+        assert_int_equal(plan.reason, REASON_LAGGING);
+        assert_int_equal(plan.supply[STRATUM_ONE_COIN], SUPPLY_OWN);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(miners_get_only_allowed_work_and_a_pool_before_they_are_disconnected),
         cmocka_unit_test(expired_template_serves_only_until_the_peers_have_had_their_chance),
         cmocka_unit_test(lender_that_is_as_far_behind_as_the_daemon_is_no_way_out),
+        cmocka_unit_test(lagging_daemon_yields_only_to_a_higher_template),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

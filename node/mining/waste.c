@@ -1,0 +1,161 @@
+#include "node/mining/waste.h"
+#include <math.h>
+#include "node/mining/work/coin_mining.h"
+#include "node/mining/work/merged.h"
+
+#define COMPARED_MS 600000 // after the last share of another node
+// A connection from the internet is believed to waste so many times its accepted work.
+#define REJECTED_FACTOR 4
+
+static struct now now_of(const struct node_waste *waste)
+{
+    return net_loop_now(waste->work->core->loop);
+}
+
+static struct block_place tip_of(const struct block_template *block_template)
+{
+    return (struct block_place){block_template->prev, block_template->height - 1};
+}
+
+static struct block_place aux_tip_of(const struct aux_work *aux)
+{
+    return (struct block_place){aux->prev, (int64_t)aux->height - 1};
+}
+
+// Shares
+
+// A session that has closed has no payout, and may have been a guest's.
+static bool is_of_owner(const struct stratum_checked_share *checked)
+{
+    return !checked->is_guest && checked->payout != NULL;
+}
+
+static bool is_compared(const struct node_waste *waste, enum coin coin)
+{
+    return !mono_is_due(waste->coins[coin].compared_until, now_of(waste));
+}
+
+// A share that was under way when the block changed is accepted, but can be no block.
+static void count_own(struct node_waste *waste, enum coin coin, bool is_current, double work)
+{
+    struct coin_waste *of = &waste->coins[coin];
+    of->accepted += is_current ? work : 0;
+    efficiency_add_share(&waste->books->efficiency.coins[coin],
+                         is_current ? COUNTED_USEFUL : COUNTED_LATE, work,
+                         is_compared(waste, coin));
+}
+
+void waste_share_accepted(struct node_waste *waste, const struct stratum_checked_share *checked)
+{
+    const struct node_work *work = waste->work;
+    if (!is_of_owner(checked))
+        return;
+    if (!checked->is_own) {
+        efficiency_add_share(&waste->books->efficiency.coins[COIN_OWN], COUNTED_UPSTREAM,
+                             checked->difficulty, false);
+        return;
+    }
+    const struct node_workbase *base = checked->share->owner;
+    const struct mint *mint = base->mint, *newest = work->mint != NULL ? work->mint : mint;
+    count_own(waste, COIN_OWN, hash_equal(&mint->prev, &newest->prev), checked->difficulty);
+    if (base->aux_template != NULL && checked->share->payee->aux.size > 0)
+        count_own(waste, COIN_AUX, mint->aux_work.height >= newest->aux_work.height,
+                  checked->difficulty);
+}
+
+// A rejected share proves no work, and its sender has chosen its difficulty. So a stranger's
+// rejects must weigh little beside the work that the same connection has proved.
+static double believed_work(const struct node_waste *waste,
+                            const struct stratum_session_view *miner)
+{
+    double rejects = 0;
+    for (size_t verdict = STRATUM_ACCEPTED + 1; verdict < STRATUM_VERDICTS_COUNT; verdict++)
+        rejects += (double)miner->shares[verdict];
+    return REJECTED_FACTOR * miner->work_accepted / waste->books->hashes_per_difficulty / rejects;
+}
+
+void waste_share_rejected(struct node_waste *waste, const struct stratum_checked_share *checked,
+                          bool is_at_home)
+{
+    struct stratum_session_view miner;
+    if (!is_of_owner(checked) ||
+        !stratum_find_session(waste->work->stratum, checked->channel, now_of(waste), &miner))
+        return;
+    double work = checked->difficulty > 0 ? checked->difficulty : miner.difficulty;
+    if (!is_at_home)
+        work = fmin(work, believed_work(waste, &miner));
+    if (work <= 0)
+        return;
+    efficiency_add_share(&waste->books->efficiency.coins[COIN_OWN], COUNTED_REJECTED, work,
+                         miner.has_own_jobs && is_compared(waste, COIN_OWN));
+    if (miner.has_own_jobs && miner.aux_payout != NULL &&
+        waste->work->plan.coins[COIN_AUX].is_mined)
+        efficiency_add_share(&waste->books->efficiency.coins[COIN_AUX], COUNTED_REJECTED, work,
+                             is_compared(waste, COIN_AUX));
+}
+
+// Blocks
+
+static void note_block(struct node_waste *waste, enum coin coin, struct block_place block)
+{
+    struct coin_waste *of = &waste->coins[coin];
+    // Empty blocks follow the headers themselves, so a stranger could prove its own header.
+    if (coin == COIN_AUX || !block_template_is_empty_block(waste->work->block_template))
+        lateness_note(&of->jobs, &block, of->accepted);
+    lateness_note(&of->daemon, &block, (double)now_of(waste).mono.ms);
+}
+
+void waste_share_became_valid(struct node_waste *waste, const struct new_share *news)
+{
+    if (news->is_own || news->is_fetched)
+        return;
+    const struct mono_time until = mono_after(now_of(waste).mono, COMPARED_MS);
+    waste->coins[COIN_OWN].compared_until = until;
+    if (!news->share->has_aux_work || news->share->aux_work.height == 0)
+        return;
+    waste->coins[COIN_AUX].compared_until = until;
+    note_block(waste, COIN_AUX, aux_tip_of(&news->share->aux_work));
+}
+
+static const struct header_chain *headers_of(const struct node_waste *waste, enum coin coin)
+{
+    return coin == COIN_AUX ? NULL : sharechain_headers(waste->work->core->sharechain);
+}
+
+static void follow_jobs(struct node_waste *waste, enum coin coin, struct block_place tip)
+{
+    struct coin_waste *of = &waste->coins[coin];
+    efficiency_mark_late(&waste->books->efficiency.coins[coin],
+                         lateness_follow(&of->jobs, &tip, headers_of(waste, coin), of->accepted));
+}
+
+// A daemon that is down or syncs has a problem of its own, and is not late.
+static void follow_daemon(struct node_waste *waste, enum coin coin, struct now now)
+{
+    const struct coin_sources *sources = &waste->work->coins[coin].sources;
+    struct lateness *lateness = &waste->coins[coin].daemon;
+    if (sources->own == NULL || sources->is_doubted) {
+        lateness_interrupt(lateness);
+        return;
+    }
+    const struct block_place tip = tip_of(sources->own);
+    efficiency_add_daemon_delay(
+        &waste->books->efficiency.coins[coin],
+        lateness_follow(lateness, &tip, headers_of(waste, coin), (double)now.mono.ms));
+}
+
+void waste_turn_ended(struct node_waste *waste, struct now now)
+{
+    const struct node_work *work = waste->work;
+    const struct mint *mint = work->mint;
+    const struct header_node *best = header_chain_best(headers_of(waste, COIN_OWN));
+    if (mint != NULL)
+        follow_jobs(waste, COIN_OWN, (struct block_place){mint->prev, mint->height - 1});
+    if (mint != NULL && mint->aux_work.height > 0)
+        follow_jobs(waste, COIN_AUX, aux_tip_of(&mint->aux_work));
+    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
+        follow_daemon(waste, coin, now);
+    note_block(waste, COIN_OWN, (struct block_place){best->id, best->height});
+    if (work->merged->block_template != NULL)
+        note_block(waste, COIN_AUX, tip_of(work->merged->block_template));
+}

@@ -1,0 +1,34 @@
+// Finds out what became of each share of the owner's miners, and how late the daemons get new
+// blocks. node/books/efficiency.h keeps the counts.
+//
+// New blocks of the pool's own coin are known by their headers. Those of the auxiliary chain are
+// known by the shares of other nodes, and by a lender's templates.
+#ifndef SHOAL_NODE_MINING_WASTE_H
+#define SHOAL_NODE_MINING_WASTE_H
+
+#include "node/books/books.h"
+#include "node/mining/daemons/lateness.h"
+#include "node/mining/work/work.h"
+
+struct node_waste {
+    // Borrowed
+    const struct node_work *work;
+    struct books *books;
+    // State
+    struct coin_waste {
+        double accepted;                 // work on the newest jobs of the node, since the start
+        struct lateness jobs;            // measures that work
+        struct lateness daemon;          // measures milliseconds
+        struct mono_time compared_until; // another node mines, so new blocks become known
+    } coins[COINS_COUNT];
+};
+
+void waste_share_accepted(struct node_waste *waste, const struct stratum_checked_share *checked);
+// is_at_home: the miner has connected from a private address.
+void waste_share_rejected(struct node_waste *waste, const struct stratum_checked_share *checked,
+                          bool is_at_home);
+void waste_share_became_valid(struct node_waste *waste, const struct new_share *news);
+// Call it after the work of the turn has been made.
+void waste_turn_ended(struct node_waste *waste, struct now now);
+
+#endif
