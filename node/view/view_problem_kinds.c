@@ -7,6 +7,7 @@ static const struct problem_action check_aux_daemon = {"Check the full node",
 static const struct problem_action add_daemon = {"Add a full node", "#/settings/daemon"};
 static const struct problem_action add_aux_daemon = {"Add its full node", "#/settings/aux-daemon"};
 static const struct problem_action read_choice = {"Read what to do", "#/manual/choice-of-work"};
+static const struct problem_action read_efficiency = {"Read what to do", "#/manual/efficiency"};
 static const struct problem_action read_authority = {"Read what to do", "#/manual/authority-key"};
 static const struct problem_action choose_lender = {"Choose a lender", "#/settings/lender"};
 static const struct problem_action lend = {"Turn on lending", "#/settings/templates"};
@@ -145,9 +146,14 @@ static const struct problem_row kinds[PROBLEM_KINDS_COUNT] = {
     [PROBLEM_LENDING_OFF] = {"lending_off", "A member needs your templates",
                              "No member waits for this node to lend", SUBJECT_OWN,
                              .cost = COST_NONE, .action = &lend},
+    [PROBLEM_DAEMON_LATE] = {"daemon_late", "Your full node gets blocks late",
+                             "The full node is no longer seen to be late", SUBJECT_OWN,
+                             .cost = COST_NONE, .action = &read_efficiency,
+                             .aux_code = "aux_daemon_late", .is_alert_only = true},
     [PROBLEM_WORK_WASTED] = {"work_wasted", "Much of the work is wasted",
                              "Little work is wasted now", SUBJECT_OWN, .cost = COST_DIRECT,
-                             .aux_code = "aux_work_wasted", .is_alert_only = true},
+                             .action = &read_efficiency, .aux_code = "aux_work_wasted",
+                             .is_alert_only = true},
     [PROBLEM_MINER_UNSERVED] = {"miner_unserved", "A miner gets no work",
                                 "No miner is sent away without work", SUBJECT_OWN,
                                 .cost = COST_DIRECT, .action = &show_workers,

@@ -49,6 +49,7 @@ enum problem_kind {
     PROBLEM_LENDER_LOST, // the node mines empty blocks although it trusts a lender
     PROBLEM_BORROWING,
     PROBLEM_LENDING_OFF,    // a member asks for templates
+    PROBLEM_DAEMON_LATE,    // it gets the new blocks, but steadily late
     PROBLEM_WORK_WASTED,    // by measurement, whatever the cause
     PROBLEM_MINER_UNSERVED, // a miner of the owner was sent away without work
     PROBLEM_OLD_TIPS,

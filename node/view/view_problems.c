@@ -580,6 +580,8 @@ bool view_problem_is_undecided(const struct view *view, enum problem_kind kind, 
     if (problem_is_loan_undecided(view, kind, coin) || problem_is_template_undecided(view, kind) ||
         problem_is_activation_undecided(view, kind) || problem_is_device_undecided(view, kind))
         return true;
+    if (kind == PROBLEM_DAEMON_LATE) // a daemon that fails has not become faster
+        return view->mining->books->efficiency.coins[coin].is_daemon_late;
     if (kind == PROBLEM_DAEMON_BEHIND || kind == PROBLEM_DAEMON_FORK)
         return view_has_daemon(view, coin) &&
                view->mining->coins[coin].daemons.lag.state != LAG_NONE;
@@ -701,6 +703,8 @@ static void find_all(struct problem_search *search)
         find_pause(search);
     problem_find_unused_proxy(search);
     find_blocks_beside_work(search);
+    for_each_coin(search, problem_find_late_daemon);
+    for_each_coin(search, problem_find_waste);
     find_v2_keys(search);
     find_rule_change(search);
     problem_find_coin_upgrade(search, &daemons);

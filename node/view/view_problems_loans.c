@@ -66,7 +66,9 @@ static void find_lost_lender(struct problem_search *search, enum coin coin)
 // Miners are served, so these are warnings. They last, so that one notification reports them.
 void problem_find_borrowing(struct problem_search *search, enum coin coin)
 {
-    if (!view_is_borrowing(search->view, coin))
+    // The loan for a lagging daemon comes and goes with each block. PROBLEM_DAEMON_LATE reports it.
+    if (!view_is_borrowing(search->view, coin) ||
+        plan_is_lagging(&search->mining->work.facts.coins[coin]))
         return;
     if (search->mining->coins[coin].borrowing.source == BORROW_FROM_STRANGER)
         add_stranger(search, coin);

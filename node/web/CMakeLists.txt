@@ -1,7 +1,8 @@
 # Embeds the files of the dashboard in the program.
 set(files index.html manual_pages.js markdown.js page_manual.js remedies.js checklist.js
   style.css theme.js app.js banners.js bans.js chain_picture.js
-  chart.js connect.js documents.js dom.js earnings.js feed.js forms.js health.js history_chart.js
+  chart.js connect.js documents.js dom.js earnings.js efficiency.js
+  feed.js forms.js health.js history_chart.js
   invitation.js link_picture.js notified.js page_history.js page_pool.js
   page_block.js page_blocks.js page_chain.js page_miner.js
   page_miners.js page_overview.js page_payments.js page_peers.js page_settings.js page_share.js

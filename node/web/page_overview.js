@@ -6,6 +6,7 @@ import { fillConnect, makeConnect } from './connect.js';
 import { make } from './dom.js';
 import { ADDRESSES_PATH, earningFigures, newcomerWords, oddsWords, pathOf, paymentsPathOf, stateOf,
          workersWords } from './earnings.js';
+import { makeEfficiency } from './efficiency.js';
 import { makeHealth, recentRefusals } from './health.js';
 import { fillNotified, makeNotified } from './notified.js';
 import { fillFigures, fillVerdict, makeCard, makeFigures, makeLookup, makeVerdict, minerLink,
@@ -154,9 +155,9 @@ export const overview = {
         const verdict = makeVerdict('verdict');
         const connect = makeConnect();
         const [own, pool, health, history] = [makeOwn(), makePool(), makeHealth(), makeHistory()];
-        const [checklist, mining] = [makeChecklist(), makeMining()];
+        const [checklist, mining, efficiency] = [makeChecklist(), makeMining(), makeEfficiency()];
         const left = make('div', { class: 'stack' }, mining.fleet, own.card);
-        root.append(verdict, checklist.card, connect.card, mining.rate,
+        root.append(verdict, checklist.card, connect.card, mining.rate, efficiency.card,
                     make('div', { class: 'split' }, left, mining.best), pool.card, history.card,
                     health.card);
         return (documents) => {
@@ -164,7 +165,7 @@ export const overview = {
             fillVerdict(verdict, verdictOf(documents));
             const { stratum } = documents.status;
             fillConnect(connect, stratum, !stratum.is_paused && stratum.sessions_authorized === 0);
-            for (const { show } of [checklist, mining, own, pool, health, history])
+            for (const { show } of [checklist, mining, efficiency, own, pool, health, history])
                 show(documents, now);
         };
     },

@@ -6,6 +6,7 @@
 #include "node/view/view_borrowing.h"
 #include "node/view/view_connect.h"
 #include "node/view/view_choice.h"
+#include "node/view/view_efficiency.h"
 #include "node/view/view_daemons.h"
 #include "node/view/view_earnings.h"
 #include "node/view/view_node.h"
@@ -254,6 +255,7 @@ struct status_page {
     struct view_borrowing borrowing, aux_borrowing;
     struct view_lending lending;
     struct view_choice choice;
+    struct view_efficiency efficiency, aux_efficiency;
     struct view_job job;
     struct view_income income;
     struct view_prices prices;
@@ -318,6 +320,11 @@ static const struct column status_columns[] = {
     NESTED("found", status_page, found, found_schema, "What miners of this node found."),
     NESTED("choice", status_page, choice, report_choice_schema,
            "The work that miners get, and why."),
+    NESTED("efficiency", status_page, efficiency, report_efficiency_schema,
+           "For the pool's own coin."),
+    NESTED("aux_efficiency", status_page, aux_efficiency, report_aux_efficiency_schema,
+           "The same for the auxiliary chain; only in pools that have one.",
+           .omit = UNLESS(status_page, pool.has_aux)),
     NESTED("job", status_page, job, report_job_schema, "What miners work on; null: no work yet.",
            .null = UNLESS(status_page, has_job)),
     COLUMN("network_difficulty", status_page, network_difficulty, NUMBER,
@@ -396,6 +403,8 @@ static void put_status(const struct report_sources *sources, struct report_call 
         .self_check = view_self_check(view, COIN_OWN),
         .has_aux_daemon = view_has_daemon(view, COIN_AUX),
         .choice = view_choice(view),
+        .efficiency = view_efficiency(view, COIN_OWN),
+        .aux_efficiency = view_efficiency(view, COIN_AUX),
         .lending = view_lending(view),
         .income = view_income(view),
         .prices = view_prices(view),

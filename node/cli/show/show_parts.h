@@ -99,6 +99,8 @@ bool show_has_alert(struct json_value status, const char *code);
 // In show_status.c. The overview is the part after the verdict, shortened for `shoal top`.
 void show_status(struct json_value document, struct show_out *out);
 void show_overview(struct json_value document, struct show_out *out);
+// In show_efficiency.c.
+void show_efficiency(struct json_value status, struct show_out *out);
 // In show_network.c.
 void show_peers(struct json_value document, struct show_out *out);
 void show_dht(struct json_value document, struct show_out *out);

@@ -432,6 +432,7 @@ void show_status(struct json_value document, struct show_out *out)
 {
     show_verdict(document, out);
     write_text(out->text, "\n");
+    show_efficiency(document, out);
     show_overview(document, out);
     show_lending(json_get(document, "lending"), out);
     show_program(document, out);

@@ -108,6 +108,7 @@ static void codes_of_problems_stay(void **state)
                         "miners_refused workers device_fails device_limit "
                         "untrusted_lender aux_untrusted_lender "
                         "lender_lost borrowing aux_borrowing lending_off "
+                        "daemon_late aux_daemon_late "
                         "work_wasted aux_work_wasted miner_unserved old_tips "
                         "blocks_only aux_blocks_only notify ");
     buffer_clear(&codes);

@@ -1,0 +1,94 @@
+// The problems that the node has measured (node/books/efficiency.h).
+#include "node/view/view_problems_search.h"
+
+#define HOUR_MS        3600000
+#define STILL_LOST_MIN 0.05 // of the last hour
+
+static const struct {
+    const char *fate, *advice;
+} causes[WASTE_CAUSES_COUNT] = {
+    [WASTE_REJECTED] = {"was rejected by this node",
+                        "The Workers page (\"shoal workers\") shows which miners have rejected "
+                        "shares. Check their overclocking, firmware and network connection."},
+    [WASTE_UPSTREAM] = {"was rejected or not answered by a fall-back pool",
+                        "The log has the pool's reasons. Check the internet connection, or choose "
+                        "another pool."},
+    [WASTE_LATE] = {"was done on old blocks",
+                    "Check that the full node, or that of your lender, has peers, a fast disk and "
+                    "a fast connection. If it has, check the connection to the miners."},
+};
+
+static const struct efficiency_tally *efficiency_of(const struct problem_search *search,
+                                                    enum coin coin)
+{
+    return &search->mining->books->efficiency.coins[coin];
+}
+
+static bool is_bridged(const struct problem_search *search, enum coin coin)
+{
+    const struct coin_facts *facts = &search->mining->work.facts.coins[coin];
+    return plan_is_lagging(facts) &&
+           (facts->peers == PEERS_OFFER_LEVEL || facts->peers == PEERS_OFFER_AHEAD);
+}
+
+static const char *loan_advice(const struct problem_search *search, enum coin coin)
+{
+    static const char *const of_source[] = {
+        [BORROW_FROM_TRUSTED] = "While it lacks a block, miners get the templates of your lender.",
+        [BORROW_EMPTY_BLOCKS] = "While it lacks a block, miners mine empty blocks.",
+        [BORROW_FROM_STRANGER] = "While it lacks a block, miners get the templates of a stranger, "
+                                 "who could spoil a block."};
+    if (is_bridged(search, coin))
+        return of_source[search->mining->coins[coin].borrowing.source];
+    return search->view->config->borrow_templates
+               ? "No peer lends templates to bridge the delay."
+               : "To bridge the delay, borrow templates (set borrow-templates = 1).";
+}
+
+void problem_find_late_daemon(struct problem_search *search, enum coin coin)
+{
+    const struct efficiency_tally *efficiency = efficiency_of(search, coin);
+    if (!plan_is_lagging(&search->mining->work.facts.coins[coin]))
+        return;
+    write_format(&search->text,
+                 "%s gets new blocks late. It lacked the newest block for at least %.0f %% of the "
+                 "last %.0f hours.",
+                 problem_daemon_product(search, coin),
+                 100 * efficiency_figures(efficiency, efficiency->period_ms).daemon_late_part,
+                 (double)efficiency->period_ms / HOUR_MS);
+    write_format(&search->advice,
+                 "Check its peers, disk and internet connection, or add a second full node. %s",
+                 loan_advice(search, coin));
+    problem_add(search, (struct view_problem){.kind = PROBLEM_DAEMON_LATE, .coin = coin});
+}
+
+static enum waste_cause main_cause(const struct efficiency_figures *figures)
+{
+    enum waste_cause largest = 0;
+    for (enum waste_cause cause = 0; cause < WASTE_CAUSES_COUNT; cause++)
+        largest = figures->lost_parts[cause] > figures->lost_parts[largest] ? cause : largest;
+    return largest;
+}
+
+void problem_find_waste(struct problem_search *search, enum coin coin)
+{
+    const struct efficiency_tally *efficiency = efficiency_of(search, coin);
+    if (!efficiency->is_wasting)
+        return;
+    const struct efficiency_figures period = efficiency_figures(efficiency, efficiency->period_ms);
+    enum waste_cause cause = main_cause(&period);
+    // A rejected share is lost for both coins, and one alert says so.
+    if (period.shares == 0 || (coin == COIN_AUX && cause == WASTE_REJECTED &&
+                               efficiency_of(search, COIN_OWN)->is_wasting))
+        return;
+    bool goes_on = efficiency_figures(efficiency, HOUR_MS).useful_part < 1 - STILL_LOST_MIN;
+    write_format(&search->text,
+                 "In the last %.0f hours, %.0f %% of the work for %s was wasted. The largest part "
+                 "%s.%s",
+                 (double)efficiency->period_ms / HOUR_MS, 100 * (1 - period.useful_part),
+                 problem_coin_title(search, coin), causes[cause].fate,
+                 goes_on ? "" : " Little was wasted in the last hour.");
+    write_text(&search->advice, causes[cause].advice);
+    problem_add(search, (struct view_problem){
+                            .kind = PROBLEM_WORK_WASTED, .coin = coin, .is_error = goes_on});
+}

@@ -1,0 +1,45 @@
+// The useful part of the last day's work. The card unfolds to the losses by cause.
+import { make, setText } from './dom.js';
+import { fillFacts, makeFacts, makeFold } from './parts.js';
+import { AUX_MONEY, counted, OWN_MONEY, percent } from './units.js';
+
+/** @typedef {{ chain: string, day: Api['Efficiency'] }} CoinDay */
+
+/** @param {Api['Status']} status @returns {CoinDay[]} The coins that have had work. */
+function coinsOf({ efficiency, aux_efficiency: aux }) {
+    return [{ chain: OWN_MONEY.chain(), day: efficiency },
+            ...(aux === undefined ? [] : [{ chain: AUX_MONEY.chain(), day: aux }])]
+        .filter(({ day }) => day.useful_part !== null);
+}
+
+/** @param {CoinDay} coin @returns {Fact[]} */
+function rowsOf({ chain, day }) {
+    const isUnchecked = !day.late_part && (day.unchecked_part ?? 0) > 0.9;
+    return [
+        { label: `Useful for ${chain}`, words: percent(day.useful_part ?? 0),
+          note: `of ${counted(day.shares, 'share')}` },
+        { label: 'Rejected here', words: percent(day.rejected_part ?? 0),
+          href: day.rejected_part ? '#/miners' : undefined },
+        ...(day.upstream_part ?
+            [{ label: 'Lost at a fall-back pool', words: percent(day.upstream_part) }] : []),
+        { label: 'On old blocks', words: isUnchecked ? 'not measured' : percent(day.late_part ?? 0),
+          note: day.note ?? undefined },
+    ];
+}
+
+export function makeEfficiency() {
+    const fold = makeFold('efficiency', 'Useful work',
+                          'What became of the work of this node\'s miners in the last 24 hours.');
+    const facts = makeFacts();
+    const manual = make('a', { href: '#/manual/efficiency' }, 'How this is measured');
+    fold.body.append(facts, make('p', { class: 'after' }, manual));
+    /** @param {Shown} documents */
+    const show = ({ status }) => {
+        const coins = coinsOf(status);
+        fold.card.hidden = coins.length === 0;
+        setText(fold.note, coins.map(({ chain, day }, i) =>
+            `${i > 0 ? `${chain} ` : ''}${percent(day.useful_part ?? 0)}`).join(', '));
+        fillFacts(facts, coins.flatMap(rowsOf));
+    };
+    return { card: fold.card, show };
+}
