@@ -19,7 +19,7 @@ struct alert {
     enum problem_kind kind;
     enum coin coin;
     enum severity severity;
-    bool names_upstream, is_about_seeds, has_failed_daemon;
+    bool names_upstream, is_about_seeds, is_about_spare, has_failed_daemon;
     struct buffer title, text, advice;
 };
 
@@ -234,6 +234,7 @@ static void find_failed_spare(struct alerts *alerts, enum coin coin)
                                              .text = "Another full node supplies the work.",
                                              .advice = daemon->error.text};
         add(alerts, &problem, "One full node is not working");
+        alerts->items[alerts->count - 1].is_about_spare = true;
         return;
     }
 }
@@ -258,6 +259,7 @@ static void visit_and_clear(const struct view *view, struct alert *alert, view_a
     visit(context, &(struct view_alert){.code = view_problem_code(alert->kind, alert->coin),
                                         .severity = severities[alert->severity],
                                         .is_about_seeds = alert->is_about_seeds,
+                                        .is_about_spare = alert->is_about_spare,
                                         .is_loss = alert->severity == SEVERITY_LOSS,
                                         .has_failed_daemon = alert->has_failed_daemon,
                                         .action = action_of(view, alert),

@@ -11,6 +11,7 @@
 #include "node/view/view_certificate.h"
 #include "node/view/view_daemons.h"
 #include "node/view/view_network.h"
+#include "node/view/view_own_miners.h"
 #include "node/view/view_proxy.h"
 #include "node/view/view_stratum.h"
 #include "node/view/view_upstream.h"
@@ -366,8 +367,9 @@ static void find_failing_old_pool(struct problem_search *search)
         return;
     write_format(&search->text, "The fall-back pool fails: %s", upstream.problem.text);
     write_text(&search->advice, "If it lasts, check the pool's URL, or replace it (upstream-url).");
-    problem_add(search,
-                (struct view_problem){.kind = PROBLEM_UPSTREAM_REJECTS, .idles_miner = true});
+    problem_add(search, (struct view_problem){.kind = PROBLEM_UPSTREAM_REJECTS,
+                                              .idles_miner = true,
+                                              .may_be_stranger = !view_has_miners(search->view)});
 }
 
 static bool find_refused_name(struct problem_search *search)
@@ -380,7 +382,9 @@ static bool find_refused_name(struct problem_search *search)
     write_text(&search->advice,
                "That miner earns nothing there. The log has the pool's reason. If "
                "it lasts, check the pool's URL and user name (upstream-url, upstream-user).");
+    bool is_owners = view_own_miners(search->view).unserved > 0;
     problem_add(search, (struct view_problem){.kind = PROBLEM_UPSTREAM_REJECTS,
+                                              .may_be_stranger = !is_owners,
                                               .idles_miner = search->mining->work.plan.jobs ==
                                                              WORK_JOBS_NONE});
     return true;
@@ -578,7 +582,8 @@ static void find_refused_share(struct problem_search *search, enum coin coin)
 bool view_problem_is_undecided(const struct view *view, enum problem_kind kind, enum coin coin)
 {
     if (problem_is_loan_undecided(view, kind, coin) || problem_is_template_undecided(view, kind) ||
-        problem_is_activation_undecided(view, kind) || problem_is_device_undecided(view, kind))
+        problem_is_refusal_undecided(view, kind) || problem_is_activation_undecided(view, kind) ||
+        problem_is_device_undecided(view, kind))
         return true;
     if (kind == PROBLEM_DAEMON_LATE) // a daemon that fails has not become faster
         return view->mining->books->efficiency.coins[coin].is_daemon_late;
@@ -711,6 +716,7 @@ static void find_all(struct problem_search *search)
     problem_find_old_tips(search);
     find_daemon_warnings(search);
     problem_find_limits(search);
+    problem_find_refused_logins(search);
     problem_find_lost_proxy(search);
     for_each_coin(search, problem_find_borrowing);
     problem_find_lending_off(search);

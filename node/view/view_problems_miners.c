@@ -1,5 +1,6 @@
 // The problems of a node that has reached a limit on miners.
 #include "node/mining/upstream/feeds.h"
+#include "node/view/view_own_miners.h"
 #include "node/view/view_problems_search.h"
 #include "node/view/view_stratum.h"
 
@@ -19,7 +20,11 @@ static bool find_refused(struct problem_search *search)
                  "Raise %s in the configuration file and reload it, or connect some miners to a "
                  "second node.",
                  stratum_refusal_limit(refusal));
-    problem_add(search, (struct view_problem){.kind = PROBLEM_MINERS_REFUSED, .is_error = true});
+    problem_add(search,
+                (struct view_problem){.kind = PROBLEM_MINERS_REFUSED,
+                                      .is_error = true,
+                                      .may_be_stranger =
+                                          !view_stratum_totals(search->view).is_refusing_known});
     return true;
 }
 
@@ -30,7 +35,10 @@ static void find_full_logins(struct problem_search *search)
     write_text(&search->text,
                "The node refuses miners. It has reached its limit of logins at fall-back pools.");
     write_text(&search->advice, "Give the miners a backup pool, or connect some to a second node.");
-    problem_add(search, (struct view_problem){.kind = PROBLEM_MINERS_REFUSED, .is_error = true});
+    problem_add(search, (struct view_problem){.kind = PROBLEM_MINERS_REFUSED,
+                                              .is_error = true,
+                                              .may_be_stranger =
+                                                  view_own_miners(search->view).unserved == 0});
 }
 
 static void find_full_book(struct problem_search *search)

@@ -42,6 +42,10 @@ void problem_find_borrowing(struct problem_search *search, enum coin coin);
 void problem_find_lending_off(struct problem_search *search);
 // True while the node has no work of the coin: the end of a loan is then no good news.
 bool problem_is_loan_undecided(const struct view *view, enum problem_kind kind, enum coin coin);
+// view_problems_logins.c
+void problem_find_refused_logins(struct problem_search *search);
+// True until a refused miner has had the time to try again, also after a restart.
+bool problem_is_refusal_undecided(const struct view *view, enum problem_kind kind);
 // view_problems_miners.c
 void problem_find_limits(struct problem_search *search);
 // view_problems_proxy.c

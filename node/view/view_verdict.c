@@ -1,6 +1,7 @@
 #include "node/view/view_verdict.h"
 #include <string.h>
 #include "node/view/view_choice.h"
+#include "node/view/view_own_miners.h"
 #include "node/view/view_state.h"
 #include "node/view/view_stratum.h"
 
@@ -38,12 +39,61 @@ static void explain_alert(const struct view *view, struct view_verdict *verdict)
         verdict->text = choice.reason;
 }
 
+static const char *workers_are(size_t count)
+{
+    return count == 1 ? "worker is" : "workers are";
+}
+
+struct refusal_search {
+    struct wall_time now;
+    struct view_verdict *verdict;
+};
+
+// A known miner has an alert instead. This one may be a stranger's, or the owner's first.
+static void see_refusal(void *context, const struct stratum_refused_device *device)
+{
+    const struct refusal_search *search = context;
+    struct view_verdict *verdict = search->verdict;
+    if (device->is_guest || device->coinbase_size > 0 || error_is_set(&verdict->text) ||
+        search->now.ms - device->time.ms >= STRATUM_LOGIN_REFUSED_MS)
+        return;
+    set(verdict, "client_refused", "warning", "Warning");
+    error_set(&verdict->title, "A miner was refused");
+    error_set(&verdict->text, "Reason: %s.", device->reason);
+}
+
+static void judge_without_miners(const struct view *view, struct view_verdict *verdict)
+{
+    bool has_guests = view_stratum_totals(view).sessions_of_guests > 0;
+    set(verdict, "ready", "info", "Ready");
+    error_set(&verdict->title, "%s",
+              has_guests ? "Only guests are connected" : "Connect your miner");
+    view_each_refused(view, see_refusal, &(struct refusal_search){view_now(view).wall, verdict});
+}
+
+// Stopped and slow workers are no loss: the owner may have switched them off or down.
 static void judge_miners(const struct view *view, struct view_verdict *verdict)
 {
-    bool has_miner = view_stratum_totals(view).sessions_authorized > 0;
-    set(verdict, has_miner ? "working" : "ready", has_miner ? "ok" : "info",
-        has_miner ? "Working" : "Ready");
-    error_set(&verdict->title, "%s", has_miner ? "Miners are connected" : "Connect your miner");
+    struct view_own_miners own = view_own_miners(view);
+    if (own.stopped > 0) {
+        set(verdict, "workers_stopped", "warning", "Warning");
+        error_set(&verdict->title, "%zu %s not mining", own.stopped, workers_are(own.stopped));
+        error_set(&verdict->text, "Check %s power and network.",
+                  own.stopped == 1 ? "its" : "their");
+    } else if (own.slow > 0) {
+        set(verdict, "workers_slow", "warning", "Warning");
+        error_set(&verdict->title, "%zu %s slower than usual", own.slow, workers_are(own.slow));
+        error_set(&verdict->text, "Check temperature, fans and hashboards.");
+    } else if (own.mining > 0) {
+        set(verdict, "working", "ok", "Working");
+        error_set(&verdict->title, "%zu %s mining", own.mining, workers_are(own.mining));
+    } else if (own.waiting > 0) {
+        set(verdict, "no_shares", "info", "Waiting");
+        error_set(&verdict->title, "%zu %s connected, without a share yet", own.waiting,
+                  workers_are(own.waiting));
+    } else {
+        judge_without_miners(view, verdict);
+    }
 }
 
 void view_verdict(const struct view *view, struct view_verdict *verdict)

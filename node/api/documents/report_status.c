@@ -11,6 +11,7 @@
 #include "node/view/view_earnings.h"
 #include "node/view/view_node.h"
 #include "node/view/view_network.h"
+#include "node/view/view_own_miners.h"
 #include "node/view/view_proxy.h"
 #include "node/view/view_stratum.h"
 #include "node/view/view_upstream.h"
@@ -196,6 +197,14 @@ static const struct column proxy_columns[] = {
 };
 static const struct schema proxy_schema = SCHEMA(view_proxy, proxy_columns);
 
+static const struct column own_workers_columns[] = {
+    COLUMN("mining", view_own_miners, mining, COUNT, "They send shares."),
+    COLUMN("slow", view_own_miners, slow, COUNT, "Those of them below their usual hashrate."),
+    COLUMN("stopped", view_own_miners, stopped, COUNT,
+           "They have sent shares in the last three days, and send none now."),
+};
+static const struct schema own_workers_schema = SCHEMA(view_own_miners, own_workers_columns);
+
 struct store_row {
     const char *health;
     struct error problem;
@@ -263,6 +272,7 @@ struct status_page {
     struct view_network network;
     struct view_proxy proxy;
     struct view_stratum stratum;
+    struct view_own_miners own_workers;
     struct view_upstream upstream;
     bool has_aux_daemon, has_job, has_upstream;
     struct store_row store;
@@ -368,6 +378,8 @@ static const struct column status_columns[] = {
     NESTED("store", status_page, store, store_schema, "Database of the node."),
     NESTED("stratum", status_page, stratum, report_stratum_schema,
            "Miners of this node together; counters begin with the start."),
+    NESTED("own_workers", status_page, own_workers, own_workers_schema,
+           "Workers as the verdict counts them: by their shares, and without guests."),
     COLUMN("own_ip", status_page, own.ip, TEXT,
            "Likely IP address of the node for miners; null: unknown, or a request without a role.",
            .null = IF_ZERO),
@@ -410,6 +422,7 @@ static void put_status(const struct report_sources *sources, struct report_call 
         .prices = view_prices(view),
         .shows_prices = report_shows_power(sources, call),
         .proxy = view_proxy(view),
+        .own_workers = view_own_miners(view),
         .store = make_store(sources->store),
         .upgrade = view_upgrade(view),
     };

@@ -1,0 +1,52 @@
+// The problem of an owner whose miner has a wrong user name or password.
+#include "node/view/view_misfit.h"
+#include "node/view/view_own_miners.h"
+#include "node/view/view_problems_search.h"
+#include "node/view/view_stratum.h"
+
+struct newest_refusal {
+    struct wall_time now;
+    struct error reason;
+};
+
+static void see_refusal(void *context, const struct stratum_refused_device *device)
+{
+    struct newest_refusal *newest = context;
+    if (device->is_known && device->coinbase_size == 0 && !error_is_set(&newest->reason) &&
+        newest->now.ms - device->time.ms < VIEW_REFUSAL_LASTS_MS)
+        error_set(&newest->reason, "%s", device->reason);
+}
+
+static struct newest_refusal find_newest(const struct view *view)
+{
+    struct newest_refusal newest = {.now = view_now(view).wall};
+    view_each_refused(view, see_refusal, &newest);
+    return newest;
+}
+
+void problem_find_refused_logins(struct problem_search *search)
+{
+    if (view_own_miners(search->view).refused == 0)
+        return;
+    struct newest_refusal newest = find_newest(search->view);
+    write_text(&search->text, "The node refuses the login of a miner.");
+    if (error_is_set(&newest.reason))
+        write_format(&search->text, " Reason: %s", newest.reason.text);
+    write_text(&search->advice, "Correct the pool settings of that miner. The Workers page "
+                                "(\"shoal workers\") lists the refused ones.");
+    problem_add(search, (struct view_problem){.kind = PROBLEM_LOGIN_REFUSED, .is_error = true});
+}
+
+bool problem_is_refusal_undecided(const struct view *view, enum problem_kind kind)
+{
+    bool is_early = view_now(view).mono.ms - view->core->started.mono.ms < VIEW_REFUSAL_LASTS_MS;
+    if (kind == PROBLEM_MINERS_REFUSED) {
+        struct stratum_totals totals = view_stratum_totals(view);
+        return is_early && totals.refusals[STRATUM_REFUSED_FULL] == 0 &&
+               totals.refusals[STRATUM_REFUSED_ADDRESS] == 0;
+    }
+    if (kind != PROBLEM_LOGIN_REFUSED)
+        return false;
+    struct newest_refusal newest = find_newest(view);
+    return is_early || error_is_set(&newest.reason);
+}
