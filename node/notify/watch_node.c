@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 #include "node/notify/message.h"
+#include "node/view/view_alerts.h"
 #include "node/view/view_problems.h"
 
 // A problem that is not urgent is reported after this time, and so is the end of any problem.
@@ -110,6 +111,7 @@ static void notify(struct watch_node *watch, const struct watched_problem *only,
     const struct watched_problem *first = NULL;
     for (size_t i = 0; i < watch->count; i++) {
         struct watched_problem *problem = &watch->problems[i];
+        problem->is_loss_told |= is_there && problem->is_loss; // usually by its effect
         if (!is_news(problem, is_there) || (only != NULL ? problem != only : problem->is_urgent))
             continue;
         append(rest, first == NULL ? problem->advice : problem->text);
@@ -155,6 +157,17 @@ static void notify_urgent(struct watch_node *watch, int64_t wait_ms, struct now 
     }
 }
 
+// A loss that comes and goes is news again only after a longer pause.
+static void follow_loss(struct watched_problem *problem, const struct look *look)
+{
+    if (problem->is_loss != problem->is_loss_seen)
+        problem->loss_changed = look->now.mono;
+    problem->is_loss = problem->is_loss_seen;
+    if (!problem->is_loss &&
+        mono_is_due(mono_after(problem->loss_changed, look->away_ms), look->now))
+        problem->is_loss_told = false;
+}
+
 void watch_node_report(struct watch_node *watch, const struct look *look)
 {
     const int64_t wait_ms = wait_ms_of(look);
@@ -162,7 +175,8 @@ void watch_node_report(struct watch_node *watch, const struct look *look)
     for (size_t i = 0; i < watch->count; i++) {
         if (!watch->problems[i].is_seen)
             set_there(&watch->problems[i], false, now);
-        watch->problems[i].is_seen = false;
+        follow_loss(&watch->problems[i], look);
+        watch->problems[i].is_seen = watch->problems[i].is_loss_seen = false;
     }
     notify_urgent(watch, wait_ms, now);
     if (is_due(watch, true, wait_ms, now))
@@ -185,11 +199,12 @@ static void leave_undecided(struct watch_node *watch, enum problem_kind kind, en
         problem->is_seen = true;
 }
 
-static void leave_step(struct watch_node *watch, const struct view_problem *step)
+// A problem that was reported does not end in this look.
+static void keep_open(struct watch_node *watch, enum problem_kind kind, enum coin coin)
 {
-    struct watched_problem *problem = find(watch, view_problem_code(step->kind, step->coin));
+    struct watched_problem *problem = find(watch, view_problem_code(kind, coin));
     if (problem != NULL && problem->is_notified)
-        problem->is_seen = true;
+        problem->is_seen = problem->is_there = true;
 }
 
 struct problems_check {
@@ -205,7 +220,7 @@ static void see_problem(void *context, const struct view_problem *problem)
         return;
     // An open step is no news, but it does not solve a fault of the same kind either.
     if (problem->is_step) {
-        leave_step(check->watch, problem);
+        keep_open(check->watch, problem->kind, problem->coin);
         return;
     }
     if (problem->kind == PROBLEM_WORK_REFUSED && problem->coin == COIN_OWN)
@@ -227,13 +242,60 @@ static void see_problem(void *context, const struct view_problem *problem)
     watch_node_see(check->watch, &seen, check->look);
 }
 
+// A warning that has become a loss is reported again. That waits for the message about an effect,
+// such as idle miners, which would say the same.
+static void see_loss(struct watched_problem *problem, const struct view_alert *alert,
+                     const struct look *look)
+{
+    problem->is_loss_seen = true;
+    if (!problem->is_notified || !problem->is_loss || problem->is_loss_told ||
+        !mono_is_due(mono_after(problem->loss_changed, 2 * wait_ms_of(look)), look->now))
+        return;
+    problem->is_notified = false;
+    snprintf(problem->text, sizeof(problem->text), "%s", alert->text);
+    snprintf(problem->advice, sizeof(problem->advice), "You are losing money now. %s",
+             alert->advice);
+}
+
+// A problem that has only given way to this loss is not solved.
+static void keep_related(struct watch_node *watch, enum problem_kind loss, enum coin coin)
+{
+    enum problem_subject subject =
+        loss == PROBLEM_MINER_UNSERVED ? SUBJECT_EFFECT : view_problem_subject(loss);
+    for (enum problem_kind kind = 0; kind < PROBLEM_KINDS_COUNT && subject != SUBJECT_OWN; kind++) {
+        if (view_problem_subject(kind) == subject || view_problem_subject(kind) == SUBJECT_EFFECT)
+            keep_open(watch, kind, coin);
+    }
+}
+
+static void see_alert(void *context, const struct view_alert *alert)
+{
+    const struct problems_check *check = context;
+    struct watched_problem *problem = find(check->watch, alert->code);
+    enum coin coin;
+    enum problem_kind kind = view_problem_of_code(alert->code, &coin);
+    // The alert about a borrower's daemon outlasts its problem, for example while it syncs again.
+    if (alert->has_failed_daemon && !alert->is_about_spare)
+        keep_open(check->watch, kind, coin);
+    if (!alert->is_loss)
+        return;
+    keep_related(check->watch, kind, coin);
+    if (problem != NULL && problem->is_there)
+        see_loss(problem, alert, check->look);
+}
+
 void watch_node_look(struct watch_node *watch, const struct look *look)
 {
-    view_each_problem(look->view, see_problem,
-                      &(struct problems_check){.watch = watch, .look = look});
+    struct problems_check check = {.watch = watch, .look = look};
+    view_each_problem(look->view, see_problem, &check);
+    view_each_alert(look->view, false, see_alert, &check);
     for (enum problem_kind kind = 0; kind < PROBLEM_KINDS_COUNT; kind++) {
         for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
-            if (view_problem_is_undecided(look->view, kind, coin))
+            if (!view_problem_is_undecided(look->view, kind, coin))
+                continue;
+            if (view_problem_row(kind)->cost == COST_DIRECT) // a miner corrected in time is no news
+                keep_open(watch, kind, coin);
+            else
                 leave_undecided(watch, kind, coin);
         }
     }
@@ -271,7 +333,8 @@ void watch_node_save(struct watch_node *watch, struct codec *codec)
 
 void watch_node_load(struct watch_node *watch, struct codec *codec, struct now now)
 {
-    struct watched_problem problem = {.is_there = true, .since = now.mono};
+    struct watched_problem problem = {
+        .is_there = true, .since = now.mono, .is_loss_told = true, .loss_changed = now.mono};
     while (problem_fields(codec, &problem) && watch->count < WATCH_PROBLEMS_MAX)
         watch->problems[watch->count++] = problem;
 }

@@ -33,6 +33,9 @@ struct watched_problem {
     const char *effect; // not stored either
     size_t affected;    // the maximum that is no news; not stored. 0: not known
     bool is_seen;       // in the present look
+    // Whether its alert is a loss; not stored, and a restart repeats no message.
+    bool is_loss, is_loss_seen, is_loss_told;
+    struct mono_time loss_changed;
 };
 
 struct watch_node {

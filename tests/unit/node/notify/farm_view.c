@@ -1,6 +1,7 @@
 // The view of a small farm. The linker takes these functions in place of those of node/view, so the
 // watches run without a node. A program that calls farm_look gets all of them.
 #include <math.h>
+#include "node/view/view_alerts.h"
 #include "node/view/view_borrowing.h"
 #include "node/view/view_earnings.h"
 #include "node/view/view_power.h"
@@ -95,6 +96,12 @@ void view_each_problem(const struct view *view, view_problem_visit *visit, void 
 {
     for (size_t i = 0; i < PROBLEM_MAX && view->farm->problems[i] != NULL; i++)
         visit(context, view->farm->problems[i]);
+}
+
+void view_each_alert(const struct view *view, bool names_seeds, view_alert_visit *visit,
+                     void *context)
+{
+    (void)view, (void)names_seeds, (void)visit, (void)context; // world_verdict has real alerts
 }
 
 bool view_problem_is_undecided(const struct view *view, enum problem_kind kind, enum coin coin)
