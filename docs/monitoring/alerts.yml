@@ -263,6 +263,50 @@ groups:
           summary: "Node {{ $labels.instance }} restarts repeatedly"
           description: "Check the log of the node and the system log for the reason."
 
+      # Every alert of the node itself, including kinds that a later release adds. The first line is
+      # the whole rule. The others leave out an alert while a rule above reports the same cause.
+      - alert: ShoalAlert
+        expr: |
+          shoal_alert{severity!="info",code!~"drained|stopping"}
+            unless (shoal_alert{code=~"daemon|no_lender|network|paused|miner_unserved"}
+              and on (instance, job) ALERTS{alertname="ShoalNoWork"})
+            unless (shoal_alert{code=~"daemon|no_lender"}
+              and on (instance, job) ALERTS{alertname="ShoalNoDaemon"})
+            unless (shoal_alert{code="daemon",severity="warning"}
+              and on (instance, job) ALERTS{alertname="ShoalDaemonDown"})
+            unless (shoal_alert{code=~"aux_daemon|aux_no_lender"}
+              and on (instance, job) ALERTS{alertname="ShoalNoAuxDaemon"})
+            unless (shoal_alert{code=~"(aux_)?daemon_behind"}
+              and on (instance, job) ALERTS{alertname="ShoalDaemonBehind"})
+            unless (shoal_alert{code="daemon_version",severity="warning"}
+              and on (instance, job) ALERTS{alertname="ShoalDaemonTooOld"})
+            unless (shoal_alert{code="proxy"}
+              and on (instance, job) ALERTS{alertname="ShoalProxyDown"})
+            unless (shoal_alert{code="network",severity="warning"}
+              and on (instance, job) ALERTS{alertname=~"ShoalNoPeers|ShoalNotSynced"})
+            unless (shoal_alert{code="clock"}
+              and on (instance, job) ALERTS{alertname="ShoalClockWrong"})
+            unless (shoal_alert{code="disk"}
+              and on (instance, job) ALERTS{alertname=~"ShoalDiskFull|ShoalStoreUnhealthy"})
+            unless (shoal_alert{code=~"(aux_)?work_refused"}
+              and on (instance, job) ALERTS{alertname="ShoalWorkRefused"})
+            unless (shoal_alert{code=~"(aux_)?(daemon_refuses|share_refused)",severity="warning"}
+              and on (instance, job) ALERTS{alertname="ShoalTestBlockRefused"})
+            unless (shoal_alert{code="notify",severity="warning"}
+              and on (instance, job) ALERTS{alertname="ShoalNotificationsFail"})
+            unless (shoal_alert{code="certificate",severity="warning"}
+              and on (instance, job) ALERTS{alertname="ShoalCertificateExpires"})
+            unless (shoal_alert{code=~"(aux_)?block_(rejected|lost)"}
+              and on (instance, job) count_over_time(ALERTS{alertname="ShoalBlockLost"}[1d]))
+            unless (shoal_alert{code=~"(aux_)?block_lost",severity="warning"}
+              and on (instance, job) count_over_time(ALERTS{alertname="ShoalPoolBlockLost"}[1d]))
+        for: 5m
+        labels:
+          severity: '{{ if eq $labels.severity "loss" }}critical{{ else }}warning{{ end }}'
+        annotations:
+          summary: "Node {{ $labels.instance }} reports a {{ $labels.severity }}: {{ $labels.code }}"
+          description: "Run `shoal status` for the cause and the remedy."
+
   # Needs the job shoal-workers of prometheus.yml. Each rule reads the results of those above it.
   - name: shoal-workers
     interval: 1m

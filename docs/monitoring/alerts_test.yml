@@ -19,6 +19,57 @@ tests:
         eval_time: 8m
         exp_samples: [{value: 1}]
 
+  - name: any alert of the node, unless it is calm or intended
+    interval: 1m
+    input_series:
+      - series: 'shoal_alert{instance="a:1",job="shoal",code="miners_refused",severity="loss"}'
+        values: 1x10 stale
+      - series: 'shoal_alert{instance="a:1",job="shoal",code="later_kind",severity="warning"}'
+        values: 1x10 stale
+      - series: 'shoal_alert{instance="a:1",job="shoal",code="aux_borrowing",severity="info"}'
+        values: 1x20
+      - series: 'shoal_alert{instance="a:1",job="shoal",code="drained",severity="warning"}'
+        values: 1x20
+    promql_expr_test:
+      - expr: count by (instance, code, severity) (ALERTS{alertname="ShoalAlert",alertstate="firing"})
+        eval_time: 4m
+        exp_samples: []
+      - expr: count by (instance, code, severity) (ALERTS{alertname="ShoalAlert",alertstate="firing"})
+        eval_time: 6m
+        exp_samples:
+          - {labels: '{instance="a:1",code="miners_refused",severity="critical"}', value: 1}
+          - {labels: '{instance="a:1",code="later_kind",severity="warning"}', value: 1}
+      - expr: count by (instance, code, severity) (ALERTS{alertname="ShoalAlert",alertstate="firing"})
+        eval_time: 12m
+        exp_samples: []
+
+  - name: a cause with its own rule has one alarm, but no warning hides a loss
+    interval: 1m
+    input_series:
+      - series: 'shoal_alert{instance="a:1",job="shoal",code="clock",severity="loss"}'
+        values: 1x60
+      - series: 'shoal_alert{instance="a:1",job="shoal",code="work_wasted",severity="loss"}'
+        values: 1x60
+      - series: 'shoal_clock_ahead_seconds{instance="a:1",job="shoal"}'
+        values: 900x60
+      - series: 'shoal_alert{instance="a:1",job="shoal",code="block_rejected",severity="loss"}'
+        values: _ 1x60
+      - series: 'shoal_blocks{instance="a:1",job="shoal",fate="rejected"}'
+        values: 0 1x60
+      - series: 'shoal_alert{instance="b:1",job="shoal",code="clock",severity="warning"}'
+        values: 1x60
+      - series: 'shoal_alert{instance="b:1",job="shoal",code="daemon",severity="loss"}'
+        values: 1x60
+      - series: 'shoal_daemon_ready{instance="b:1",job="shoal",daemon="1"}'
+        values: 0x60
+    promql_expr_test:
+      - expr: count by (instance, code, severity) (ALERTS{alertname="ShoalAlert",alertstate="firing"})
+        eval_time: 50m
+        exp_samples:
+          - {labels: '{instance="a:1",code="work_wasted",severity="critical"}', value: 1}
+          - {labels: '{instance="b:1",code="clock",severity="warning"}', value: 1}
+          - {labels: '{instance="b:1",code="daemon",severity="critical"}', value: 1}
+
   - name: no work for miners
     interval: 1m
     input_series:

@@ -2,7 +2,7 @@
 route:
   receiver: operator
   # An event that all nodes report, such as a lost block, makes one message.
-  group_by: [alertname]
+  group_by: [alertname, code]
   group_wait: 30s
   group_interval: 5m
   repeat_interval: 12h

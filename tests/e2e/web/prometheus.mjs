@@ -84,8 +84,9 @@ async function emptyOf(prometheus, expressions) {
 // The series used by the expressions, and those that are missing.
 async function missingOf(prometheus, expressions) {
     const selectors = new Set(expressions.flatMap((expression) => expression.match(METRIC) ?? []));
-    // This pool has no auxiliary chain, and a worker has one state at a time.
-    const asked = [...selectors].filter((selector) => !selector.startsWith('shoal_aux_'))
+    // This pool has no auxiliary chain, its nodes have no alert yet, and a worker has one state
+    // at a time.
+    const asked = [...selectors].filter((selector) => !/^shoal_(aux_|alert\b)/.test(selector))
         .map((selector) => selector.replace(/(?<=_worker_state){.*/, ''));
     return { count: selectors.size, missing: await emptyOf(prometheus, asked) };
 }
@@ -122,6 +123,8 @@ async function judgeAlerts({ daemon }, { peer, prometheus }) {
         !(await areFiring('ShoalNoDaemon', 'ShoalDaemonDown', 'ShoalNodeDown')).includes(true));
     await daemon.process.kill();
     await peer.process.kill();
+    await checkReached('the node exports its own alert', WAIT_S, async () =>
+        (await prometheus.query('shoal_alert{code="daemon"}')).length > 0);
     await checkReached('they fire after the daemon and a node are killed', WAIT_S, async () =>
         !(await areFiring('ShoalNoDaemon', 'ShoalDaemonDown', 'ShoalNodeDown')).includes(false));
 }
