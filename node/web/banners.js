@@ -1,15 +1,14 @@
 // Banners above every page: one line and one action, with the details folded. The node chooses and
 // words the alerts. Red: the owner loses money now. Yellow: something needs a repair. Blue: no fault.
 import { make, rebuild, setText, setTone, syncChildren } from './dom.js';
-import { AUX_MONEY, blocksIn } from './units.js';
+import { AUX_MONEY, blocksIn, sentence } from './units.js';
 
 const EPOCH_LEVELS = 6;
 
 /**
  * link: to the place that repairs the problem. steps: of the first payout, how many blocks have been
- * found. isAside: mining is not affected.
- * @typedef {{ tone: Tone, title: string, text: string, link?: Link, steps?: number,
- *     isAside?: boolean }} Banner
+ * found.
+ * @typedef {{ tone: Tone, title: string, text: string, link?: Link, steps?: number }} Banner
  */
 
 /** @type {Record<Api['Alert']['severity'], Tone>} */
@@ -33,8 +32,25 @@ function alertsOf({ alerts, banner }) {
 function bannersOf(status) {
     return alertsOf(status).map((alert) => ({
         tone: TONES[alert.severity], title: alert.title, text: `${alert.text}\n${alert.advice}`,
-        link: alert.action ?? (alert.severity === 'info' ? undefined : HELP),
-        isAside: alert.code === 'notify' }));
+        link: alert.action ?? (alert.severity === 'info' ? undefined : HELP) }));
+}
+
+/** @type {Record<Api['Verdict']['severity'], Tone>} */
+const VERDICT_TONES = { ...TONES, info: 'idle', ok: 'ok' };
+
+/**
+ * A node of an earlier release has no verdict, so its worst alert takes that place.
+ * @param {Api['Status']} status
+ * @returns {Sentence & { isAlert: boolean }}
+ */
+export function verdictOf(status) {
+    if (status.verdict === undefined) {
+        const [alarm] = alarmsOf({ isLost: false, status });
+        return { tone: alarm?.tone ?? 'idle', isAlert: alarm !== undefined,
+                 text: sentence(alarm?.title ?? 'Running: The node reports no problem') };
+    }
+    const { severity, label, title, text, is_alert: isAlert } = status.verdict;
+    return { tone: VERDICT_TONES[severity], text: `${label}: ${title}. ${text}`.trim(), isAlert };
 }
 
 /** @param {Api['Status']} status */

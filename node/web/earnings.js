@@ -80,7 +80,7 @@ function paidFigures(payments, now) {
  * @param {number} all - Those that mine, are away or are silent.
  * @returns {string} As "190 of 200 workers".
  */
-export function workersWords(mining, all) {
+function workersWords(mining, all) {
     return `${mining < all ? `${count(mining)} of ` : ''}${counted(all, 'worker')}`;
 }
 

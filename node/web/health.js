@@ -1,7 +1,6 @@
-// "Is it working?": a row for each part of the node. The card is one line while all is well, and
-// unfolds when a problem begins, unless a banner already says that all work has stopped.
-import { isStarting } from './banners.js';
-import { setText, setTone } from './dom.js';
+// "Node details": a row for each part of the node. The card is one line while all is well, and
+// unfolds when an alert begins, unless a banner already says that all work has stopped.
+import { isStarting, verdictOf } from './banners.js';
 import { fillFacts, makeFacts, makeFold, troubleOf } from './parts.js';
 import { ago, AUX_MONEY, bytes, count, counted, duration, hashrate, latency, OWN_MONEY, percent,
          sentence, since } from './units.js';
@@ -145,15 +144,10 @@ function troubledRows({ workers }) {
     });
 }
 
-/** @param {Shown} documents @returns {Api['Miners']['refused']} The newest first. */
-export function recentRefusals({ miners, status }) {
-    return (miners?.refused ?? [])
-        .filter(({ at, is_overridden: isTried }) => status.now - at < REFUSED_S && !isTried);
-}
-
 /** @param {Shown} documents @returns {Fact[]} */
-function refusedRows(documents) {
-    const refused = recentRefusals(documents);
+function refusedRows({ miners, status }) {
+    const refused = (miners?.refused ?? [])
+        .filter(({ at, is_overridden: isTried }) => status.now - at < REFUSED_S && !isTried);
     return refused.length === 0 ? [] : [{ label: 'Refused', tone: 'warn', href: '#/miners',
         words: counted(refused.length, 'miner'), note: sentence(refused[0].reason) }];
 }
@@ -294,6 +288,8 @@ function rowsOf(documents, now) {
     const awaited = (row) => (isCalm && row.tone !== 'ok' ? { ...row, tone: 'idle', problem: '' } : row);
     /** Only the node knows whether a fault loses money. @param {Fact} row @returns {Fact} */
     const judged = (row) => (row.tone === 'bad' && trouble?.tone !== 'bad' ? { ...row, tone: 'warn' } : row);
+    /** Guests and idle backups are no fault. @param {Fact} row @returns {Fact} */
+    const owned = (row) => (['warn', 'bad'].includes(verdictOf(status).tone) ? row : { ...row, tone: 'idle' });
     // Without any work, the row of the miners says so, and why.
     const isIdle = status.stratum.is_paused && status.choice.supply === 'none';
     const sources = [
@@ -308,42 +304,21 @@ function rowsOf(documents, now) {
                              OWN_MONEY.chain(), now),
             ...selfCheckRows(status.aux_self_check, AUX_MONEY.chain(), now), awaited(workRow(status)),
             ...splitRows(status), ...fallBackRows(status),
-            ...troubledRows(documents), ...refusedRows(documents),
+            ...troubledRows(documents).map(owned), ...refusedRows(documents).map(owned),
             recordRow(status, now), ...proxyRows(status), awaited(networkRow(status)),
             diskRow(status)].map(judged);
 }
 
-/**
- * @param {Fact[]} rows
- * @param {Shown} documents - Their alarm may have no row.
- * @returns {Sentence}
- */
-function answerOf(rows, documents) {
-    const tones = [troubleOf(documents)?.tone, ...rows.map(({ tone }) => tone)];
-    if (tones.includes('bad'))
-        return { tone: 'bad', text: 'No' };
-    if (documents.status.stratum.is_paused)
-        return tones.includes('warn') ? { tone: 'warn', text: 'No' } : { tone: 'idle', text: 'Not yet' };
-    return tones.includes('warn') ? { tone: 'warn', text: 'Partly' } : { tone: 'ok', text: 'Yes' };
-}
-
 export function makeHealth() {
-    const fold = makeFold('health', 'Is it working?');
+    const fold = makeFold('health', 'Node details');
     const facts = makeFacts();
     fold.body.append(facts);
     let wasWell = true;
     /** @param {Shown} documents @param {number} now */
     const show = (documents, now) => {
-        const rows = rowsOf(documents, now);
-        const { tone, text } = answerOf(rows, documents);
-        fillFacts(facts, rows);
-        setTone(fold.note, tone);
-        setText(fold.note, text);
-        // Workers with a problem have their own card, and a farm always has some.
-        const ofNode = rows.filter(({ href }) => !href?.startsWith('#/miners?state='));
-        const isWell = ['ok', 'idle'].includes(answerOf(ofNode, documents).tone);
-        const isTold = documents.status.stratum.is_paused && troubleOf(documents) !== null;
-        if (isTold)
+        fillFacts(facts, rowsOf(documents, now));
+        const isWell = troubleOf(documents) === null;
+        if (documents.status.stratum.is_paused && !isWell)
             return;
         if (wasWell !== isWell) // only on a change, so that the reader's own choice stays
             fold.card.open = wasWell;

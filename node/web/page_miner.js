@@ -41,8 +41,7 @@ function stateOfMiner(documents, miner, now) {
     const trouble = troubleOf(documents);
     if (trouble !== null)
         return { tone: trouble.tone, text: `${trouble.text} ${text}`, link };
-    return { tone, text: tone === 'ok' && miner.workers_mining > 0 ? `Working: ${text}` :
-        text + advice, link };
+    return { tone, text: text + advice, link };
 }
 
 /** @param {Api['Address']} miner @returns {Figure[]} */

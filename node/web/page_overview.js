@@ -1,58 +1,26 @@
 // The overview, for the owner of a miner: does it mine, when does it pay, and what has happened.
 import { activityPathOf, makeBest, makeFleet, makeRate } from './activity.js';
-import { isStarting } from './banners.js';
+import { verdictOf } from './banners.js';
 import { makeChecklist } from './checklist.js';
 import { fillConnect, makeConnect } from './connect.js';
 import { make } from './dom.js';
-import { ADDRESSES_PATH, earningFigures, newcomerWords, oddsWords, pathOf, paymentsPathOf, stateOf,
-         workersWords } from './earnings.js';
+import { ADDRESSES_PATH, earningFigures, newcomerWords, oddsWords, pathOf, paymentsPathOf,
+         stateOf } from './earnings.js';
 import { makeEfficiency } from './efficiency.js';
-import { makeHealth, recentRefusals } from './health.js';
+import { makeHealth } from './health.js';
 import { fillNotified, makeNotified } from './notified.js';
 import { fillFigures, fillVerdict, makeCard, makeFigures, makeLookup, makeVerdict, minerLink,
          onlyAddress, ownerAddress, paymentsLink, setLead, troubleOf } from './parts.js';
 import { makePool, poolDocuments } from './pool_life.js';
 import { messageWords, setMessage } from './remedies.js';
-import { ago, sentence } from './units.js';
 
 const NOTIFIED = 'notified?limit=3';
 
-/**
- * If a miner has worked here before, its owner needs to know when it stopped.
- * @param {Shown} documents
- * @returns {Sentence}
- */
-function withoutMiners(documents) {
-    const [refused] = recentRefusals(documents);
-    if (refused !== undefined)
-        return { tone: 'bad',
-                 text: `A miner was refused. ${messageWords(sentence(refused.reason))}` };
-    const last = documents.addresses?.addresses[0]?.last_share_at ?? null;
-    return last === null ? { tone: 'idle', text: 'Ready: connect your miner.' } :
-        { tone: 'warn', text: `No miner is connected. Last share ${ago(last, documents.status.now)}. ` +
-            'Check the power and network of your miner.' };
-}
-
-/** @param {Shown} documents @returns {Sentence} */
-function verdictOf(documents) {
-    const { status, status: { stratum }, workers } = documents;
-    const trouble = troubleOf(documents);
-    if (trouble !== null)
-        return trouble;
-    if (isStarting(status) && status.job === null)
-        return { tone: 'idle', text: 'Starting: waiting for work.' };
-    if (stratum.is_paused)
-        return { tone: 'idle', text: 'No work for miners yet.' };
-    if (stratum.sessions_authorized === 0 || workers === null)
-        return withoutMiners(documents);
-    const mining = workers.total + workers.workers_low;
-    const all = mining + workers.workers_away + workers.workers_silent;
-    if (mining === 0 && workers.workers_silent > 0)
-        return { tone: 'warn', text: 'No shares arrive from the connected miners. Restart them.' };
-    const words = workersWords(mining, all);
-    return { link: { words, href: '#/miners' }, ...(mining < all ?
-        { tone: 'warn', text: `${words} mining.` } :
-        { tone: 'ok', text: `Working: ${words} mining.` }) };
+/** The verdict, whose count of workers is a link. @param {Shown} documents @returns {Sentence} */
+function headlineOf({ status }) {
+    const { tone, text } = verdictOf(status);
+    const [words] = /\d+ workers?/.exec(text) ?? [];
+    return { tone, text: messageWords(text), link: words ? { words, href: '#/miners' } : undefined };
 }
 
 /** @param {Known} documents @returns {string | null} The owner's address, if it has mined here. */
@@ -162,7 +130,7 @@ export const overview = {
                     health.card);
         return (documents) => {
             const now = context.now();
-            fillVerdict(verdict, verdictOf(documents));
+            fillVerdict(verdict, headlineOf(documents));
             const { stratum } = documents.status;
             fillConnect(connect, stratum, !stratum.is_paused && stratum.sessions_authorized === 0);
             for (const { show } of [checklist, mining, efficiency, own, pool, health, history])

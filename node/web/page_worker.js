@@ -38,7 +38,7 @@ function connectionsOf(parameter) {
  * @param {number} now
  * @returns {Sentence} The status sentence; the node's alarm comes first.
  */
-function verdictOf(documents, worker, now) {
+function stateOfWorker(documents, worker, now) {
     const { state, state_since: since } = worker;
     const { tone, advice } = stateOf(worker);
     const trouble = troubleOf(documents);
@@ -96,7 +96,7 @@ export const worker = {
             verdict.hidden = figures.hidden = chart.body.hidden = connections.card.hidden = !isKnown;
             if (!isKnown)
                 return;
-            fillVerdict(verdict, verdictOf(documents, last.worker, now));
+            fillVerdict(verdict, stateOfWorker(documents, last.worker, now));
             fillFigures(figures, figuresOf(last.worker, now));
             showHistory(last.history, last.now, !last.worker.is_online);
             rebuild(removal, mayAct && !last.worker.is_online,

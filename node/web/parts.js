@@ -1,5 +1,5 @@
 // Parts shared by several pages: cards, figures, payees, blocks and their states.
-import { alarmsOf } from './banners.js';
+import { verdictOf } from './banners.js';
 import { send } from './documents.js';
 import { make, makeTime, partOf, rebuild, setText, setTone, syncChildren } from './dom.js';
 import { makeMessage, setMessage } from './remedies.js';
@@ -73,20 +73,14 @@ export function showProblem({ card }, problem) {
 }
 
 /**
- * The worst alarm as the beginning of a page's status sentence, so that no page shows "Working"
+ * The node's verdict as the beginning of a page's status sentence, so that no page shows "Working"
  * below an alarm.
  * @param {{ status: Api['Status'] }} documents - Of the page.
- * @returns {Sentence | null} Null if there is no alarm.
+ * @returns {Sentence | null} Null unless it is about an alert.
  */
 export function troubleOf({ status }) {
-    const alarm = alarmsOf({ isLost: false, status }).find((each) => !each.isAside);
-    if (alarm === undefined)
-        return null;
-    // The banner has the cause, so this line says what has become of the miners.
-    if (!['daemon', 'borrowing'].includes(status.choice.code))
-        return { tone: alarm.tone, text: status.choice.reason };
-    // The title keeps its capital letter, as it may begin with a name or an abbreviation.
-    return { tone: alarm.tone, text: `Problem: ${alarm.title}.` };
+    const verdict = verdictOf(status);
+    return verdict.isAlert ? verdict : null;
 }
 
 /** @param {string} [id] @returns {HTMLElement} For the status sentence of a page or a card. */

@@ -440,7 +440,7 @@ async function judgeCause(watched) {
         const json = await response.json();
         Object.assign(json.stratum, { is_paused: true, pause_reason: 'no work' });
         json.alerts = [{ code: 'daemon', severity: 'warning', title: 'It has no peers', text: '',
-                         advice: '' }];
+                         advice: '', action: { words: 'Check it', href: '#/settings/daemon' } }];
         return route.fulfill({ response, json });
     });
     await finish(watched);

@@ -74,6 +74,18 @@ static double hashrate_here(struct json_value stratum)
                : show_get_double(stratum, "hashrate_10m");
 }
 
+static void show_own_workers(struct json_value workers, struct show_out *out)
+{
+    int64_t mining = show_get_number(workers, "mining"), slow = show_get_number(workers, "slow");
+    int64_t stopped = show_get_number(workers, "stopped");
+    if (slow + stopped > 0)
+        show_line(out, "workers",
+                  "%" PRId64 " mining (%" PRId64 " slow), %" PRId64 " stopped: shoal workers",
+                  mining, slow, stopped);
+    else if (mining > 0)
+        show_line(out, "workers", "%" PRId64 " mining", mining);
+}
+
 static void show_miners_summary(struct json_value document, struct show_out *out)
 {
     struct json_value stratum = json_get(document, "stratum");
@@ -83,18 +95,21 @@ static void show_miners_summary(struct json_value document, struct show_out *out
     if (show_get_bool(stratum, "is_paused") && !is_explained)
         show_problem_of(out, "miners", "not served: ", stratum, "pause_reason");
     show_fall_back(json_get(document, "upstream"), out);
-    int64_t connected = show_get_number(stratum, "sessions"),
-            mining = show_get_number(stratum, "sessions_authorized");
-    if (mining > 0)
-        show_line(out, "miners", "%" PRId64 " connected, %" PRId64 " mining, %s (10 min %s)",
-                  connected, mining, show_get_hashrate(stratum, "hashrate_1m").value,
+    int64_t connected = show_get_number(stratum, "sessions");
+    bool has_logins = show_get_number(stratum, "sessions_authorized") > 0;
+    if (has_logins)
+        show_line(out, "miners", "%" PRId64 " connected, %s (10 min %s)", connected,
+                  show_get_hashrate(stratum, "hashrate_1m").value,
                   show_get_hashrate(stratum, "hashrate_10m").value);
     else
-        show_line(out, "miners", "%" PRId64 " connected, %" PRId64 " mining", connected, mining);
-    if (mining > 0 && hashrate_here(stratum) < show_get_double(stratum, "hashrate_10m"))
+        show_line(out, "miners", "%" PRId64 " connected", connected);
+    if (has_logins && hashrate_here(stratum) < show_get_double(stratum, "hashrate_10m"))
         show_line(out, "", "%s of that works here, the rest for a fall-back pool",
                   show_get_hashrate(stratum, "hashrate_here").value);
-    show_idle(stratum, out, ": shoal workers");
+    if (json_exists(json_get(document, "own_workers")))
+        show_own_workers(json_get(document, "own_workers"), out);
+    else // an earlier release
+        show_idle(stratum, out, ": shoal workers");
 }
 
 // For a pool that finds few blocks: when money comes, and how much.

@@ -1,6 +1,5 @@
-// The beginning of `shoal status` and `shoal top`: a verdict in one line, the node's alerts, and
-// the checklist of a new node. The node decides what is a problem, so the dashboard shows the same
-// ones. Only a loss of money is red.
+// The beginning of `shoal status` and `shoal top`: the node's verdict and alerts, and the checklist
+// of a new node. The dashboard prints the same. Only a loss of money is red.
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
@@ -12,6 +11,8 @@ static enum show_tone tone_of(struct json_value problem)
     struct json_value severity = json_get(problem, "severity");
     if (json_text_equals(severity, "loss") || json_text_equals(json_get(problem, "level"), "error"))
         return SHOW_BAD;
+    if (json_text_equals(severity, "ok"))
+        return SHOW_GOOD;
     return json_text_equals(severity, "info") ? SHOW_PLAIN : SHOW_WARNING;
 }
 
@@ -37,36 +38,30 @@ bool show_has_alert(struct json_value status, const char *code)
     return count_alerts(status, code) > 0;
 }
 
-static void show_verdict_line(struct json_value status, struct show_out *out)
+// A node of an earlier release has no verdict, so its worst problem takes that place.
+static void show_earlier_headline(struct json_value status, struct show_out *out)
 {
-    struct json_value problem = first_problem(status), stratum = json_get(status, "stratum");
-    struct json_value miner_step = json_first(json_get(status, "checklist"));
+    struct json_value problem = first_problem(status);
     struct show_text title = show_get_text(problem, "title");
-    int64_t mining = show_get_number(stratum, "sessions_authorized");
-    int64_t idle =
-        show_get_number(stratum, "workers_away") + show_get_number(stratum, "workers_silent");
-    bool is_paused = show_get_bool(stratum, "is_paused");
     if (json_is_object(problem) && tone_of(problem) != SHOW_PLAIN)
         show_headline(out, tone_of(problem), "%s: %s.",
                       tone_of(problem) == SHOW_BAD ? "Problem" : "Warning",
                       title.value[0] != '\0' ? title.value : "The node needs attention");
-    else if (show_has_alert(status, "starting") &&
-             (is_paused || (mining == 0 && !json_is_object(json_get(status, "job")))))
-        show_headline(out, SHOW_PLAIN, "Starting: Waiting for work.");
-    else if (idle > 0 && !is_paused)
-        show_headline(out, SHOW_WARNING,
-                      "Warning: %" PRId64 " %s not mining; see \"shoal workers\".", idle,
-                      idle == 1 ? "worker is" : "workers are");
-    else if (json_exists(miner_step))
-        show_headline(out, mining > 0 && !is_paused ? SHOW_GOOD : SHOW_PLAIN,
-                      "Getting started: %s.", show_get_text(miner_step, "title").value);
-    else if (is_paused)
-        show_headline(out, SHOW_PLAIN, "Waiting: No work for miners yet.");
-    else if (mining == 0)
-        show_headline(out, SHOW_PLAIN, "Ready: Connect your miner.");
     else
-        show_headline(out, SHOW_GOOD, "Working: %" PRId64 " %s mining.", mining,
-                      mining == 1 ? "miner is" : "miners are");
+        show_headline(out, SHOW_PLAIN, "Running: The node reports no problem.");
+}
+
+static void show_verdict_line(struct json_value status, struct show_out *out)
+{
+    struct json_value verdict = json_get(status, "verdict");
+    if (!json_is_object(verdict)) {
+        show_earlier_headline(status, out);
+        return;
+    }
+    show_headline(out, tone_of(verdict), "%s: %s.", show_get_text(verdict, "label").value,
+                  show_get_text(verdict, "title").value);
+    if (!show_get_bool(verdict, "is_alert")) // else the alert and the line "work" say more
+        show_text_of(out, "", SHOW_PLAIN, verdict, "text");
 }
 
 static void show_alert(struct json_value problem, enum show_tone tone, struct show_out *out)

@@ -72,7 +72,7 @@ async function loseNode({ node, port }, watched) {
                             (text) => text.includes('no work'));
     await watched.goTo('payments');
     await watched.goTo('');
-    check('“Is it working?” stays folded beneath that banner',
+    check('“Node details” stays folded beneath that banner',
           !await watched.page.isVisible('#health'));
     await watched.unfold('health');
     await watched.checkText('one of its rows says that there is no work', '#health', (text) =>
@@ -94,6 +94,7 @@ async function judgeFallBack(watched) {
     };
     await watched.whileChanged(change, async () => {
         await watched.goTo('');
+        await watched.unfold('health');
         await watched.waitForText('#health', 'accepted, 12 rejected');
         const text = await watched.text('#health');
         check('fall-back pools that were used have a row, with the reason of a failure as text',

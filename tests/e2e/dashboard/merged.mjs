@@ -53,10 +53,11 @@ async function judgeEarlierCoin(watched, scene) {
 // Each state of the self-check has its row, and each refusal its alarm, also behind another one.
 async function judgeSelfCheck(watched) {
     const reason = '<b>bad-cb-amount</b>';
-    const problem = (code, severity, title) =>
-        ({ code, severity, title, text: '', advice: `Reason: ${reason}.` });
+    const problem = (code, severity, title, action) =>
+        ({ code, severity, title, text: '', advice: `Reason: ${reason}.`, action });
     const problems = [problem('aux_work_refused', 'loss', 'Your full node refuses the work'),
-                      problem('block_rejected', 'loss', 'A found block was rejected'),
+                      problem('block_rejected', 'loss', 'A found block was rejected',
+                              { words: 'Show the blocks', href: '#/blocks' }),
                       problem('share_refused', 'warning', 'A test block was refused')];
     const cases = [
         { own: { state: 'valid', payouts: 48 }, aux: { state: 'unsupported', reason },
@@ -92,6 +93,7 @@ async function judgeSelfCheck(watched) {
     const lagging = { is_aux_behind: true, reason: 'The second full node has stalled.' };
     await watched.whileChanged(({ choice }) => Object.assign(choice ?? {}, lagging), async () => {
         await watched.goTo('');
+        await watched.unfold('health');
         await watched.waitForText('#health', 'behind: no new blocks arrive');
         check('a daemon that is behind is shown, with the reason for the choice of work',
               (await watched.text('#health')).includes(lagging.reason));

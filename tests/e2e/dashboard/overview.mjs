@@ -161,22 +161,12 @@ async function judgeClub(address, watched) {
 }
 
 async function judgeAlone(address, watched) {
-    const asAlone = asOwner(OWNERS.alone, address);
-    const alerts = [];
-    const change = (document) => {
-        asAlone(document);
-        document.alerts?.push(...alerts);
-    };
-    await watched.whileChanged(change, async () => {
+    await watched.whileChanged(asOwner(OWNERS.alone, address), async () => {
         await watched.goTo('');
         await watched.waitForText('#checklist', 'You are first');
         const text = await watched.text('body');
         check('a node that is alone says so once, and calmly',
-              text.match(/solo/gi).length === 1 && !/Problem|DHT|Partly/.test(text), text);
-        alerts.push({ code: 'network', severity: 'warning', title: 'DHT not reachable', text: '',
-                      advice: '' });
-        await watched.waitForText('#verdict', 'Problem: DHT not reachable');
-        check('a problem keeps its capital letters', true);
+              text.match(/solo/gi).length === 1 && !/Problem|DHT|Warning/.test(text), text);
     });
 }
 

@@ -131,6 +131,8 @@ function asFarm(address) {
                     { workers_count: 222, workers_away: 22, workers_silent: 0 } : {});
         },
         workers: (document) => Object.assign(document, { total: 200, workers_away: 31 }),
+        status: ({ verdict }) => Object.assign(verdict,
+            { severity: 'warning', label: 'Warning', title: '31 workers are not mining' }),
     };
 }
 
@@ -138,10 +140,8 @@ async function judgeCounts(scene, watched) {
     const change = byName(asFarm(scene.address('p2wpkh')));
     await watched.whileChanged(change, async () => {
         await watched.goTo('');
-        await watched.waitForText('#verdict', '200 of 231');
-        check('they keep “Is it working?” folded, but its answer is not yes',
-              !await watched.page.isVisible('#health') &&
-              (await watched.text('#health-fold')).includes('Partly'));
+        await watched.waitForText('#verdict', 'Warning: 31 workers');
+        check('they keep “Node details” folded', !await watched.page.isVisible('#health'));
         await watched.unfold('health');
         check('all workers that are away are counted, not only those of a page',
               /Away\s*31\s+workers/.test(await watched.text('#health')));
@@ -204,10 +204,11 @@ async function judgeReason(watched) {
     const change = byName({ miners: (document) => {
         document.refused = [{ at: document.now - 60, peer: null, user: 'x', device: 'NerdMiner',
                               user_agent: 'NerdMinerV2', coinbase_max: 255, reason: REASON }];
-    }, status: ({ stratum }) => { stratum.sessions_authorized = 0; } });
+    } });
     await watched.whileChanged(change, async () => {
         await watched.goTo('');
-        await watched.waitForText('#verdict', 'A miner was refused. The coinbase has 412 bytes');
+        await watched.unfold('health');
+        await watched.waitForText('#health', 'The coinbase has 412 bytes');
         check('the overview has the refusal that its owner waits for', true);
         await watched.goTo('miners');
         for (const width of WIDTHS) {
@@ -277,10 +278,11 @@ async function judgeRare(scene, watched) {
     });
 }
 
-// The words of an alert are only text: its kind decides the action, and its severity the colour.
+// The words of an alert are only text: the node names the action, and the severity is the colour.
 async function judgeAdvice(watched) {
     const { page } = watched;
-    const alert = { code: 'network', severity: 'warning', is_about_seeds: true, title: 'One. Two',
+    const alert = { code: 'network', severity: 'warning', title: 'One. Two',
+                    action: { words: 'Change the seeds', href: '#/settings/seeds' },
                     text: 'It reports "<b>low</b>".', advice: 'See upstream-url.' };
     const change = byName({ status: (status) => { status.alerts = [alert]; } });
     await watched.whileChanged(change, async () => {
@@ -302,11 +304,12 @@ async function judgeAdvice(watched) {
 async function judgeEarlierRelease(watched) {
     const banner = { code: 'disk', level: 'error', text: 'The disk is full.', advice: '' };
     const change = byName({ status: (status) =>
-        Object.assign(status, { banner, alerts: undefined, checklist: undefined }) });
+        Object.assign(status, { banner, verdict: undefined, alerts: undefined, checklist: undefined }) });
     await watched.whileChanged(change, async () => {
         await watched.goTo('');
         await watched.checkText('the problem of an earlier release is shown', '#alarms',
                                 (text) => text.includes(banner.text));
+        await watched.checkText('also in place of the verdict', '#verdict', (text) => text === banner.text);
     });
 }
 

@@ -110,8 +110,8 @@ export async function judgeBeginning(scene, watched) {
     await watched.goTo('');
     await watched.waitForText('#verdict', 'Working: 2');
     await watched.waitForText('#pool', 'found its last devchain block');
-    await watched.checkReached('while all is well, “Is it working?” is one line', async () =>
-        /Yes$/.test(await watched.text('#health-fold')) && await watched.text('#health') === '');
+    await watched.checkReached('while all is well, “Node details” is one line', async () =>
+        await watched.text('#health') === '');
 }
 
 async function judgePayouts(watched, node) {
@@ -413,10 +413,9 @@ async function judgeSilent(watched) {
     };
     await watched.whileChanged(change, async () => {
         await watched.goTo('');
-        await watched.waitForText('#verdict', 'No shares arrive');
         await watched.unfold('health');
         await watched.waitForText('#health', 'no shares arrive');
-        check('the overview counts miners that send no shares as not working', true);
+        check('the overview lists miners that send no shares', true);
         await watched.goTo('miners');
         await watched.unfold('addresses');
         await watched.waitForText('#addresses', 'silent');

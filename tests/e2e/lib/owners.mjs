@@ -129,6 +129,11 @@ class Owner {
                                         nodes: this.others?.nodes ?? 1 });
         status.income.pool_hashrate = this.poolRate;
         status.stratum.sessions_authorized = this.counts.workers_mining;
+        const stopped = this.counts.workers_away + this.counts.workers_silent;
+        const are = (count) => (count === 1 ? '1 worker is' : `${count} workers are`);
+        Object.assign(status.verdict, { text: '', is_alert: false }, stopped > 0 ?
+            { severity: 'warning', label: 'Warning', title: `${are(stopped)} not mining` } :
+            { severity: 'ok', label: 'Working', title: `${are(this.counts.workers_mining)} mining` });
         if (this.others)
             return;
         status.network.problem = 'no other node found';

@@ -184,7 +184,7 @@ static void status_begins_with_problems_miners_and_earnings(void **state)
         "\"job\":{\"expected_s\":86400},\"income\":{\"hashrate\":1e12,\"sats_per_day\":45.5}}";
     static const char begin[] = "Problem: The node needs attention.\n"
                                 "error        No full node is ready.\n\n"
-                                "miners       2 connected, 2 mining, 3.00 TH/s (10 min 2.00 TH/s)\n"
+                                "miners       2 connected, 3.00 TH/s (10 min 2.00 TH/s)\n"
                                 "earnings     0.00000091 BTC a day for 2.00 TH/s, on average\n";
     struct shown shown;
     assert_true(show("status", document, 0, false, &shown));
@@ -517,19 +517,24 @@ static void status_begins_with_a_verdict_and_only_a_loss_is_red(void **state)
 {
     (void)state;
     static const char *const cases[][2] = {
-        {"{\"alerts\":[],\"stratum\":{\"sessions_authorized\":2}}",
-         "Working: 2 miners are mining.\n\n"},
-        {"{\"alerts\":[]}", "Ready: Connect your miner.\n"},
-        {"{\"alerts\":[],\"stratum\":{\"sessions_authorized\":1,\"workers_silent\":1}}",
-         "Warning: 1 worker is not mining"},
-        {"{\"alerts\":[{\"code\":\"starting\",\"severity\":\"info\"}]}", "Starting: "},
+        {"{\"verdict\":{\"severity\":\"ok\",\"label\":\"Working\",\"title\":\"A\",\"text\":\"\"}}",
+         "Working: A.\n\n"},
+        {"{\"verdict\":{\"severity\":\"warning\",\"label\":\"Warning\",\"title\":\"A\","
+         "\"text\":\"B.\"}}",
+         "Warning: A.\n             B.\n\n"},
+        {"{\"verdict\":{\"severity\":\"loss\",\"label\":\"Problem\",\"title\":\"A\","
+         "\"text\":\"B.\",\"is_alert\":true}}",
+         "Problem: A.\n\n"},
+        // Earlier releases
+        {"{\"alerts\":[],\"stratum\":{\"sessions_authorized\":2}}", "Running: "},
         {"{\"alerts\":[{\"severity\":\"loss\",\"title\":\"A\",\"text\":\"B.\",\"advice\":\"C.\"},"
          "{\"severity\":\"warning\",\"text\":\"D.\"}]}",
          "Problem: A.\nerror        B.\n             C.\nwarning      D.\n\n"},
         {"{\"alerts\":[],\"banner\":{\"level\":\"error\",\"text\":\"Alone.\"},\"checklist\":["
          "{\"state\":\"done\",\"title\":\"A\"},{\"state\":\"active\",\"title\":\"B\",\"percent\":"
          "40}]}",
-         "Getting started: A.\nsteps    [x] A\n         [>] B: 40 %\n\n"},
+         "Running: The node reports no problem.\n"
+         "steps    [x] A\n         [>] B: 40 %\n\n"},
         {"{\"banner\":{\"level\":\"error\",\"text\":\"Old.\"}}",
          "Problem: The node needs attention.\nerror        Old.\n"},
     };

@@ -88,7 +88,7 @@ static void overview_leaves_room_for_miners_on_a_small_terminal(void **state)
 static void verdict_and_a_miner_stay_visible_and_an_old_verdict_is_hidden(void **state)
 {
     struct top *top = *state;
-    static const char status[] = "{\"alerts\":[],\"stratum\":{\"sessions_authorized\":4}}";
+    static const char status[] = "{\"verdict\":{\"label\":\"Working\",\"title\":\"4 miners\"}}";
     top_set_document(top, "status", status, strlen(status));
     top_resize(top, 80, 9);
     const char *text = drawn(top);
