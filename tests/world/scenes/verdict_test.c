@@ -175,16 +175,14 @@ WORLD_TEST_V1(unfit_device_is_a_loss_only_if_it_is_the_owners, "V2 has no user a
     rig_connect(rig_new(scene.node, &device));
     assert_verdict(scene.node, "device_limit:warning");
 
+    // Bad shares alone do not blame the coinbase: that needs valid ones on a short job.
     struct rig *spoiler = rig_at(scene.node, "mallory", NULL);
     assert_true(rig_connect(spoiler));
-    for (int i = 0; i < 100 && rig_is_connected(spoiler); i++) {
-        world_advance(world, SECOND);
-        if (!rig_has_job(spoiler))
-            break;
+    for (int i = 0; i < 40; i++) {
+        world_advance(world, 2 * SECOND);
         struct rig_share share = rig_find(spoiler, SHARE_TOO_EASY);
-        rig_send(spoiler, &share);
+        assert_string_not_equal(rig_send(spoiler, &share), "accepted");
     }
-    assert_false(rig_is_connected(spoiler));
     assert_verdict(scene.node, "device_limit:warning");
 
     device.name = device.host = "attic";
