@@ -13,7 +13,7 @@ import { Process, freePort, runCommand } from '../lib/processes.mjs';
 import { httpText, readMetrics } from '../lib/prometheus.mjs';
 import { firstDifference, judgeFound, linksOf, problemsOfLinks } from '../lib/referee.mjs';
 import { Rig, steadyPool } from '../lib/rig.mjs';
-import { Node } from '../lib/shoal.mjs';
+import { Node, shoal } from '../lib/shoal.mjs';
 
 const LINKS_AWAY = 8;
 const BLOCKS = 30;
@@ -46,6 +46,20 @@ async function mineInVersion2(program) {
     await catchUp(scene, released, scene.node);
     Object.assign(scene.node.flags, { found: 0, seed: (await released.ask('dht')).own.seed });
     await catchUp(scene, scene.node, released);
+}
+
+// The program is newer than the node until `shoal upgrade` has run.
+async function checkStrictly(program) {
+    const scene = await Scene.begin('asked', { program });
+    const ask = () => shoal('status', '--check', '--strict', '--data', scene.node.data);
+    const rig = await scene.connect('first', 'p2wpkh');
+    await rig.grain();
+    checkEqual('a healthy node of the earlier release passes the strict check', (await ask()).code, 0);
+    await scene.daemon.process.kill();
+    await waitFor('the check to fail without a full node', WAIT_S, async () => {
+        const { code, out } = await ask();
+        return code === 1 && /^(Problem|Warning): /.test(out);
+    });
 }
 
 async function hasFlag(program, flag) {
@@ -227,6 +241,7 @@ await script('earlier_release', async () => {
         return;
     }
     await part('version 2', () => mineInVersion2(program));
+    await part('the strict check', () => checkStrictly(program));
     await part('behind a proxy', () => joinThroughProxy(program));
     await part('the built-in pool', () => mineInBuiltInPool(program));
     if (await hasFlag(program, 'lend-templates'))
