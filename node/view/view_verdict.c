@@ -77,7 +77,11 @@ static void judge_miners(const struct view *view, struct view_verdict *verdict)
     struct view_own_miners own = view_own_miners(view);
     if (own.stopped > 0) {
         set(verdict, "workers_stopped", "warning", "Warning");
-        error_set(&verdict->title, "%zu %s not mining", own.stopped, workers_are(own.stopped));
+        if (own.mining == 0)
+            error_set(&verdict->title, "%zu %s not mining", own.stopped, workers_are(own.stopped));
+        else
+            error_set(&verdict->title, "%zu of %zu workers %s not mining", own.stopped,
+                      own.stopped + own.mining, own.stopped == 1 ? "is" : "are");
         error_set(&verdict->text, "Check %s power and network.",
                   own.stopped == 1 ? "its" : "their");
     } else if (own.slow > 0) {

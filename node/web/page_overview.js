@@ -19,7 +19,7 @@ const NOTIFIED = 'notified?limit=3';
 /** The verdict, whose count of workers is a link. @param {Shown} documents @returns {Sentence} */
 function headlineOf({ status }) {
     const { tone, text } = verdictOf(status);
-    const [words] = /\d+ workers?/.exec(text) ?? [];
+    const [words] = /(\d+ of )?\d+ workers?/.exec(text) ?? [];
     return { tone, text: messageWords(text), link: words ? { words, href: '#/miners' } : undefined };
 }
 
