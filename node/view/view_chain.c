@@ -55,7 +55,9 @@ double view_pool_hashrate(const struct view *view, const struct link_view *tip)
             work += u256_to_double(&link.credits);
     }
     bool has_first = sharechain_link_at(view->core->sharechain, first, &link);
-    return has_first && tip->time > link.time ? work / (tip->time - link.time) : 0;
+    // The time without a link counts too, so that the figure falls when mining stops.
+    double end = fmax(tip->time, (double)wall_seconds(view_now(view).wall));
+    return has_first && tip->time > link.time ? work / (end - link.time) : 0;
 }
 
 double view_forecast_hashrate(const struct view *view)

@@ -11,8 +11,8 @@
 uint32_t view_blocks_per_level(const struct view *view);
 // Duration of a coin's level in seconds; on chains for development that of the newest ones.
 int64_t view_spacing(const struct view *view, enum coin coin);
-// The hashrate of the whole pool in hashes per second, from the credits of the newest links; 0
-// while there are too few.
+// The hashrate of the whole pool in hashes per second, from the credits of the newest links and
+// the time up to now; 0 while there are too few.
 double view_pool_hashrate(const struct view *view, const struct link_view *tip);
 // The same for forecasts: at least that of this node's miners, as a new pool has too few links.
 double view_forecast_hashrate(const struct view *view);
