@@ -243,15 +243,17 @@ static struct watched *add(struct watch_workers *watch, const struct script *pay
 // (stratum/floor.h).
 static bool may_await_easier_job(const struct view_worker *worker)
 {
-    return worker->is_silent && worker->book.figures.best_difficulty < ASIC_BEST &&
+    return worker->is_online && worker->book.figures.best_difficulty < ASIC_BEST &&
            strcmp(worker->book.facts->device, "unknown") == 0;
 }
 
 // Time without work counts from the end of an outage of the node on.
 static bool is_away(const struct workers_check *look, const struct view_worker *worker)
 {
+    if (worker->book.activity != ACTIVITY_STOPPED)
+        return false;
     const struct watch_workers *watch = look->watch;
-    int64_t away_ms = look->now.wall.ms - worker->book.since.ms;
+    int64_t away_ms = look->now.wall.ms - worker->book.stopped_at.ms;
     int64_t served_ms = look->now.mono.ms - watch->serving_since.ms;
     bool is_after_outage = away_ms >= served_ms;
     int64_t limit_ms = is_after_outage || worker->is_sent_away || may_await_easier_job(worker)
@@ -259,7 +261,7 @@ static bool is_away(const struct workers_check *look, const struct view_worker *
                            : look->away_ms;
     int64_t counted_ms = is_after_outage ? served_ms : away_ms;
     // The second half of the limit collects others.
-    return !worker->is_mining && worker->book.since.ms >= watch->began_at.ms &&
+    return worker->book.since.ms >= watch->began_at.ms &&
            counted_ms >= limit_ms - look->away_ms / 2;
 }
 
@@ -387,9 +389,9 @@ static void see(void *context, const struct view_worker *figures)
     if (watched == NULL || !follow_origin(watch, watched, figures->book.is_guest))
         return;
     watched->look = watch->look;
-    if (!figures->is_mining) {
-        watched->stopped_at = figures->book.since;
-        watched->is_after_outage = look->now.wall.ms - figures->book.since.ms >=
+    if (figures->book.activity == ACTIVITY_STOPPED) {
+        watched->stopped_at = figures->book.stopped_at;
+        watched->is_after_outage = look->now.wall.ms - watched->stopped_at.ms >=
                                    look->now.mono.ms - watch->serving_since.ms;
     }
     // A connection alone is no work.

@@ -52,6 +52,8 @@ size_t view_next_workers(const struct view *view, const struct view_step *step,
                      .is_guest = worker->is_guest,
                      .state = worker->is_forgotten ? WORKER_INACTIVE : listed,
                      .since = worker->stopped_at,
+                     .activity = worker->is_mining ? ACTIVITY_MINING : ACTIVITY_STOPPED,
+                     .stopped_at = worker->stopped_at,
                      .pace = &pace,
                      .figures = {.share_at = worker->share_at, .work_accepted = worker->work}},
             .is_mining = worker->is_mining};
