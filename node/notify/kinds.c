@@ -2,6 +2,7 @@
 // happened, the text since when and what to do.
 #include "node/notify/kinds.h"
 #include <inttypes.h>
+#include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -12,6 +13,8 @@
 
 // A worker whose power costs more than it earns is profitable again from this margin on.
 #define PROFIT_FACTOR 1.1
+// The averages of a slow worker have followed its hashrate once that is this part of them.
+#define SETTLED_PART 0.97f
 
 static const char *plural(size_t count)
 {
@@ -102,12 +105,30 @@ static void examine_hashrate(const struct examined_worker *worker, struct worker
     trouble->ends_silently = trouble->value <= trouble->usual * 2 / 3;
 }
 
+// The trouble stays open until all averages have followed the lower hashrate. A restart before that
+// would find it again.
+static void examine_trend(const struct examined_worker *worker, struct worker_trouble *trouble)
+{
+    const struct worker_pace *pace = worker->figures->book.pace;
+    const struct worker_trend *trend = &pace->trend;
+    bool is_judged = worker->figures->is_mining && !pace->is_low;
+    if (!trouble->is_reported)
+        trouble->usual = trend->usual;
+    bool has_recovered = trend->hashrate >= WORKER_RECOVERED_PART * (float)trouble->usual;
+    bool is_usual = trend->hashrate >= SETTLED_PART * fmaxf(trend->usual, pace->usual);
+    trouble->is_present = is_judged && trend->is_slow;
+    trouble->is_over =
+        is_judged && !trend->is_slow && worker_trend_is_known(trend) && (has_recovered || is_usual);
+    trouble->ends_silently = !has_recovered;
+    trouble->value = trend->hashrate;
+}
+
 static void part_of_usual(const struct notify_fact *fact, char out[UNITS_TEXT_SIZE])
 {
     snprintf(out, UNITS_TEXT_SIZE, "%.0f %%", 100 * fact->value / fact->usual);
 }
 
-static void write_low(const struct draft *draft)
+static void write_below(const struct draft *draft, const char *limit)
 {
     char name[DRAFT_NAME_SIZE], rate[UNITS_TEXT_SIZE], usual[UNITS_TEXT_SIZE];
     const struct notify_fact *first = draft->facts[0];
@@ -119,10 +140,21 @@ static void write_low(const struct draft *draft)
                     100 * first->value / first->usual);
         draft_text(draft, "%s instead of %s. ", rate, usual);
     } else {
-        draft_title(draft, "%zu workers mine below half of their usual hashrate", draft->total);
+        draft_title(draft, "%zu workers mine below %s of their usual hashrate", draft->total,
+                    limit);
         draft_names(draft, part_of_usual);
     }
     draft_text(draft, "Check temperature, fans and hashboards.");
+}
+
+static void write_low(const struct draft *draft)
+{
+    write_below(draft, "half");
+}
+
+static void write_slow(const struct draft *draft)
+{
+    write_below(draft, "80 %");
 }
 
 static void write_usual(const struct draft *draft)
@@ -501,6 +533,8 @@ static const struct notify_kind kinds[] = {
     {"worker_back", NOTIFY_GOOD, NOTIFY_OF_WORKERS, .write = write_back},
     {"worker_low", NOTIFY_BAD, NOTIFY_OF_WORKERS, .write = write_low, .examine = examine_hashrate,
      .end = "worker_usual", .ends_when_away = true},
+    {"worker_slow", NOTIFY_BAD, NOTIFY_OF_WORKERS, .write = write_slow, .examine = examine_trend,
+     .end = "worker_usual"},
     {"worker_usual", NOTIFY_GOOD, NOTIFY_OF_WORKERS, .write = write_usual},
     {"worker_rejects", NOTIFY_BAD, NOTIFY_OF_WORKERS, .write = write_rejects,
      .examine = examine_rejects, .ends_when_away = true},

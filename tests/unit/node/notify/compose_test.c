@@ -148,8 +148,9 @@ static void programs_get_a_hundred_names_of_any_length(void **state)
 
 static void programs_get_the_workers_of_each_event_about_workers(void **state)
 {
-    static const char *const kinds[] = {"worker_away",  "worker_back",    "worker_low",
-                                        "worker_usual", "worker_rejects", "worker_unprofitable"};
+    static const char *const kinds[] = {"worker_away",        "worker_back",  "worker_low",
+                                        "worker_slow",        "worker_usual", "worker_rejects",
+                                        "worker_unprofitable"};
     (void)state;
     struct notify_fact fact = worker_fact("rig1", 1);
     for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++) {
