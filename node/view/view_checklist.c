@@ -2,6 +2,7 @@
 #include <inttypes.h>
 #include "node/view/view_borrowing.h"
 #include "node/view/view_network.h"
+#include "node/view/view_own_miners.h"
 #include "node/view/view_state.h"
 #include "node/view/view_stratum.h"
 #include "node/view/view_upstream.h"
@@ -91,11 +92,22 @@ static void set(struct checklist_step *step, const char *state, const char *titl
     error_set(&step->text, "%s", text);
 }
 
+static void describe_idle_miner(const struct view_own_miners *own, struct checklist_step *step)
+{
+    if (own->waiting > 0)
+        set(step, "active", "Your miner is connected", "It has sent no shares yet.");
+    else if (own->stopped > 0)
+        set(step, "active", "Your miner sends no shares", "Check its status page.");
+    else
+        set(step, "active", "Connect your miner", "");
+}
+
 static void describe_miner(const struct view *view, struct checklist_step *step)
 {
     struct stratum_totals totals = view_stratum_totals(view);
     const struct node_work *work = &view->mining->work;
-    const char *subject = totals.sessions_authorized > 1 ? "Your miners work" : "Your miner works";
+    struct view_own_miners own = view_own_miners(view);
+    const char *subject = own.mining > 1 ? "Your miners work" : "Your miner works";
     char host[VIEW_HOST_SIZE];
     step->state = "done";
     if (work->plan.supply[STRATUM_ONE_COIN] == SUPPLY_NONE) {
@@ -107,6 +119,8 @@ static void describe_miner(const struct view *view, struct checklist_step *step)
         set(step, "active", "Connect your miner", "");
     } else if (totals.is_paused) {
         set(step, "active", "Connecting to your fall-back pool", "");
+    } else if (own.mining == 0) {
+        describe_idle_miner(&own, step);
     } else if (view_upstream_host(view, host)) {
         error_set(&step->title, "%s at your old pool", subject);
         error_set(&step->text, "%s pays for this work.", host);
@@ -185,7 +199,7 @@ static void describe_pool(const struct view *view, const struct view_network *ne
     } else if (view_upstream_host(view, host)) {
         set(step, "active", "Moving to this pool", "Miners move by themselves within minutes.");
     } else {
-        bool has_miner = view_stratum_totals(view).sessions_authorized > 0;
+        bool has_miner = view_own_miners(view).mining > 0;
         set(step, "done", has_miner ? "Mining in this pool" : "This pool has work for you",
             borrowing->text.text);
     }

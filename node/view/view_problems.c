@@ -6,6 +6,7 @@
 #include "node/base/text/units.h"
 #include "node/io/daemon/stall.h"
 #include "node/mining/upstream/feeds.h"
+#include "node/view/view_own_miners.h"
 #include "node/view/view_problems_search.h"
 #include "node/view/view_borrowing.h"
 #include "node/view/view_certificate.h"
@@ -476,13 +477,11 @@ struct view_readiness view_readiness(const struct view *view)
 bool view_has_miners(const struct view *view)
 {
     struct stratum_totals totals = view_stratum_totals(view);
-    if (totals.sessions_authorized > 0)
-        return true;
-    if (!totals.is_paused && view->mining->work.plan.supply[STRATUM_BOTH_COINS] != SUPPLY_NONE)
-        return false;
-    struct worker_counts workers =
-        miner_book_count_workers(view->books->miner_book, NULL, view_now(view));
-    return totals.connections + totals.refused > 0 || workers.of[WORKER_AWAY] > 0;
+    struct view_own_miners own = view_own_miners(view);
+    bool may_be_refused =
+        totals.is_paused || view->mining->work.plan.supply[STRATUM_BOTH_COINS] == SUPPLY_NONE;
+    return (totals.sessions_authorized > 0 || may_be_refused) &&
+           (totals.has_seen_known_host || own.mining + own.stopped > 0);
 }
 
 bool view_leaves_miners_idle(const struct view *view)
@@ -582,8 +581,8 @@ static void find_refused_share(struct problem_search *search, enum coin coin)
 bool view_problem_is_undecided(const struct view *view, enum problem_kind kind, enum coin coin)
 {
     if (problem_is_loan_undecided(view, kind, coin) || problem_is_template_undecided(view, kind) ||
-        problem_is_refusal_undecided(view, kind) || problem_is_activation_undecided(view, kind) ||
-        problem_is_device_undecided(view, kind))
+        problem_is_service_undecided(view, kind) || problem_is_refusal_undecided(view, kind) ||
+        problem_is_activation_undecided(view, kind) || problem_is_device_undecided(view, kind))
         return true;
     if (kind == PROBLEM_DAEMON_LATE) // a daemon that fails has not become faster
         return view->mining->books->efficiency.coins[coin].is_daemon_late;
@@ -706,6 +705,7 @@ static void find_all(struct problem_search *search)
     find_denied_solo(search);
     if (has_begun)
         find_pause(search);
+    problem_find_unserved(search);
     problem_find_unused_proxy(search);
     find_blocks_beside_work(search);
     for_each_coin(search, problem_find_late_daemon);

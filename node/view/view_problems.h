@@ -50,7 +50,8 @@ struct view_readiness {
     const char *reason; // why they get no own work of the node; NULL while they do
 };
 struct view_readiness view_readiness(const struct view *view);
-// True if miners are connected, or probably would be if the node did not turn them away.
+// True if the owner's miners are connected, or probably would be if the node did not turn them
+// away. A stranger's logins do not count.
 bool view_has_miners(const struct view *view);
 // True if there are such miners, and neither the node nor a fall-back pool has work for them.
 bool view_leaves_miners_idle(const struct view *view);

@@ -1,4 +1,4 @@
-// The problems of a node that has reached a limit on miners.
+// The problems of a node that turns miners away, or has reached a limit on them.
 #include "node/mining/upstream/feeds.h"
 #include "node/view/view_own_miners.h"
 #include "node/view/view_problems_search.h"
@@ -56,4 +56,40 @@ void problem_find_limits(struct problem_search *search)
     if (!find_refused(search))
         find_full_logins(search);
     find_full_book(search);
+}
+
+// A node that has no work for any miner reports its pause instead.
+void problem_find_unserved(struct problem_search *search)
+{
+    const struct work_plan *plan = &search->mining->work.plan;
+    size_t count = view_own_miners(search->view).unserved;
+    if (count == 0 || plan->supply[STRATUM_ONE_COIN] == SUPPLY_NONE ||
+        plan->reason == REASON_DRAINED || search->view->core->is_stopping)
+        return;
+    write_text(&search->text, count == 1
+                                  ? "A miner was sent away without work. It earns nothing here."
+                                  : "Miners were sent away without work. They earn nothing here.");
+    write_text(&search->advice,
+               "Solve the node's other problems, or add a fall-back pool that suits each miner "
+               "(upstream-url). The Workers page (\"shoal miners\") or the log has the reason.");
+    problem_add(search, (struct view_problem){.kind = PROBLEM_MINER_UNSERVED, .is_error = true});
+}
+
+bool problem_is_service_undecided(const struct view *view, enum problem_kind kind)
+{
+    const enum work_supply *supply = view->mining->work.plan.supply;
+    struct feeds_view feeds;
+    if (kind != PROBLEM_MINER_UNSERVED && kind != PROBLEM_PAUSED &&
+        kind != PROBLEM_UPSTREAM_REJECTS)
+        return false;
+    if (stratum_turned_away(view->mining->miners.stratum, view_now(view)).unserved > 0)
+        return true;
+    feeds_view(view->mining->miners.feeds, &feeds);
+    bool is_untried = supply[STRATUM_ONE_COIN] == SUPPLY_FALL_BACK && feeds.is_waiting;
+    if (kind != PROBLEM_MINER_UNSERVED)
+        return kind == PROBLEM_PAUSED && is_untried;
+    // A restart forgets the miners that were sent away.
+    bool is_new = view_now(view).mono.ms - view->core->started.mono.ms < STRATUM_UNSERVED_MS;
+    return is_untried || supply[STRATUM_ONE_COIN] == SUPPLY_NONE ||
+           (is_new && supply[STRATUM_BOTH_COINS] != SUPPLY_OWN);
 }

@@ -48,6 +48,9 @@ void problem_find_refused_logins(struct problem_search *search);
 bool problem_is_refusal_undecided(const struct view *view, enum problem_kind kind);
 // view_problems_miners.c
 void problem_find_limits(struct problem_search *search);
+void problem_find_unserved(struct problem_search *search);
+// True until miners really get work again. A fall-back pool that is only configured proves nothing.
+bool problem_is_service_undecided(const struct view *view, enum problem_kind kind);
 // view_problems_proxy.c
 void problem_find_unused_proxy(struct problem_search *search);
 void problem_find_lost_proxy(struct problem_search *search);

@@ -139,6 +139,15 @@ static void fill_peer(const struct net_connection *connection, struct stratum_pe
         peer->ip = (struct ip){.family = IP_V6, .bytes = {[15] = 1}};
 }
 
+static bool is_neighbor(const struct node_miners *miners, const struct ip *ip)
+{
+    for (size_t i = 0; i < miners->addresses.count; i++) {
+        if (ip_is_same_host(ip, &miners->addresses.items[i]))
+            return true;
+    }
+    return false;
+}
+
 // Logged as a warning if a configured limit is reached, because a large farm may need a higher one.
 // Other refusals, and those of guests, are normal on a public port.
 static void log_refused(struct node_miners *miners, const struct stratum_peer *peer,
@@ -164,6 +173,7 @@ static struct miner_socket *open_socket(struct node_miners *miners,
     struct stratum_peer peer;
     fill_peer(connection, &peer);
     peer.is_guest = is_guest;
+    peer.is_neighbor = is_neighbor(miners, &peer.ip);
     uint64_t session;
     enum stratum_refusal refusal =
         is_guest && !net_connection_demote(connection)
@@ -256,6 +266,8 @@ static bool listen_on(struct node_miners *miners, const struct config_list *addr
 
 bool miners_listen(struct node_miners *miners, struct error *error)
 {
+    free(miners->addresses.items);
+    miners->addresses = net_interfaces_addresses(miners->core->loop);
     return listen_on(miners, &miners->core->config->stratum_listen, false, error) &&
            listen_on(miners, &miners->core->config->stratum_listen_proxied, true, error);
 }
@@ -593,6 +605,7 @@ void miners_close(struct node_miners *miners)
     feeds_free(miners->feeds);
     stratum_free(miners->stratum);
     map_free(miners->sockets);
+    free(miners->addresses.items);
     net_timer_free(miners->timer);
     devices_free(miners->devices);
     tls_identity_unref(miners->certificate);

@@ -82,8 +82,11 @@ WORLD_TEST(first_miner_of_a_pool_takes_each_step_without_an_alert_or_a_notificat
     assert_contains(steps(node), "peers:Searching for other nodes");
     stay_calm(node, 2 * MINUTE);
     assert_contains(steps(node), "miner:Connect your miner");
-    rig_dial(rig_new(node, &(struct rig_options){.name = "ana.rig"}));
+    struct rig *rig = rig_new(node, &(struct rig_options){.name = "ana.rig"});
+    rig_dial(rig);
     stay_calm(node, MINUTE);
+    assert_contains(listed(node, "checklist", "state"), "miner:active");
+    rig_submit(rig, SHARE_FOREIGN);
     assert_string_equal(
         steps(node), "miner:Your miner works at your old pool install:Install Bitcoin Cash Node "
                      "sync:Let it sync peers:You are first in this pool pool:Mine in this pool ");
@@ -114,6 +117,7 @@ WORLD_TEST(node_without_work_loses_money_only_once_a_miner_comes)
     shoal_start(node);
     assert_lasts(node, "");
     assert_contains(steps(node), "miner:No work for your miner yet");
+    world_home_host(world, "rigs");
     assert_false(rig_connect(rig_new(node, &(struct rig_options){.name = "ana.rig"})));
     world_advance(world, SECOND);
     assert_string_equal(alerts(node), "paused:loss ");
@@ -158,6 +162,7 @@ WORLD_TEST(failed_full_node_is_a_loss_only_for_a_miner_without_a_fall_back_pool)
     shoal_start(idle);
     shoal_configure(scene.node, "upstream-url = %s", foreign_pool_url(old));
     scene_start(&scene);
+    rig_submit(scene.rig, SHARE_PLAIN);
     coin_daemon_stop(scene.daemon);
     world_advance(world, 2 * MINUTE);
     assert_string_equal(alerts(idle), "daemon:warning ");
@@ -174,6 +179,7 @@ WORLD_TEST(failed_spare_full_node_is_a_warning)
     shoal_configure(scene.node, "daemon = %s\ndaemon = http://daemon:1",
                     coin_daemon_url(scene.daemon));
     scene_start(&scene);
+    rig_submit(scene.rig, SHARE_PLAIN);
     world_advance(world, MINUTE);
     assert_string_equal(alerts(scene.node), "daemon:warning ");
     coin_daemon_stop(scene.daemon);
@@ -224,6 +230,7 @@ WORLD_TEST(friend_behind_a_router_waits_calmly_until_a_meeting_is_overdue)
 
 WORLD_TEST(new_node_names_the_failure_of_its_old_pool_in_one_alert)
 {
+    world_home_host(world, "rigs");
     static const struct {
         enum foreign_fault fault;
         const char *alert, *cause;
