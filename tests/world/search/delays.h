@@ -34,6 +34,10 @@
 // upstream.md, "Diverted miners"
 #define DELAY_DIVERSION (10 * MINUTE) // a device that no pool has served is refused
 
+// The longest way to the next source: a lender's daemon falls silent, its last template expires,
+// and the miners wait before they leave.
+#define DELAY_SWITCH (DELAY_DAEMON_SILENT + DELAY_LENDER_LOST + DELAY_FALL_BACK_AFTER + DELAY_LOOK)
+
 // jobs.md, "The watch"
 #define DELAY_VERDICT       (5 * MINUTE) // until a device that fails on the coinbase is named
 #define DELAY_VERDICT_LASTS HOUR

@@ -26,6 +26,15 @@ static uint32_t bits_of(const struct stage *stage, enum coin coin)
     return chain_bits(coin_daemon_chain(stage->networks[coin]));
 }
 
+// 0 if no daemon has the block.
+static int64_t height_of(const struct stage *stage, const struct hash256 *id)
+{
+    const struct block_entry *block = chain_find(coin_daemon_chain(stage->networks[COIN_OWN]), id);
+    for (size_t i = 0; i < stage->sites_count && block == NULL; i++)
+        block = chain_find(stage_chain_of(&stage->sites[i], COIN_OWN, 0), id);
+    return block != NULL ? block->height : 0;
+}
+
 // A job shows only a hash of its auxiliary block, so the node has to say whether there is one.
 static void describe(const struct stage *stage, struct json_value job, struct find *find)
 {
@@ -99,13 +108,16 @@ static void submit(struct stage *stage, struct device *device, uint32_t met_bits
 {
     if (!shoal_is_running(device->site->node))
         return;
-    struct json_value job = json_get(shoal_ask(device->site->node, "status"), "job");
+    struct json_value status = shoal_ask(device->site->node, "status");
+    struct json_value job = json_get(status, "job");
     world_advance(stage->world, 0); // a job that is under way arrives
     if (!is_hashing(stage, device))
         return;
     bool is_here = rig_job(device->rig)->bits != FOREIGN_POOL_BITS;
     struct find find = {.device = device,
                         .at_ms = stage_now(stage),
+                        .prev_height = height_of(stage, &rig_job(device->rig)->prev),
+                        .best_link = text_at(status, "tip.id"),
                         .share = rig_find_bits(device->rig, met_bits, missed_bits)};
     describe(stage, job, &find);
     size_t logged = strlen(shoal_log(device->site->node));

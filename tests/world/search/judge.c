@@ -6,9 +6,9 @@
 
 #define DOUBLINGS_MAX 4
 
-static const struct judge_rule *const rules[] = {&rule_needs,    &rule_work,    &rule_blocks,
-                                                 &rule_problems, &rule_figures, &rule_tax,
-                                                 &rule_backup,   &rule_news,    &rule_absence};
+static const struct judge_rule *const rules[] = {
+    &rule_needs,  &rule_work, &rule_blocks,  &rule_problems, &rule_figures, &rule_tax,
+    &rule_backup, &rule_news, &rule_absence, &rule_waste,    &rule_payouts, &rule_verdict};
 #define RULES_COUNT (sizeof(rules) / sizeof(rules[0]))
 
 struct judge *judge_new(const struct stage *stage, struct judge_verdict *verdict)
@@ -35,7 +35,7 @@ static unsigned supports_of(const struct judge *judge, size_t site)
     return bits << 1 | own->has_work.is_on;
 }
 
-void judge_note_event(struct judge *judge)
+static void update_sources(struct judge *judge)
 {
     unsigned supports[PLAN_SITES_MAX];
     for (size_t i = 0; i < PLAN_SITES_MAX; i++)
@@ -43,9 +43,17 @@ void judge_note_event(struct judge *judge)
     sources_update(&judge->sources, judge->stage, judge->statuses);
     for (size_t i = 0; i < PLAN_SITES_MAX; i++) {
         judge->outages[i] += (supports[i] & ~supports_of(judge, i)) != 0;
+        if (supports[i] != supports_of(judge, i))
+            judge->changed_ms = stage_now(judge->stage);
         if (!judge->sources.sites[i].runs.is_on)
             judge->statuses[i] = (struct json_value){0};
     }
+}
+
+void judge_note_event(struct judge *judge)
+{
+    judge->changed_ms = stage_now(judge->stage);
+    update_sources(judge);
 }
 
 static enum judge_job job_of(const struct judge *judge, const struct device *device)
@@ -70,7 +78,7 @@ void judge_look(struct judge *judge)
         if (judge->are_statuses_new && shoal_is_running(site->node))
             judge->statuses[site->number] = shoal_ask(site->node, "status");
     }
-    judge_note_event(judge);
+    update_sources(judge);
     for (size_t i = 0; i < stage->devices_count; i++)
         judge->jobs[i] = job_of(judge, &stage->devices[i]);
     for (size_t i = 0; i < RULES_COUNT; i++)
@@ -105,6 +113,25 @@ int64_t judge_return_ms(const struct judge *judge, const struct site *site)
 {
     unsigned outages = judge->outages[site->number];
     return site->settings.back_s * SECOND << (outages < DOUBLINGS_MAX ? outages : DOUBLINGS_MAX);
+}
+
+bool judge_is_owed_work(const struct judge *judge, const struct device *device)
+{
+    const struct site_sources *own = &judge->sources.sites[device->site->number];
+    enum judge_job job = judge->jobs[device->number];
+    const struct device_sources *fit = &judge->sources.devices[device->number];
+    bool was_unserved =
+        fit->may_not_fit.is_on &&
+        !sources_have_fall_back(&judge->sources, device,
+                                fit->may_not_fit.seen_ms - fit->may_not_fit.since_ms +
+                                    DELAY_FALL_BACK_RETRY);
+    int64_t retry_ms = DELAY_FALL_BACK_RETRY + (was_unserved ? DELAY_DIVERSION : 0);
+    bool has_source = (own->has_work.is_on && !fit->may_not_fit.is_on) ||
+                      sources_have_fall_back(&judge->sources, device, retry_ms);
+    bool is_lost =
+        job == JOB_NONE || (job == JOB_WASTED && !own->coins[COIN_OWN].is_deceived.is_on);
+    // rule_needs.c limits the time that a device loses by a long coinbase.
+    return has_source && is_lost && !fit->overflows.is_on && !stage_is_off(judge->stage, device);
 }
 
 const struct chain_params *judge_chain(const struct judge *judge, enum coin coin)

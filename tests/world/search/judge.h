@@ -28,6 +28,7 @@ struct judge {
     enum judge_job jobs[STAGE_DEVICES_MAX];
     // How often the site may have lost its own work.
     unsigned outages[PLAN_SITES_MAX];
+    int64_t changed_ms; // of the last event, or change of any site's sources
     struct judge_verdict *verdict;
     uint64_t looks;
     void *memories[]; // of the rules
@@ -39,7 +40,7 @@ struct judge_rule {
 };
 
 extern const struct judge_rule rule_needs, rule_work, rule_blocks, rule_problems, rule_figures,
-    rule_tax, rule_backup, rule_news, rule_absence;
+    rule_tax, rule_backup, rule_news, rule_absence, rule_waste, rule_payouts, rule_verdict;
 
 // The judge lasts as long as the world.
 struct judge *judge_new(const struct stage *stage, struct judge_verdict *verdict);
@@ -58,6 +59,8 @@ __attribute__((format(printf, 3, 4))) void judge_fail(struct judge *judge, const
 const char *judge_banner(const struct judge *judge, const struct site *site, const char *member);
 // The longest time for which the site's devices may stay at a fall-back pool when own work is back.
 int64_t judge_return_ms(const struct judge *judge, const struct site *site);
+// True if the device earns nothing now, although an allowed source has work for it.
+bool judge_is_owed_work(const struct judge *judge, const struct device *device);
 const struct chain_params *judge_chain(const struct judge *judge, enum coin coin);
 const char *judge_address(const struct device *device, enum coin coin);
 // All that a block may pay: the devices by their numbers, and then the newcomers.

@@ -5,9 +5,6 @@
 #include "tests/world/search/delays.h"
 #include "tests/world/search/judge.h"
 
-// The longest way to the next source: a lender's daemon falls silent, its last template expires,
-// and the miners wait before they leave.
-#define SWITCH_MS (DELAY_DAEMON_SILENT + DELAY_LENDER_LOST + DELAY_FALL_BACK_AFTER + DELAY_LOOK)
 // The part of its work that a device may repeat; of an hour, in the first one.
 #define REPEATED_MAX 0.001
 
@@ -20,7 +17,7 @@ struct work_memory {
 static bool is_overdue(int64_t *debt_ms, bool is_owed, int64_t step_ms)
 {
     *debt_ms += is_owed ? step_ms : *debt_ms > 0 ? -step_ms : 0;
-    return *debt_ms > SWITCH_MS;
+    return *debt_ms > DELAY_SWITCH;
 }
 
 static void check_job(struct judge *judge, const struct device *device, int64_t *debt_ms)
@@ -29,17 +26,7 @@ static void check_job(struct judge *judge, const struct device *device, int64_t 
     enum judge_job job = judge->jobs[device->number];
     const struct device_sources *fit = &judge->sources.devices[device->number];
     bool has_own = own->has_work.is_on && !fit->may_not_fit.is_on;
-    bool was_unserved =
-        fit->may_not_fit.is_on &&
-        !sources_have_fall_back(&judge->sources, device,
-                                fit->may_not_fit.seen_ms - fit->may_not_fit.since_ms +
-                                    DELAY_FALL_BACK_RETRY);
-    int64_t retry_ms = DELAY_FALL_BACK_RETRY + (was_unserved ? DELAY_DIVERSION : 0);
-    bool has_source = has_own || sources_have_fall_back(&judge->sources, device, retry_ms);
-    bool is_lost =
-        job == JOB_NONE || (job == JOB_WASTED && !own->coins[COIN_OWN].is_deceived.is_on);
-    // rule_needs.c limits the time that a device loses by a long coinbase.
-    if (is_overdue(debt_ms, has_source && is_lost && !fit->overflows.is_on, STAGE_STEP_MS))
+    if (is_overdue(debt_ms, judge_is_owed_work(judge, device), STAGE_STEP_MS))
         judge_fail(
             judge, job == JOB_NONE ? "no job" : "wasted job",
             "device %s earns nothing, although %s has work. Its error: \"%s\". The banner: \"%s\"",
@@ -76,7 +63,7 @@ static void check_return(struct judge *judge, const struct device *device,
                   (split > 0 || !is_alone) &&
                   !judge->sources.devices[device->number].may_not_fit.is_on,
               stage_now(judge->stage));
-    if (spell_has_lasted(is_kept_away, judge_return_ms(judge, site) + SWITCH_MS +
+    if (spell_has_lasted(is_kept_away, judge_return_ms(judge, site) + DELAY_SWITCH +
                                            (split > 0 ? DELAY_SPLIT_TURN : 0)))
         judge_fail(judge, "no return",
                    "device %s stays at a fall-back pool, although the node can have work. The "

@@ -229,6 +229,7 @@ static void update_loan(struct sources *sources, const struct stage *stage, cons
     has_good &= !own->disagrees.is_on;
     bool loan_deceives = is_misled || (trusts_bad && !trusts_good) || (has_bad && !has_good);
     spell_set(&own->has_loan, has_good, now);
+    spell_set(&own->has_fees, own->is_current.is_on || trusts_good, now);
     spell_set(&own->is_deceived, daemon_deceives(own) || (!own->is_current.is_on && loan_deceives),
               now);
     spell_set(&own->is_good,

@@ -32,6 +32,7 @@ struct coin_sources {
     struct lender_bar bars[PLAN_SITES_MAX];
     struct spell has_loan; // a good one, or a peer that takes empty blocks
     struct spell is_good;  // daemon or loan, after the time that the node has to find it
+    struct spell has_fees; // a current daemon, or a good loan of a trusted lender
     struct spell is_deceived;
 };
 

@@ -83,6 +83,8 @@ struct find {
     bool is_on_tip[COINS_COUNT];
     bool lacks_daemon[COINS_COUNT]; // its site had none that worked
     bool has_other_rules;           // its site's daemon had another activation
+    int64_t prev_height;            // of the block below its job
+    const char *best_link;          // of its node before the find
     int64_t aux_height;             // of its job; 0: none
     bool is_for_pool;               // the plan's pool, and not solo
 };

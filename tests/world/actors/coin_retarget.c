@@ -1,0 +1,38 @@
+#include "tests/world/actors/coin_retarget.h"
+
+#include <stdlib.h>
+#include "node/base/memory.h"
+#include "sharechain/headers/header_chain.h"
+#include "tests/world/io/internal.h"
+
+void coin_retarget_set(struct world *world, uint32_t bits)
+{
+    world->retarget_bits = bits;
+}
+
+static const struct pool *add_retarget(struct world *world, const struct pool *pool)
+{
+    if (world == NULL || world->retarget_bits == 0)
+        return pool;
+    struct chain_params *chain = memory_copy(pool->chain, sizeof(*chain));
+    struct pool *copy = memory_copy(pool, sizeof(*copy));
+    world_at_end(world, free, chain);
+    world_at_end(world, free, copy);
+    chain->bits_rule = BITS_RETARGET;
+    chain->bits_limit = world->retarget_bits;
+    chain->spacing = 1; // so each period was far too slow
+    copy->chain = chain;
+    return copy;
+}
+
+// The linker sets these names. NOLINTBEGIN(bugprone-reserved-identifier)
+struct header_chain *__real_header_chain_new(const struct env *env, const struct pool *pool,
+                                             const struct header_chain_events *events);
+struct header_chain *__wrap_header_chain_new(const struct env *env, const struct pool *pool,
+                                             const struct header_chain_events *events);
+struct header_chain *__wrap_header_chain_new(const struct env *env, const struct pool *pool,
+                                             const struct header_chain_events *events)
+{
+    return __real_header_chain_new(env, add_retarget(the_world, pool), events);
+}
+// NOLINTEND(bugprone-reserved-identifier)
