@@ -31,6 +31,8 @@ struct chain {
     uint64_t size;
     int64_t parked_height; // of the highest block that was parked
     bool rejects_next;
+    int64_t retarget_height; // 0: none
+    uint32_t retarget_bits;
 };
 
 // The block being checked and how.
@@ -244,7 +246,7 @@ static enum block_verdict check_header(const struct chain *chain, const struct b
                                        const struct block_check *attempt)
 {
     const struct header *header = &block->header;
-    if (header->bits != chain->options.bits)
+    if (header->bits != chain_child_bits(chain, parent))
         return VERDICT_BITS;
     if (header->time <= chain_median_time(parent))
         return VERDICT_TIME_TOO_OLD;
@@ -513,9 +515,21 @@ void chain_set_bits(struct chain *chain, uint32_t bits)
     chain->options.bits = bits;
 }
 
+void chain_set_retarget(struct chain *chain, int64_t height, uint32_t bits)
+{
+    chain->retarget_height = height;
+    chain->retarget_bits = bits;
+}
+
+uint32_t chain_child_bits(const struct chain *chain, const struct block_entry *parent)
+{
+    bool is_after = chain->retarget_height > 0 && parent->height + 1 >= chain->retarget_height;
+    return is_after ? chain->retarget_bits : chain->options.bits;
+}
+
 uint32_t chain_bits(const struct chain *chain)
 {
-    return chain->options.bits;
+    return chain_child_bits(chain, tip(chain));
 }
 
 const struct coins *chain_coins(const struct chain *chain)

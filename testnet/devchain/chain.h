@@ -87,6 +87,10 @@ uint64_t chain_reward(const struct chain *chain, const struct block_entry *paren
 enum bip54_state chain_bip54(const struct chain *chain);
 // Requires these bits of all further blocks, as another rule for the target would.
 void chain_set_bits(struct chain *chain, uint32_t bits);
+// The same from this height on, in each branch. A block still counts with the work of genesis.
+void chain_set_retarget(struct chain *chain, int64_t height, uint32_t bits);
+// The bits of a child of this block, and of the tip.
+uint32_t chain_child_bits(const struct chain *chain, const struct block_entry *parent);
 uint32_t chain_bits(const struct chain *chain);
 const struct coins *chain_coins(const struct chain *chain);
 const struct block_entry *chain_tip(const struct chain *chain);

@@ -101,7 +101,7 @@ static void begin(const struct chain *chain, const struct block_entry *parent, s
                                   .kind = chain_kind(chain),
                                   .has_bip54 = chain_bip54(chain) == BIP54_ACTIVE,
                                   .version = chain_is_aux(chain) ? VERSION_AUX : VERSION,
-                                  .bits = chain_bits(chain),
+                                  .bits = chain_child_bits(chain, parent),
                                   .min_time = (uint32_t)min_time,
                                   .time = (uint32_t)time,
                                   .coinbase_value = chain_reward(chain, parent)};
