@@ -15,6 +15,7 @@ target_link_options(world INTERFACE -Wl,--wrap=store_lmdb_open
   -Wl,--wrap=swarm_new -Wl,--wrap=swarm_lend -Wl,--wrap=swarm_hand_over
   -Wl,--wrap=store_reread -Wl,--wrap=sharechain_load_newer
   -Wl,--wrap=pow_algorithm -Wl,--wrap=pow_memory_new
+  -Wl,--wrap=header_chain_new -Wl,--wrap=chain_retarget_bits
   -Wl,--wrap=sha256d_80 -Wl,--wrap=pow_hash -Wl,--wrap=pow_hash_many
   -Wl,--wrap=miner_kind_find -Wl,--wrap=miner_kind_find_extended)
 add_executable(world_test main.c ${scene_sources})
@@ -66,7 +67,7 @@ set_source_files_properties(scenes/pool_change_test.c actors/machine_room.c
   PROPERTIES COMPILE_DEFINITIONS SHOAL_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
 
 # The kept seeds, each with the fault that it finds. `tests/run --all` runs 1 to 1000.
-set(by_seed 20000000000000000) # the cut of rendezvous
+set(by_seed 1e0000000000000000) # the cuts of rendezvous, delay, clock and retarget
 set(seeds
   5   # A failed dogecoind keeps miners from a working fall-back pool.
   30  # Miners stay on the tip of a daemon that gets no blocks.
@@ -81,7 +82,7 @@ set(seeds_with_move
   117 # A backup on a full disk lacks the newest shares.
 )
 foreach(seed IN LISTS seeds seeds_with_move)
-  set(cuts 2e000000000000000) # also the three events of a move
+  set(cuts 1ee000000000000000) # also the three events of a move
   if(seed IN_LIST seeds_with_move)
     set(cuts ${by_seed})
   endif()
@@ -95,7 +96,7 @@ set(short_seeds
   57351 # A device finds a Dogecoin block on its last job, which the status no longer shows.
   57374 # An address seems slower than its only worker, which once left without a share.
 )
-set(short_cuts 2a03ffbec00024620 2005ebb5c64000008)
+set(short_cuts 1ea03ffbec00024620 1e005ebb5c64000008)
 foreach(seed cuts IN ZIP_LISTS short_seeds short_cuts)
   add_test(NAME world_search_${seed} COMMAND world_search --seed ${seed} --cuts ${cuts})
   shoal_label_test(world_search_${seed} world_search)

@@ -422,6 +422,16 @@ void coin_daemon_set_bits(struct coin_daemon *daemon, uint32_t bits)
     chain_set_bits(daemon->core->chain, bits);
 }
 
+void coin_daemon_set_retarget(struct coin_daemon *daemon, int64_t height, uint32_t bits)
+{
+    chain_set_retarget(daemon->core->chain, height, bits);
+}
+
+void coin_daemon_set_clock(struct coin_daemon *daemon, int64_t ahead_ms)
+{
+    host_set_clock(daemon->host, ahead_ms);
+}
+
 int64_t coin_daemon_last_slow(const struct coin_daemon *daemon)
 {
     const struct block_entry *last_slow = chain_tip(daemon->core->chain)->last_slow;

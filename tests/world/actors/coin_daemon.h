@@ -73,6 +73,10 @@ struct coin_daemon *coin_daemon_new_built_in(struct world *world, const char *na
 void coin_daemon_set_activation(struct coin_daemon *daemon, uint32_t time);
 // Its further blocks have these bits, until the next coin_daemon_set_activation drops them.
 void coin_daemon_set_bits(struct coin_daemon *daemon, uint32_t bits);
+// The same from this height on, in each branch. Nodes need coin_retarget.h to agree.
+void coin_daemon_set_retarget(struct coin_daemon *daemon, int64_t height, uint32_t bits);
+// From now on, its clock is ahead of the true time by this much.
+void coin_daemon_set_clock(struct coin_daemon *daemon, int64_t ahead_ms);
 // U: the height of the last slow block of its best chain; 0 before the activation.
 int64_t coin_daemon_last_slow(const struct coin_daemon *daemon);
 // The member "version" of its getnetworkinfo.

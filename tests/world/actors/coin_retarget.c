@@ -19,8 +19,6 @@ static const struct pool *add_retarget(struct world *world, const struct pool *p
     world_at_end(world, free, chain);
     world_at_end(world, free, copy);
     chain->bits_rule = BITS_RETARGET;
-    chain->bits_limit = world->retarget_bits;
-    chain->spacing = 1; // so each period was far too slow
     copy->chain = chain;
     return copy;
 }
@@ -34,5 +32,15 @@ struct header_chain *__wrap_header_chain_new(const struct env *env, const struct
                                              const struct header_chain_events *events)
 {
     return __real_header_chain_new(env, add_retarget(the_world, pool), events);
+}
+
+// The real formula overflows with targets that are as easy as those of a world.
+uint32_t __real_chain_retarget_bits(const struct chain_params *params, uint32_t bits, int64_t first_time, int64_t last_time);
+uint32_t __wrap_chain_retarget_bits(const struct chain_params *params, uint32_t bits, int64_t first_time, int64_t last_time);
+uint32_t __wrap_chain_retarget_bits(const struct chain_params *params, uint32_t bits, int64_t first_time, int64_t last_time)
+{
+    if (the_world != NULL && the_world->retarget_bits != 0)
+        return the_world->retarget_bits;
+    return __real_chain_retarget_bits(params, bits, first_time, last_time);
 }
 // NOLINTEND(bugprone-reserved-identifier)

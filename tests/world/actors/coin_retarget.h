@@ -1,6 +1,5 @@
 // Gives a devchain a retarget. Its bits are otherwise constant, and the main chains need real work.
-// The linker hands each node's header chain the rule of Bitcoin, with a limit that the first
-// retarget always reaches. For the rest of the node, the coin stays a test chain.
+// The linker hands each node's header chain the rule of Bitcoin, with a given result. For the rest of the node, the coin stays a test chain.
 #ifndef SHOAL_TESTS_WORLD_ACTORS_COIN_RETARGET_H
 #define SHOAL_TESTS_WORLD_ACTORS_COIN_RETARGET_H
 
@@ -8,8 +7,7 @@
 
 #define COIN_RETARGET_HEIGHT 2016
 
-// Before the first node: headers from that height on need these bits, which may be up to four times
-// easier than before. Each daemon needs coin_daemon_set_retarget, too.
+// Before the first node: headers from that height on need these bits. Each daemon needs coin_daemon_set_retarget, too.
 void coin_retarget_set(struct world *world, uint32_t bits);
 
 #endif

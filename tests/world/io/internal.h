@@ -102,6 +102,7 @@ struct world {
     uint64_t host_states[WORLD_HOSTS_MAX];
     bool is_reseeded;
     bool is_scaled;            // see scale.h
+    uint32_t retarget_bits;    // see actors/coin_retarget.h; 0: none
     uint64_t last_start;       // number of the latest start of a timer
     unsigned turns_at_once;    // since the time last moved
     struct net_loop *turning;  // whose turn it is

@@ -16,6 +16,9 @@
 #define DELAY_DAEMON_STILL  (10 * MINUTE) // without a new tip, until the node asks its peers
 #define DELAY_HEADERS_POLL  MINUTE
 #define DELAY_AUX_BEHIND    (20 * MINUTE) // without a new tip
+// efficiency.md, "The alert": a tenth of the period, with ten-minute blocks and with faster ones
+#define DELAY_WASTE_SLOW (36 * MINUTE)
+#define DELAY_WASTE_FAST (12 * MINUTE)
 
 // borrowing.md, "Sources"; for the return, p2p.md, "More peers"
 #define DELAY_LENDER_RETURN MINUTE
@@ -44,6 +47,9 @@
 #define DELAY_CONTROL       (30 * SECOND) // a solo job for a device that has sent no share
 // miners.md, "When the coinbase is too long"
 #define DELAY_DEVICE_PROBLEM (15 * MINUTE) // after the last refusal
+
+// p2p.md, "Clocks": a clock that is off by less costs nothing, and is not reported
+#define DELAY_CLOCK (30 * SECOND)
 
 // joining.md, "While you are alone"
 #define DELAY_ALONE   (2 * MINUTE)

@@ -255,6 +255,25 @@ static void stall_daemon(struct stage *stage, struct site *site, const struct pl
     coin_daemon_isolate(site->daemons[event->part], lasts(stage, event));
 }
 
+static void delay_daemon(struct stage *stage, struct site *site, const struct plan_event *event)
+{
+    static const int64_t delays_ms[] = {22 * SECOND, 122 * SECOND, 302 * SECOND}; // between looks
+    coin_daemon_set_delay(site->daemons[event->part],
+                          lasts(stage, event) ? delays_ms[event->way] : 0);
+}
+
+static void set_clock(struct stage *stage, struct site *site, const struct plan_event *event)
+{
+    static const int64_t offsets_ms[] = {
+        [CLOCK_BARELY_AHEAD] = 25 * SECOND, [CLOCK_BARELY_BEHIND] = -25 * SECOND,
+        [CLOCK_AHEAD] = 5 * MINUTE,         [CLOCK_BEHIND] = -5 * MINUTE,
+        [CLOCK_FAR_AHEAD] = 20 * MINUTE,    [CLOCK_FAR_AHEAD_WITH_DAEMON] = 20 * MINUTE};
+    site->clock_ahead_ms = lasts(stage, event) ? offsets_ms[event->way] : 0;
+    host_set_clock(shoal_host(site->node), site->clock_ahead_ms);
+    if (event->way == CLOCK_FAR_AHEAD_WITH_DAEMON)
+        coin_daemon_set_clock(site->daemons[COIN_OWN], site->clock_ahead_ms);
+}
+
 static void send_headers(struct stage *stage, struct site *site, const struct plan_event *event)
 {
     if (event->way == STALL_GETS_HEADERS)
@@ -516,6 +535,19 @@ static const struct event_type types[PLAN_EVENT_KINDS] = {
                        .begin = switch_off,
                        .ways = {"is switched off"}},
     [NODE_CHANGES_ADDRESS] = {.begin = change_address, .ways = {"gets a new address"}},
+    [DAEMON_IS_LATE] = {.part = PART_COIN,
+                        .lasts_max_ms = 100 * MINUTE,
+                        .begin = delay_daemon,
+                        .end = delay_daemon,
+                        .ways = {"gets each block 22 s late", "gets each block 2 minutes late",
+                                 "gets each block 5 minutes late"}},
+    [CLOCK_IS_WRONG] = {.lasts_max_ms = 50 * MINUTE,
+                        .begin = set_clock,
+                        .end = set_clock,
+                        .ways = {"has a clock 25 s ahead", "has a clock 25 s behind",
+                                 "has a clock 5 minutes ahead", "has a clock 5 minutes behind",
+                                 "has a clock 20 minutes ahead",
+                                 "and its coin daemon have a clock 20 minutes ahead"}},
 };
 
 const struct event_type *event_type(enum plan_event_kind kind)

@@ -13,6 +13,14 @@ enum event_part { PART_NONE, PART_COIN, PART_DEVICE, PART_FALL_BACK };
 enum { CHEAT_SPOILS, CHEAT_WITHHOLDS, CHEAT_FORKS };
 enum { STALL_GETS_NOTHING, STALL_GETS_HEADERS };
 enum { DISAGREES_LATER, DISAGREES_EARLIER };
+enum {
+    CLOCK_BARELY_AHEAD,
+    CLOCK_BARELY_BEHIND,
+    CLOCK_AHEAD,
+    CLOCK_BEHIND,
+    CLOCK_FAR_AHEAD,
+    CLOCK_FAR_AHEAD_WITH_DAEMON
+};
 enum { FALL_BACK_STOPS, FALL_BACK_HANGS, FALL_BACK_REFUSES, FALL_BACK_HAS_NO_JOB };
 
 typedef void event_action(struct stage *stage, struct site *site, const struct plan_event *event);

@@ -40,14 +40,19 @@ static void describe(const struct stage *stage, struct json_value job, struct fi
 {
     const struct device *device = find->device;
     (void)json_to_i64(value_at(job, "aux.height"), &find->aux_height);
+    find->is_job_listed = json_is_present(job);
     find->has_other_rules =
         stage_find_event(stage, DAEMON_DISAGREES, device->site->number, COIN_OWN) != NULL;
     for (enum coin coin = 0; coin < stage->coins; coin++) {
         struct u256 target;
-        assert_true(target_expand(bits_of(stage, coin), &target));
+        uint32_t bits = coin == COIN_OWN && stage->plan->retarget_block > 0
+                            ? rig_job(device->rig)->bits
+                            : bits_of(stage, coin);
+        assert_true(target_expand(bits, &target));
         find->lacks_daemon[coin] =
             !device->site->settings.has_daemon[coin] || find->has_other_rules ||
             stage_find_event(stage, DAEMON_STALLS, device->site->number, coin) != NULL ||
+            stage_find_event(stage, DAEMON_IS_LATE, device->site->number, coin) != NULL ||
             stage_find_event(stage, DAEMON_FAILS, device->site->number, coin) != NULL;
         find->is_block[coin] = (coin == COIN_OWN || find->aux_height > 0) &&
                                target_is_met(&find->share.hit.hash, &target);

@@ -66,6 +66,21 @@ static enum judge_job job_of(const struct judge *judge, const struct device *dev
                                                                           : JOB_WASTED;
 }
 
+static void add_waste(struct judge *judge, const struct site *site)
+{
+    const struct stage *stage = judge->stage;
+    bool is_wasted = false;
+    for (size_t i = 0; i < stage->devices_count; i++)
+        is_wasted |= stage->devices[i].site == site &&
+                     (judge->jobs[i] == JOB_WASTED || judge->sources.devices[i].overflows.is_on);
+    judge->wasted_ms[site->number][COIN_OWN] += is_wasted ? STAGE_STEP_MS : 0;
+    int64_t height;
+    if (judge->are_statuses_new &&
+        json_to_i64(value_at(judge->statuses[site->number], "job.aux.height"), &height) &&
+        height != coin_daemon_height(stage->networks[COIN_AUX]) + 1)
+        judge->wasted_ms[site->number][COIN_AUX] += DELAY_LOOK;
+}
+
 void judge_look(struct judge *judge)
 {
     const struct stage *stage = judge->stage;
@@ -81,6 +96,8 @@ void judge_look(struct judge *judge)
     update_sources(judge);
     for (size_t i = 0; i < stage->devices_count; i++)
         judge->jobs[i] = job_of(judge, &stage->devices[i]);
+    for (size_t i = 0; i < stage->sites_count; i++)
+        add_waste(judge, &stage->sites[i]);
     for (size_t i = 0; i < RULES_COUNT; i++)
         rules[i]->look(judge, judge->memories[i]);
 }

@@ -28,6 +28,8 @@ struct judge {
     enum judge_job jobs[STAGE_DEVICES_MAX];
     // How often the site may have lost its own work.
     unsigned outages[PLAN_SITES_MAX];
+    // How long any device of the site has hashed in vain, with or without a fault of the node.
+    int64_t wasted_ms[PLAN_SITES_MAX][COINS_COUNT];
     int64_t changed_ms; // of the last event, or change of any site's sources
     struct judge_verdict *verdict;
     uint64_t looks;

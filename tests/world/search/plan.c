@@ -6,9 +6,11 @@
 #include "tests/world/search/events.h"
 
 #define EVENTS_MIN 10
-#define EVENTS_MAX (PLAN_EVENTS_MAX - PLAN_MOVE_EVENTS - 1)
+#define EVENTS_MAX PLAN_SLOT_MOVE
 #define STARTS_MS  (30 * MINUTE) // all events begin within this time
 #define PAYOUT_MS  (15 * MINUTE) // six blocks, until a new miner is in the coinbase
+
+#define RETARGET_BLOCKS_MAX 20 // a short story has about as many
 
 static unsigned below(struct seeded *rng, int64_t bound)
 {
@@ -302,12 +304,35 @@ static void draw_habits(struct seeded *rng, struct plan_device *device)
 // Only these nodes change their address, because a seed has to keep its own.
 static void draw_rendezvous(struct seeded *rng, struct plan *plan, unsigned sites)
 {
-    struct plan_event *event = &plan->events[PLAN_EVENTS_MAX - 1];
+    struct plan_event *event = &plan->events[PLAN_SLOT_ADDRESS];
     plan->has_rendezvous = true;
     event->kind = NODE_CHANGES_ADDRESS;
     event->is_present = chance(rng, 70);
     event->site = below(rng, sites);
     event->at_ms = draw_start(rng, plan, EVENTS_MIN);
+}
+
+// These conditions cost only a part of the work, so they last long enough for that to add up.
+static struct plan_event draw_condition(struct seeded *rng, const struct plan *plan,
+                                        enum plan_event_kind kind, unsigned sites)
+{
+    struct plan_event event = {.is_present = chance(rng, 25), .kind = kind};
+    int64_t half_ms = event_type(kind)->lasts_max_ms / 2;
+    event.way = below(rng, event_ways(kind));
+    event.site = below(rng, sites);
+    event.part = chance(rng, 50) ? draw_part(rng, plan, event_type(kind)->part) : 0;
+    event.at_ms = draw_start(rng, plan, EVENTS_MIN);
+    event.lasts_ms = half_ms + below(rng, half_ms);
+    return event;
+}
+
+// The bits of a regtest are part of its pool's rules.
+static void draw_retarget(struct seeded *rng, struct plan *plan)
+{
+    if (plan->pool == PLAN_PUBLIC || plan->coin == PLAN_CASH || !chance(rng, 50))
+        return;
+    plan->retarget_block = 2 + below(rng, RETARGET_BLOCKS_MAX - 1);
+    plan->is_retarget_easier = chance(rng, 50);
 }
 
 struct plan plan_draw(struct plan_origin origin)
@@ -346,6 +371,9 @@ struct plan plan_draw(struct plan_origin origin)
         plan.terms[i].resends = below(&rng, 3);
     if (chance(&rng, 30))
         draw_rendezvous(&rng, &plan, sites);
+    plan.events[PLAN_SLOT_DELAY] = draw_condition(&rng, &plan, DAEMON_IS_LATE, sites);
+    plan.events[PLAN_SLOT_CLOCK] = draw_condition(&rng, &plan, CLOCK_IS_WRONG, sites);
+    draw_retarget(&rng, &plan);
     return plan;
 }
 

@@ -12,7 +12,15 @@
 #define PLAN_DEVICES_MAX 2 // of a site
 #define PLAN_FALL_BACKS  2
 #define PLAN_MOVE_EVENTS 3
-#define PLAN_EVENTS_MAX  (28 + PLAN_MOVE_EVENTS + 1)
+
+// The events that have a draw of their own come last in a plan.
+enum plan_slot {
+    PLAN_SLOT_MOVE = 28,
+    PLAN_SLOT_ADDRESS = PLAN_SLOT_MOVE + PLAN_MOVE_EVENTS,
+    PLAN_SLOT_DELAY,
+    PLAN_SLOT_CLOCK,
+    PLAN_EVENTS_MAX
+};
 
 enum plan_coin { PLAN_BITCOIN, PLAN_LITECOIN, PLAN_CASH };
 // A club has a pool file, a private pool also a secret, and a public pool is built in.
@@ -94,6 +102,8 @@ enum plan_event_kind {
     DEVICE_IS_TRIED,
     DEVICE_IS_OFF,
     NODE_CHANGES_ADDRESS,
+    DAEMON_IS_LATE,
+    CLOCK_IS_WRONG,
     PLAN_EVENT_KINDS
 };
 
@@ -116,10 +126,12 @@ struct plan {
     enum plan_activation activation;
     int64_t activation_ms; // the world's time at CASH_ACTIVATION_TIME
     bool has_real_devices;
-    bool has_rendezvous; // the nodes have no seed, and meet in the world's DHT
+    bool has_rendezvous;     // the nodes have no seed, and meet in the world's DHT
+    unsigned retarget_block; // the first one of the story with other bits; 0: none
+    bool is_retarget_easier;
     struct plan_terms terms[PLAN_FALL_BACKS];
     struct plan_site sites[PLAN_SITES_MAX];
-    struct plan_event events[PLAN_EVENTS_MAX]; // those of a move and a new address come last
+    struct plan_event events[PLAN_EVENTS_MAX];
 };
 
 struct plan plan_draw(struct plan_origin origin);

@@ -7,6 +7,7 @@
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
+#include "node/coin/address.h"
 #include "tests/world/search/judge.h"
 
 #define MINERS_MAX   (STAGE_DEVICES_MAX + STAGE_NEWCOMERS_MAX)
@@ -18,6 +19,7 @@ struct judged_link {
     const char *id;
     const struct judged_link *anchor; // NULL: link 0
     int64_t tip_height;
+    bool is_aux_known; // the auxiliary credits of this link and its ancestors are
     int64_t credits[COINS_COUNT][MINERS_MAX];
 };
 
@@ -79,23 +81,37 @@ static bool is_detached(const struct payout_check *check, const struct judged_li
            level_of(check, prev_height) >= level_of(check, anchor->tip_height) + EPOCH_LEVELS;
 }
 
+// Only a job with an auxiliary block names the miner's address on that chain.
+static bool earns(const struct find *find, enum coin coin)
+{
+    return coin == COIN_OWN || (find != NULL && find->aux_height > 0);
+}
+
+// A kill can cut off the answer to a share, and the status may not show a device's last job.
+static bool is_aux_known(const struct find *find)
+{
+    return find != NULL && find->is_job_listed;
+}
+
 static void add_credits(const struct payout_check *check, struct json_value listed,
                         struct judged_link *link)
 {
     const struct stage *stage = check->judge->stage;
     size_t finder = miner_of(check->judge, listed);
+    const struct find *own = find_share(stage, listed);
+    link->is_aux_known = is_aux_known(own) && (link->anchor == NULL || link->anchor->is_aux_known);
     for (enum coin coin = 0; coin < stage->coins; coin++) {
-        if (!is_detached(check, link->anchor, link->tip_height))
+        if (earns(own, coin) && !is_detached(check, link->anchor, link->tip_height))
             link->credits[coin][finder] = strtoll(text_at(listed, "weight"), NULL, 10);
         for (struct json_value grain = json_first(json_get(listed, "included")); json_exists(grain);
              grain = json_next(grain)) {
             const struct find *find = find_share(stage, grain);
             int64_t weight = strtoll(text_at(grain, "weight"), NULL, 10);
             int64_t fee = weight * stage->pool.inclusion_fee_bp / 10000;
-            if (coin == COIN_AUX && find != NULL &&
-                find->prev_height + EPOCH_LEVELS <= link->tip_height)
+            link->is_aux_known &= is_aux_known(find);
+            if (!earns(find, coin) || (coin == COIN_AUX && find->prev_height + EPOCH_LEVELS <= link->tip_height))
                 continue;
-            link->credits[coin][finder] += fee;
+            link->credits[coin][finder] += earns(own, coin) ? fee : 0;
             link->credits[coin][miner_of(check->judge, grain)] += weight - fee;
         }
     }
@@ -165,6 +181,19 @@ static int64_t paid_to(const struct payout_check *check, size_t miner)
                                judge_miner(check->judge, miner, check->coin).address);
 }
 
+// The heavier miner comes first, and of two equal ones that with the lower script.
+static bool comes_before(const struct payout_check *check, const int64_t *weights, size_t a, size_t b)
+{
+    if (weights[a] != weights[b] || weights[a] == 0)
+        return weights[a] > weights[b];
+    struct script scripts[2];
+    for (size_t i = 0; i < 2; i++) {
+        const char *address = judge_miner(check->judge, i == 0 ? a : b, check->coin).address;
+        assert_int_equal(address_decode(judge_chain(check->judge, check->coin), address, strlen(address), &scripts[i]), ADDRESS_OK);
+    }
+    return memcmp(scripts[0].bytes, scripts[1].bytes, scripts[0].size) < 0;
+}
+
 static struct owed_parts split(const struct payout_check *check, const int64_t weights[MINERS_MAX],
                                int64_t sum)
 {
@@ -177,7 +206,7 @@ static struct owed_parts split(const struct payout_check *check, const int64_t w
     for (;; places--) {
         size_t next = MINERS_MAX;
         for (size_t i = 0; i < MINERS_MAX; i++) {
-            if (owed.exact[i] == 0 && (next == MINERS_MAX || weights[i] > weights[next]))
+            if (owed.exact[i] == 0 && (next == MINERS_MAX || comes_before(check, weights, i, next)))
                 next = i;
         }
         int64_t affordable = (int64_t)((u128)rest * subsidy / ((u128)sum * least));
@@ -212,6 +241,8 @@ static int64_t sum_outputs(const struct tx_view *tx)
 
 static void check_outputs(const struct payout_check *check, const struct judged_link *anchor)
 {
+    if (check->coin == COIN_AUX && anchor != NULL && !anchor->is_aux_known)
+        return;
     int64_t weights[MINERS_MAX] = {0};
     int64_t sum = add_window(check, anchor, weights);
     if (sum == 0)

@@ -2,6 +2,7 @@
 // each problem that the owner sees has a cause, so a healthy node raises none. Only a node that has
 // never mined in its pool may show a step of its checklist instead. Red means a loss, and the
 // reverse.
+#include <stdlib.h>
 #include <string.h>
 #include "tests/world/client.h"
 #include "tests/world/search/delays.h"
@@ -29,6 +30,10 @@ enum cause {
     CAUSE_DISK,
     CAUSE_DRAIN,
     CAUSE_NO_LENDING,
+    CAUSE_WASTE,    // devices have hashed in vain for a good part of the time that an alert needs
+    CAUSE_LATENESS, // the daemon has been astray for all of that time
+    CAUSE_UNSERVED, // a device has been without work
+    CAUSE_CLOCK,
     CAUSES_COUNT
 };
 
@@ -63,6 +68,11 @@ static const struct {
     {"solo", CAUSE_PEER, false},
     {"disk", CAUSE_DISK, false},
     {"drained", CAUSE_DRAIN, false},
+    {"work_wasted", CAUSE_WASTE, true},
+    {"daemon_late", CAUSE_LATENESS, true},
+    {"miner_unserved", CAUSE_UNSERVED, false},
+    {"clock", CAUSE_CLOCK, false},
+    {"old_tips", CAUSE_CLOCK, false},
 };
 #define KINDS_COUNT (sizeof(kinds) / sizeof(kinds[0]))
 
@@ -78,7 +88,10 @@ struct site_problems {
     bool is_notified[TROUBLES_COUNT]; // since the trouble was last over
     struct spell is_untold[TROUBLES_COUNT];
     bool has_open_device_message; // it stays valid while a restarted node tests the device again
+    bool has_late_message;        // it may come before the judge is sure that the node must know
     unsigned uncredited;
+    int64_t astray_ms[COINS_COUNT];
+    struct spell has_idle_device;
     bool has_joined; // the judge has seen it serve jobs of the pool
     struct spell lacks_red, has_false_red;
 };
@@ -110,11 +123,34 @@ static bool may_be_listed_unfit(const struct judge *judge, size_t device)
     return may_be_listed(&own->may_not_fit) || may_be_listed(&own->is_unfit_for_fall_back);
 }
 
+static void find_device_causes(const struct judge *judge, const struct site *site,
+                               struct site_problems *problems, bool causes[CAUSES_COUNT])
+{
+    const struct stage *stage = judge->stage;
+    bool is_idle = false, is_off = false;
+    for (size_t i = 0; i < stage->devices_count; i++) {
+        if (stage->devices[i].site != site)
+            continue;
+        is_off |= stage_is_off(stage, &stage->devices[i]);
+        is_idle |= judge->jobs[i] == JOB_NONE && !stage_is_off(stage, &stage->devices[i]);
+        causes[CAUSE_COINBASE] |= may_be_listed_unfit(judge, i);
+        causes[CAUSE_SPLIT] |=
+            site->settings.split_percent > 0 &&
+            !sources_have_fall_back(&judge->sources, &stage->devices[i], DELAY_FALL_BACK_RETRY);
+        for (size_t pool = 0; pool < site->settings.fall_backs; pool++)
+            causes[CAUSE_REFUSAL] |= !judge->sources.serves[i][pool].is_on;
+    }
+    // The node cannot know that a device which it has sent away is switched off.
+    spell_set(&problems->has_idle_device, is_idle, stage_now(stage));
+    causes[CAUSE_UNSERVED] = is_idle || (is_off && may_be_listed(&problems->has_idle_device));
+}
+
 static void update_causes(const struct judge *judge, const struct site *site,
                           struct problems_memory *memory)
 {
     const struct stage *stage = judge->stage;
     const struct site_sources *own = &judge->sources.sites[site->number];
+    struct site_problems *problems = &memory->sites[site->number];
     int64_t return_ms = judge_return_ms(judge, site);
     // A live upgrade keeps the miners, but not the peers.
     bool is_reconnecting = false;
@@ -133,25 +169,20 @@ static void update_causes(const struct judge *judge, const struct site *site,
         [CAUSE_PEER] = !spell_has_lasted(&own->has_peer, DELAY_LOOK) || is_reconnecting,
         [CAUSE_DISK] = stage_find_event(stage, DISK_IS_FULL, site->number, 0) != NULL,
         [CAUSE_NO_LENDING] = !site->settings.lends && stage->plan->pool != PLAN_PUBLIC,
+        [CAUSE_CLOCK] = llabs(site->clock_ahead_ms) > DELAY_CLOCK,
         [CAUSE_DRAIN] = site->is_drained};
-    for (size_t i = 0; i < stage->devices_count; i++) {
-        if (stage->devices[i].site != site)
-            continue;
-        causes[CAUSE_COINBASE] |= may_be_listed_unfit(judge, i);
-        causes[CAUSE_SPLIT] |=
-            site->settings.split_percent > 0 &&
-            !sources_have_fall_back(&judge->sources, &stage->devices[i], DELAY_FALL_BACK_RETRY);
-        for (size_t pool = 0; pool < site->settings.fall_backs; pool++)
-            causes[CAUSE_REFUSAL] |= !judge->sources.serves[i][pool].is_on;
-    }
+    find_device_causes(judge, site, problems, causes);
     for (enum coin coin = 0; coin < stage->coins; coin++) {
         causes[CAUSE_DAEMON] = !spell_has_lasted(&own->coins[coin].is_current, DELAY_LOOK);
         causes[CAUSE_ASTRAY] = site->settings.has_daemon[coin] && causes[CAUSE_DAEMON];
         causes[CAUSE_NO_LOAN] =
             !own->coins[coin].is_good.is_on || (is_reconnecting && causes[CAUSE_DAEMON]);
+        problems->astray_ms[coin] += own->coins[coin].is_astray.is_on ? STAGE_STEP_MS : 0;
+        causes[CAUSE_LATENESS] = problems->astray_ms[coin] >= DELAY_WASTE_FAST;
+        causes[CAUSE_WASTE] = judge->wasted_ms[site->number][coin] >= DELAY_WASTE_FAST / 2;
         causes[CAUSE_BLOCK] = memory->has_lost_block[coin];
         for (size_t i = 0; i < CAUSES_COUNT; i++)
-            spell_set(&memory->sites[site->number].causes[coin][i], causes[i], stage_now(stage));
+            spell_set(&problems->causes[coin][i], causes[i], stage_now(stage));
     }
 }
 
@@ -185,6 +216,7 @@ static void read_message(struct judge *judge, const struct site *site,
     for (enum trouble trouble = TROUBLE_DAEMON; trouble <= TROUBLE_AUX_DAEMON; trouble++)
         problems->is_notified[trouble] |=
             names_source && spell_is_recent(&problems->is_shown[trouble], DELAY_LOOK);
+    problems->has_late_message |= strstr(code, "daemon_late") != NULL || strstr(text, " late") != NULL;
     problems->is_notified[TROUBLE_DISK] |= strstr(text, "disk is full") != NULL;
     problems->is_notified[TROUBLE_LOSS] |=
         reports_loss(code) || problems->is_shown[TROUBLE_LOSS].is_on;
@@ -253,12 +285,29 @@ static const char *find_trouble(const struct judge *judge, const struct site *si
     const struct coin_sources *own = &judge->sources.sites[site->number].coins[coin];
     if (own->disagrees.is_on && shows_other_activation(site->daemons[coin]))
         return "its full node has another activation";
+    if (own->lags.is_on)
+        return "its full node gets blocks late";
     // A first sync is a step of the checklist, and may stand still for longer than a story lasts.
     bool is_first_sync = own->trails_own_headers.is_on && !own->has_been_ready;
     if (!own->is_down.is_on && (!own->is_behind.is_on || is_first_sync))
         return NULL;
     return coin == COIN_AUX ? "its Dogecoin daemon is down or behind"
                             : "its full node is down or behind";
+}
+
+// Some kinds are alerts only, and so in neither the banner nor /healthz.
+static void read_alerts(struct judge *judge, const struct site *site,
+                        const struct site_problems *problems, bool shown[TROUBLES_COUNT])
+{
+    const struct coin_sources *own = &judge->sources.sites[site->number].coins[COIN_OWN];
+    for (struct json_value alert = json_first(json_get(judge->statuses[site->number], "alerts"));
+         json_exists(alert); alert = json_next(alert)) {
+        const char *code = text_at(alert, "code");
+        if (strcmp(code, "starting") != 0)
+            check_cause(judge, site, problems, code, text_at(alert, "text"));
+        shown[TROUBLE_DAEMON] |= strcmp(code, "daemon_late") == 0 && own->lags.is_on;
+        shown[TROUBLE_LOSS] |= strcmp(code, "miner_unserved") == 0 || strcmp(code, "old_tips") == 0;
+    }
 }
 
 // The banner has only the worst problem; /healthz has all.
@@ -284,6 +333,7 @@ static void read_health(struct judge *judge, const struct site *site,
         shown[TROUBLE_AUX_DAEMON] |= cause == CAUSE_SILENCE || (is_of_source && coin == COIN_AUX);
         shown[TROUBLE_DISK] |= cause == CAUSE_DISK;
     }
+    read_alerts(judge, site, problems, shown);
     // The problem of an unfit device explains no other loss.
     if (json_size(json_get(judge->statuses[site->number], "device_problems")) > 0 &&
         find_loss(judge, site, problems, true) == NULL) {
@@ -361,6 +411,7 @@ static void check_site(struct judge *judge, const struct site *site, struct site
     check_red(judge, site, problems, serves);
     read_health(judge, site, problems);
     read_inbox(judge, site, problems);
+    problems->is_notified[TROUBLE_DAEMON] |= problems->has_late_message && judge->sources.sites[site->number].coins[COIN_OWN].lags.is_on;
     for (enum trouble trouble = 0; trouble < TROUBLES_COUNT; trouble++) {
         if (spell_has_lasted(runs, NOTICE_MS) && !spell_is_recent(episodes[trouble], NOTICE_MS))
             problems->is_notified[trouble] = false;

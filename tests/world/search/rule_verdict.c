@@ -4,6 +4,7 @@
 #include <string.h>
 #include "tests/world/client.h"
 #include "tests/world/command.h"
+#include "tests/world/search/delays.h"
 #include "tests/world/search/judge.h"
 
 #define SERIES "\nshoal_alert{"
@@ -65,6 +66,20 @@ static bool check_site(struct judge *judge, const struct site *site, const char 
     return true;
 }
 
+static void check_failed_daemon(struct judge *judge, const struct site *site)
+{
+    bool is_down = false, may_be_down = false;
+    for (enum coin coin = 0; coin < judge->stage->coins; coin++) {
+        const struct coin_sources *own = &judge->sources.sites[site->number].coins[coin];
+        is_down |= own->has_been_ready && spell_has_lasted(&own->is_down, DELAY_SWITCH);
+        may_be_down |= !spell_has_lasted(&own->is_current, DELAY_SWITCH);
+    }
+    bool has_failed = truth_at(judge->statuses[site->number], "verdict.has_failed_daemon");
+    if (has_failed ? !may_be_down : is_down && stage_now(judge->stage) - site->changed_ms > DELAY_SWITCH)
+        judge_fail(judge, "wrong verdict", "node %s takes its full node to have %s", site->name,
+                   has_failed ? "failed" : "no fault");
+}
+
 static void look(struct judge *judge, void *context)
 {
     const char **checked = context;
@@ -72,6 +87,7 @@ static void look(struct judge *judge, void *context)
     for (const struct site *site = stage->sites; site < stage->sites + stage->sites_count; site++) {
         if (!judge->are_statuses_new || !json_exists(judge->statuses[site->number]))
             continue;
+        check_failed_daemon(judge, site);
         const char *summary = summarise(stage->world, judge->statuses[site->number]);
         bool is_new = checked[site->number] == NULL || strcmp(checked[site->number], summary) != 0;
         if (is_new && check_site(judge, site, summary))

@@ -71,6 +71,14 @@ static void check_return(struct judge *judge, const struct device *device,
                    device->name, judge_banner(judge, site, "text"));
 }
 
+static void check_bits(struct judge *judge, const struct device *device)
+{
+    uint32_t bits = chain_bits(coin_daemon_chain(judge->stage->networks[COIN_OWN]));
+    if (judge->jobs[device->number] == JOB_HERE && rig_job(device->rig)->bits != bits)
+        judge_fail(judge, "wrong bits", "device %s has a job with %08x instead of %08x",
+                   device->name, rig_job(device->rig)->bits, bits);
+}
+
 static void check_repeats(struct judge *judge, const struct device *device)
 {
     struct hashing_time time = rig_hashing_time(device->rig);
@@ -92,6 +100,7 @@ static void look(struct judge *judge, void *context)
         if (judge->stage->coins == 2 && judge->are_statuses_new)
             check_aux_job(judge, device, &memory->aux_debts_ms[i]);
         check_return(judge, device, &memory->is_kept_away[i]);
+        check_bits(judge, device);
         check_repeats(judge, device);
     }
 }

@@ -38,6 +38,21 @@ static bool trails_network(const struct stage *stage, const struct site *site, e
     return is_above(stage, site, coin, coin_daemon_height(stage->networks[coin]), levels);
 }
 
+// The node counts a late block only when it arrives, and long gaps only in part. Half as much time
+// again covers that.
+static void update_lag(struct coin_sources *own, const struct stage *stage, const struct site *site, int64_t heard)
+{
+    int64_t now = stage_now(stage), height = coin_daemon_height(site->daemons[COIN_OWN]);
+    bool is_fast = stage->plan->coin == PLAN_LITECOIN || pace_is_fast(stage_pace(site->daemons[COIN_OWN]), height);
+    if (!own->is_astray.is_on || own->disagrees.is_on ||
+        stage_find_event(stage, DAEMON_IS_LATE, site->number, COIN_OWN) == NULL ||
+        stage_find_event(stage, DAEMON_STALLS, site->number, COIN_OWN) != NULL)
+        own->known_late_ms = 0;
+    else if (heard > height)
+        own->known_late_ms += now - own->lags.seen_ms;
+    spell_set(&own->lags, own->known_late_ms > (is_fast ? DELAY_WASTE_FAST : DELAY_WASTE_SLOW) * 3 / 2, now);
+}
+
 // A pause is normal on a test chain, so there a Dogecoin daemon must also trail the pool.
 static void update_evidence(struct coin_sources *own, const struct stage *stage,
                             const struct site *site, enum coin coin, struct json_value status)
@@ -50,6 +65,8 @@ static void update_evidence(struct coin_sources *own, const struct stage *stage,
         heard = aux_height_named(stage, site, own->is_astray.since_ms);
     else
         (void)json_to_i64(value_at(status, "tip.block_height"), &heard);
+    if (coin == COIN_OWN)
+        update_lag(own, stage, site, heard);
     spell_set(&own->trails_own_headers,
               is_stalled && stall->way == STALL_GETS_HEADERS &&
                   trails_network(stage, site, coin, 2),
@@ -84,6 +101,7 @@ static void update_daemon(struct site_sources *all, const struct stage *stage,
     bool answers = stage_find_event(stage, DAEMON_FAILS, site->number, coin) == NULL;
     bool agrees = stage_find_event(stage, DAEMON_DISAGREES, site->number, coin) == NULL;
     bool follows = stage_find_event(stage, DAEMON_STALLS, site->number, coin) == NULL && agrees &&
+                   stage_find_event(stage, DAEMON_IS_LATE, site->number, coin) == NULL &&
                    hash_equal(stage_tip(site->daemons[coin]), stage_tip(stage->networks[coin]));
     // The node learns of an update only from the daemon.
     spell_set(&own->disagrees, is_used && (!agrees || (own->disagrees.is_on && !answers)), now);
@@ -230,7 +248,8 @@ static void update_loan(struct sources *sources, const struct stage *stage, cons
     bool loan_deceives = is_misled || (trusts_bad && !trusts_good) || (has_bad && !has_good);
     spell_set(&own->has_loan, has_good, now);
     spell_set(&own->has_fees, own->is_current.is_on || trusts_good, now);
-    spell_set(&own->is_deceived, daemon_deceives(own) || (!own->is_current.is_on && loan_deceives),
+    bool yields = own->lags.is_on && has_good && !has_rival_tip(stage, site);
+    spell_set(&own->is_deceived, (daemon_deceives(own) && !yields) || (!own->is_current.is_on && loan_deceives),
               now);
     spell_set(&own->is_good,
               !own->is_deceived.is_on && (spell_has_lasted(&own->is_current, DELAY_DAEMON_SILENT) ||

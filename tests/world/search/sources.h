@@ -28,6 +28,8 @@ struct coin_sources {
     struct spell trails_own_headers, trails_pool, trails_peer, stands_still;
     struct hash256 tip;
     struct spell is_behind; // the evidence has lasted, so the node must know
+    int64_t known_late_ms; // in which a daemon with a delay has lacked a block of the pool's links
+    struct spell lags;     // that has added up, so the node must know
 
     struct lender_bar bars[PLAN_SITES_MAX];
     struct spell has_loan; // a good one, or a peer that takes empty blocks

@@ -7,6 +7,7 @@
 #include "node/coin/pow/target.h"
 #include "node/io/private_file.h"
 #include "sharechain/pool/pool_built_in.h"
+#include "tests/world/actors/coin_retarget.h"
 #include "tests/world/actors/mainline_dht.h"
 #include "tests/world/scale.h"
 
@@ -22,6 +23,19 @@
 #define SOLO_COINBASE_MAX 255
 #define SECRET            "5ec4e75ec4e75ec4e75ec4e75ec4e75ec4e75ec4e75ec4e75ec4e75ec4e75ec4"
 
+static struct coin_daemon *add_devchain(const struct stage *stage, const char *name,
+                                        const char *chain, uint32_t bits)
+{
+    struct coin_daemon *daemon = coin_daemon_new_bits(stage->world, name, chain, bits);
+    if (stage->plan->retarget_block == 0)
+        return daemon;
+    uint32_t quarter = (bits & 0xffffff) / 4;
+    uint32_t later_bits = stage->plan->is_retarget_easier ? bits + quarter : bits - quarter;
+    coin_daemon_set_retarget(daemon, COIN_RETARGET_HEIGHT, later_bits);
+    coin_retarget_set(stage->world, later_bits);
+    return daemon;
+}
+
 static struct coin_daemon *add_daemon(const struct stage *stage, const char *owner, enum coin coin)
 {
     struct world *world = stage->world;
@@ -32,11 +46,10 @@ static struct coin_daemon *add_daemon(const struct stage *stage, const char *own
         return coin_daemon_new_built_in(world, name, &stage->pool);
     switch (stage->plan->coin) {
     case PLAN_BITCOIN:
-        return coin_daemon_new_bits(world, name, "devchain",
-                                    stage->plan->has_real_devices ? REAL_BLOCK_BITS
-                                                                  : SHA256D_BLOCK_BITS);
+        return add_devchain(stage, name, "devchain",
+                            stage->plan->has_real_devices ? REAL_BLOCK_BITS : SHA256D_BLOCK_BITS);
     case PLAN_LITECOIN:
-        return coin_daemon_new_bits(world, name, "devchain-scrypt", SCRYPT_BLOCK_BITS);
+        return add_devchain(stage, name, "devchain-scrypt", SCRYPT_BLOCK_BITS);
     case PLAN_CASH:
         break;
     }
@@ -233,6 +246,8 @@ struct stage *stage_new(struct world *world, const struct plan *plan)
         world_set_start(world, CASH_ACTIVATION_TIME - plan->activation_ms / SECOND);
     if (plan->activation != ACTIVATION_NEVER) // a fast block has a tenth of the subsidy
         coin_daemon_set_history(world, HISTORY_SHORT);
+    if (plan->retarget_block > 0)
+        coin_daemon_set_history(world, COIN_RETARGET_HEIGHT - plan->retarget_block);
     if (plan->has_real_devices)
         world_scale_difficulty(world);
     add_pool(stage);

@@ -38,6 +38,7 @@ struct site {
     struct inbox *inbox;
     struct rig *guests[STAGE_PLACES];    // NULL before their first visit
     struct site_backup backup, restored; // the last one that it has made, and restored
+    int64_t clock_ahead_ms;
     bool is_drained;
     bool is_elsewhere;      // in a pool of its own
     int64_t started_ms;     // a live upgrade is no start
@@ -86,6 +87,7 @@ struct find {
     int64_t prev_height;            // of the block below its job
     const char *best_link;          // of its node before the find
     int64_t aux_height;             // of its job; 0: none
+    bool is_job_listed; // in the node's status
     bool is_for_pool;               // the plan's pool, and not solo
 };
 

@@ -110,6 +110,9 @@ void story_print(const struct plan *plan)
     if (plan->activation != ACTIVATION_NEVER)
         printf("  blocks are fast from a median time of %s on\n",
                story_time(plan->activation_ms > 0 ? plan->activation_ms : 0).text);
+    if (plan->retarget_block > 0)
+        printf("  the coin's bits become %s with block %u of the story\n",
+               plan->is_retarget_easier ? "easier" : "harder", plan->retarget_block);
     for (unsigned i = 0; i < PLAN_FALL_BACKS && plan->has_real_devices; i++)
         printf("  fall-back pool %u: leaves %zu bytes, %g times the difficulty%s\n", i + 1,
                plan->terms[i].extranonce2_size, plan->terms[i].difficulty_factor,
