@@ -1,0 +1,187 @@
+// The node judges miners by their shares and jobs, not by their logins or its own plan.
+#include "tests/world/actors/foreign_pool.h"
+#include "tests/world/actors/inbox.h"
+#include "tests/world/actors/scene.h"
+#include "tests/world/client.h"
+
+#define SOLVED  "\"event\":\"solved\""
+#define AWAY    "\"event\":\"worker_away\""
+#define MINIMUM "md=0.001" // above FOREIGN_POOL_DIFFICULTY
+
+struct home {
+    struct world *world;
+    struct shoal *node;
+    struct coin_daemon *daemon;
+    struct inbox *hook;
+    struct foreign_pool *pool;
+};
+
+static struct home begin(struct world *world, const char *configuration)
+{
+    struct scene scene = scene_prepare(world);
+    struct home home = {world, scene.node, scene.daemon, .hook = inbox_new(world, "hook")};
+    home.pool = foreign_pool_new(world, "old");
+    shoal_configure(home.node, "notify = http://hook/\n%s", configuration);
+    shoal_start(home.node);
+    scene_await_work(home.node);
+    world_advance(world, MINUTE);
+    return home;
+}
+
+// With `code` NULL, any loss counts.
+static bool has_loss(const struct home *home, const char *code)
+{
+    struct json_value alert = json_first(json_get(shoal_ask(home->node, "status"), "alerts"));
+    for (; json_exists(alert); alert = json_next(alert)) {
+        if (json_text_equals(json_get(alert, "severity"), "loss") &&
+            (code == NULL || json_text_equals(json_get(alert, "code"), code)))
+            return true;
+    }
+    return false;
+}
+
+// The miner dials again and again. Returns the number of minutes that ended with a loss.
+static int keep_dialing(const struct home *home, struct rig *rig, int minutes)
+{
+    int losses = 0;
+    for (int i = 0; i < minutes; i++) {
+        if (!rig_is_connected(rig))
+            rig_dial(rig);
+        world_advance(home->world, MINUTE);
+        losses += has_loss(home, NULL);
+    }
+    return losses;
+}
+
+// It has a public address, and is known as the owner's by its share.
+static struct rig *start_miner(const struct home *home, const char *name, const char *password)
+{
+    struct rig *rig = rig_start_with(home->node, name, RIG_ANY, password);
+    rig_submit(rig, SHARE_LINK);
+    return rig;
+}
+
+WORLD_TEST(miner_that_only_logs_in_has_stopped)
+{
+    static const int periods[] = {1, 2, 9};
+    struct home home = begin(world, "");
+    for (size_t i = 0; i < 3; i++) {
+        struct rig *rig = start_miner(&home, world_text(world, "owner%zu.rig", i), NULL);
+        for (int minute = 1; minute <= 30; minute++) {
+            rig_disconnect(rig);
+            if (minute % periods[i] == 0)
+                assert_true(rig_connect(rig));
+            if (periods[i] == 1)
+                rig_disconnect(rig);
+            world_advance(world, MINUTE);
+            if (minute >= 16)
+                assert_int_equal(inbox_count(home.hook, AWAY), i + 1);
+        }
+    }
+    assert_int_equal(inbox_count(home.hook, "worker_back"), 0);
+}
+
+WORLD_TEST(idle_backup_connection_has_not_stopped)
+{
+    struct home home = begin(world, "");
+    assert_int_equal(keep_dialing(&home, rig_start(home.node, "ana.backup"), 45), 0);
+    assert_int_equal(inbox_count(home.hook, AWAY), 0);
+}
+
+WORLD_TEST(miner_that_no_fall_back_pool_suits_is_a_loss_until_it_has_work)
+{
+    struct home home = begin(world, "upstream-url = old:3333");
+    struct rig *rig = start_miner(&home, "ana.rig", MINIMUM);
+    coin_daemon_stop(home.daemon);
+    keep_dialing(&home, rig, 3);
+    assert_int_equal(keep_dialing(&home, rig, 20), 20);
+    assert_true(has_loss(&home, "miner_unserved"));
+    shoal_stop(home.node);
+    shoal_start(home.node);
+    world_advance(world, 5 * MINUTE);
+    keep_dialing(&home, rig, 2);
+    assert_true(has_loss(&home, "miner_unserved"));
+    assert_int_equal(inbox_count(home.hook, SOLVED), 0);
+    foreign_pool_settings(home.pool)->heeds_suggestion = true;
+    keep_dialing(&home, rig, 5);
+    assert_true(rig_works_on(rig, foreign_pool_tip(home.pool)));
+    assert_false(has_loss(&home, NULL));
+    world_until(world, inbox_count(home.hook, SOLVED) == 1, 15 * MINUTE);
+}
+
+WORLD_TEST(unsuited_pool_that_is_added_in_an_outage_solves_nothing)
+{
+    struct home home = begin(world, "");
+    struct rig *rig = start_miner(&home, "ana.rig", MINIMUM);
+    coin_daemon_stop(home.daemon);
+    keep_dialing(&home, rig, 5);
+    shoal_configure(home.node, "upstream-url = old:3333");
+    shoal_reload(home.node);
+    world_advance(world, 5 * MINUTE); // the miner is at its backup pool
+    assert_int_equal(keep_dialing(&home, rig, 20), 20);
+    assert_int_equal(inbox_count(home.hook, SOLVED), 0);
+    coin_daemon_start(home.daemon);
+    world_until(world, !has_loss(&home, NULL), MINUTE);
+    world_until(world, inbox_count(home.hook, SOLVED) == 1, 2 * MINUTE);
+}
+
+WORLD_TEST(refused_name_is_a_loss_while_other_miners_work)
+{
+    struct home home = begin(world, "upstream-url = old:3333");
+    struct rig *rig = start_miner(&home, "ana.rig", NULL);
+    struct rig *other = start_miner(&home, "ben.rig", NULL);
+    foreign_pool_settings(home.pool)->refused_user = rig_user(rig);
+    coin_daemon_stop(home.daemon);
+    assert_true(keep_dialing(&home, other, 10) >= 7);
+    assert_true(rig_works_on(other, foreign_pool_tip(home.pool)));
+    assert_true(has_loss(&home, "miner_unserved"));
+    assert_int_equal(inbox_count(home.hook, SOLVED), 0);
+}
+
+WORLD_TEST(logins_of_a_stranger_at_the_open_port_are_no_loss)
+{
+    static const struct rig_options strangers[] = {
+        {.name = "eve.rig", .host = "far"},
+        {.name = "eve.typo", .host = "far", .address = "nonsense"},
+        {.name = "ana.rig", .host = "far", .password = MINIMUM}};
+    struct home home = begin(world, "upstream-url = old:3333");
+    struct rig *own = start_miner(&home, "ana.rig", NULL);
+    coin_daemon_stop(home.daemon);
+    keep_dialing(&home, own, 3);
+    for (size_t i = 0; i < 3; i++) {
+        struct rig *rig = rig_new(home.node, &strangers[i]);
+        foreign_pool_settings(home.pool)->refused_user = i == 0 ? rig_user(rig) : NULL;
+        rig_submit(own, SHARE_FOREIGN);
+        assert_int_equal(keep_dialing(&home, rig, 3), 0);
+        assert_false(rig_has_job(rig));
+        rig_disconnect(rig);
+    }
+}
+
+WORLD_TEST(outage_is_a_loss_for_a_miner_at_home_but_not_for_a_stranger)
+{
+    struct home home = begin(world, "");
+    struct rig *stranger = rig_start(home.node, "eve.rig");
+    coin_daemon_stop(home.daemon);
+    assert_int_equal(keep_dialing(&home, stranger, 5), 0);
+    world_home_host(world, "cellar");
+    struct rig *own = rig_new(home.node, &(struct rig_options){.name = "ana", .host = "cellar"});
+    assert_int_equal(keep_dialing(&home, own, 2), 2);
+}
+
+WORLD_TEST(hashrate_of_the_pool_falls_when_mining_stops)
+{
+    struct scene scene = scene_begin(world);
+    for (int i = 0; i < 11; i++) {
+        world_advance(world, 30 * SECOND);
+        rig_submit(scene.rig, SHARE_LINK);
+    }
+    double tenth = number_at(shoal_ask(scene.node, "status"), "pool_hashrate") / 10;
+    rig_disconnect(scene.rig);
+    world_advance(world, HOUR);
+    struct json_value status = shoal_ask(scene.node, "status");
+    assert_true(number_at(status, "pool_hashrate") < tenth);
+    assert_true(number_at(status, "income.pool_hashrate") < tenth);
+    assert_true(client_metric(client_with_role(scene.node, "viewer"),
+                              "shoal_pool_hashrate_hashes_per_second") < tenth);
+}
