@@ -1,5 +1,6 @@
 // The figures of a node that is alone, drained or pruned, or whose pool is new.
 #include <string.h>
+#include "node/view/view_chain.h"
 #include "node/view/view_earnings.h"
 #include "node/view/view_network.h"
 #include "tests/unit/node/node_fixture.h"
@@ -30,9 +31,10 @@ static void outlook_names_the_reason_why_a_block_pays_only_its_finder(void **sta
 static void part_of_the_window_does_not_count_while_blocks_pay_only_their_finder(void **state)
 {
     struct node_fixture *fixture = *state;
-    const struct miner_view miner = {.payout = maker_script(1), .figures.hashrates[RATE_1H] = 1e-9};
+    struct miner_view miner = {.payout = maker_script(1)};
     node_fixture_grow(fixture, 30, 3);
     node_fixture_mint(fixture);
+    miner.figures.hashrates[RATE_1H] = view_forecast_hashrate(fixture->node.view) / 1e6;
     assert_true(view_earnings(fixture->node.view, &miner, 0.5).payment.work_part == 0.5);
     fixture->node.mining.work.mint->is_solo = true;
     assert_true(view_earnings(fixture->node.view, &miner, 0.5).payment.work_part < 0.001);

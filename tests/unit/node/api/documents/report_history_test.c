@@ -195,13 +195,14 @@ static void hashrate_of_a_young_pool_is_of_the_time_that_is_known(void **state)
     for (int links = 2; links <= 4; links++) {
         struct link_view first, tip;
         struct answer answer;
-        double rate = 0;
+        double rate = 0, now = 0;
         node_fixture_grow(fixture, links == 2 ? 2 : 1, 7);
         sharechain_tip(fixture->node.sharechain, &tip);
         assert_true(sharechain_link_at(fixture->node.sharechain, 1, &first));
         struct u256 since = u256_subtract(&tip.credits_to, &first.credits_to);
-        double wanted = u256_to_double(&since) / (tip.time - first.time);
         ask(&fixture->node, &answer, "{\"command\":\"status\"}");
+        assert_true(json_to_double(json_get(answer.root, "now"), &now));
+        double wanted = u256_to_double(&since) / (now - first.time);
         assert_true(json_to_double(json_get(answer.root, "pool_hashrate"), &rate));
         assert_true(fabs(rate - wanted) <= 1e-6 * wanted);
         answer_clear(&answer);
