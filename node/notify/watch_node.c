@@ -293,7 +293,8 @@ void watch_node_look(struct watch_node *watch, const struct look *look)
         for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
             if (!view_problem_is_undecided(look->view, kind, coin))
                 continue;
-            if (view_problem_row(kind)->cost == COST_DIRECT) // a miner corrected in time is no news
+            // A miner that is corrected in time is no news, and neither is a short pause.
+            if (view_problem_row(kind)->cost == COST_DIRECT || kind == PROBLEM_PAUSED)
                 keep_open(watch, kind, coin);
             else
                 leave_undecided(watch, kind, coin);

@@ -148,6 +148,9 @@ static struct alert *find_cause(struct alerts *alerts, const struct view_problem
     enum problem_subject subject = view_problem_subject(problem->kind);
     bool needs_clock = problem->kind == PROBLEM_NO_DAEMON || problem->kind == PROBLEM_NETWORK ||
                        problem->kind == PROBLEM_NO_LENDER;
+    struct alert *pool = find(alerts, SUBJECT_FALL_BACK, COIN_OWN);
+    if (problem->kind == PROBLEM_MINER_UNSERVED && pool != NULL && pool->severity == SEVERITY_LOSS)
+        return pool;
     if (subject == SUBJECT_OWN || view_problem_row(problem->kind)->is_about_block)
         return NULL;
     if (problem->kind == PROBLEM_PAUSED && find_stop(alerts) == NULL) // of a new node

@@ -230,7 +230,6 @@ WORLD_TEST(friend_behind_a_router_waits_calmly_until_a_meeting_is_overdue)
 
 WORLD_TEST(new_node_names_the_failure_of_its_old_pool_in_one_alert)
 {
-    world_home_host(world, "rigs");
     static const struct {
         enum foreign_fault fault;
         const char *alert, *cause;
@@ -243,6 +242,7 @@ WORLD_TEST(new_node_names_the_failure_of_its_old_pool_in_one_alert)
         struct foreign_pool *old = foreign_pool_new(world, "old");
         shoal_configure(node, "daemon =\nnotify = http://hook/\nupstream-url = %s",
                         foreign_pool_url(old));
+        world_home_host(world, "rigs");
         foreign_pool_settings(old)->fault = faults[i].fault;
         shoal_start(node);
         struct rig *rig = rig_new(node, &(struct rig_options){.name = "ana.rig"});
