@@ -50,6 +50,11 @@
 
 // p2p.md, "Clocks": a clock that is off by less costs nothing, and is not reported
 #define DELAY_CLOCK (30 * SECOND)
+// Without three peers, only so many blocks of this age show a wrong one.
+#define DELAY_OLD_TIP  (10 * MINUTE)
+#define DELAY_OLD_TIPS 10
+// protocol.md, "Time": a link that is further ahead of the clock is ignored
+#define DELAY_LINK_HELD (10 * MINUTE)
 
 // joining.md, "While you are alone"
 #define DELAY_ALONE   (2 * MINUTE)

@@ -1,4 +1,5 @@
 #include "tests/world/search/events.h"
+#include <stdlib.h>
 #include <string.h>
 #include "tests/world/client.h"
 #include "tests/world/command.h"
@@ -268,7 +269,12 @@ static void set_clock(struct stage *stage, struct site *site, const struct plan_
         [CLOCK_BARELY_AHEAD] = 25 * SECOND, [CLOCK_BARELY_BEHIND] = -25 * SECOND,
         [CLOCK_AHEAD] = 5 * MINUTE,         [CLOCK_BEHIND] = -5 * MINUTE,
         [CLOCK_FAR_AHEAD] = 20 * MINUTE,    [CLOCK_FAR_AHEAD_WITH_DAEMON] = 20 * MINUTE};
+    int64_t error_ms = llabs(offsets_ms[event->way]);
+    if (lasts(stage, event) && error_ms > DELAY_CLOCK) // links keep their times after the end
+        stage->clocks_differ_until_ms = stage_now(stage) + event->lasts_ms + error_ms;
     site->clock_ahead_ms = lasts(stage, event) ? offsets_ms[event->way] : 0;
+    if (site->clock_ahead_ms < 0)
+        site->clock_ahead_min_ms = site->clock_ahead_ms;
     host_set_clock(shoal_host(site->node), site->clock_ahead_ms);
     if (event->way == CLOCK_FAR_AHEAD_WITH_DAEMON)
         coin_daemon_set_clock(site->daemons[COIN_OWN], site->clock_ahead_ms);

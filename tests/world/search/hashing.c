@@ -40,6 +40,8 @@ static void describe(const struct stage *stage, struct json_value job, struct fi
 {
     const struct device *device = find->device;
     (void)json_to_i64(value_at(job, "aux.height"), &find->aux_height);
+    find->clock_ahead_ms = device->site->clock_ahead_ms;
+    find->do_clocks_differ = find->at_ms < stage->clocks_differ_until_ms;
     find->is_job_listed = json_is_present(job);
     find->has_other_rules =
         stage_find_event(stage, DAEMON_DISAGREES, device->site->number, COIN_OWN) != NULL;

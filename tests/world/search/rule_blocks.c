@@ -71,7 +71,8 @@ static bool was_notified(const struct site *site, const struct find *find)
         for (struct json_value message = json_first(inbox_messages(site->inbox, words[i]));
              json_exists(message); message = json_next(message)) {
             if (integer_at(message, "body.at") >=
-                world_start(shoal_world(site->node)) + find->at_ms / SECOND)
+                world_start(shoal_world(site->node)) +
+                    (find->at_ms + site->clock_ahead_min_ms) / SECOND)
                 return true;
         }
     }
@@ -167,8 +168,9 @@ static void check_report(struct judge *judge, const struct site *site, const str
         (coin == COIN_AUX && !has_daemon && has_reached_a_daemon(judge->stage, find, coin)))
         return;
     bool is_finder = site == find->device->site;
-    bool is_witness = has_daemon && find->is_for_pool && find->is_on_tip[COIN_OWN] &&
-                      own->has_peer.is_on && own->has_peer.since_ms < find->at_ms - DELAY_ALONE;
+    bool is_witness = has_daemon && find->is_for_pool && find->clock_ahead_ms <= DELAY_LINK_HELD &&
+                      find->is_on_tip[COIN_OWN] && own->has_peer.is_on &&
+                      own->has_peer.since_ms < find->at_ms - DELAY_ALONE;
     const char *what =
         world_text(judge->stage->world, "%sblock that device %s found at %s", coin_word(coin),
                    find->device->name, story_time(find->at_ms).text);

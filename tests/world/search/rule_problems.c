@@ -99,7 +99,7 @@ struct site_problems {
 struct problems_memory {
     struct site_problems sites[PLAN_SITES_MAX];
     bool has_lost_block[COINS_COUNT];
-    size_t finds_count; // whose credit is checked
+    size_t finds_count, credited_count; // that are read, and whose credit is checked
 };
 
 static size_t kind_of(const char *code, enum coin *coin)
@@ -166,7 +166,8 @@ static void update_causes(const struct judge *judge, const struct site *site,
             !spell_has_lasted(&own->has_work, return_ms) ||
             (stage->plan->pool == PLAN_PUBLIC && !spell_has_lasted(&own->has_peer, return_ms)),
         [CAUSE_SILENCE] = own->coins[COIN_OWN].is_down.is_on || own->coins[COIN_AUX].is_down.is_on,
-        [CAUSE_PEER] = !spell_has_lasted(&own->has_peer, DELAY_LOOK) || is_reconnecting,
+        [CAUSE_PEER] =
+            !spell_has_lasted(&own->has_peer, DELAY_LOOK) || is_reconnecting || own->awaits_links,
         [CAUSE_DISK] = stage_find_event(stage, DISK_IS_FULL, site->number, 0) != NULL,
         [CAUSE_NO_LENDING] = !site->settings.lends && stage->plan->pool != PLAN_PUBLIC,
         [CAUSE_CLOCK] = llabs(site->clock_ahead_ms) > DELAY_CLOCK,
@@ -216,7 +217,8 @@ static void read_message(struct judge *judge, const struct site *site,
     for (enum trouble trouble = TROUBLE_DAEMON; trouble <= TROUBLE_AUX_DAEMON; trouble++)
         problems->is_notified[trouble] |=
             names_source && spell_is_recent(&problems->is_shown[trouble], DELAY_LOOK);
-    problems->has_late_message |= strstr(code, "daemon_late") != NULL || strstr(text, " late") != NULL;
+    problems->has_late_message |=
+        strstr(code, "daemon_late") != NULL || strstr(text, " late") != NULL;
     problems->is_notified[TROUBLE_DISK] |= strstr(text, "disk is full") != NULL;
     problems->is_notified[TROUBLE_LOSS] |=
         reports_loss(code) || problems->is_shown[TROUBLE_LOSS].is_on;
@@ -260,6 +262,8 @@ static const char *find_loss(const struct judge *judge, const struct site *site,
     }
     if (stage->plan->pool == PLAN_PUBLIC && !own->may_have_peer && !site->is_elsewhere)
         return "it is alone";
+    if (own->old_tips > DELAY_OLD_TIPS)
+        return "its clock is far ahead";
     return problems->uncredited >= UNCREDITED_MAX ? "its peers do not credit its shares" : NULL;
 }
 
@@ -411,7 +415,8 @@ static void check_site(struct judge *judge, const struct site *site, struct site
     check_red(judge, site, problems, serves);
     read_health(judge, site, problems);
     read_inbox(judge, site, problems);
-    problems->is_notified[TROUBLE_DAEMON] |= problems->has_late_message && judge->sources.sites[site->number].coins[COIN_OWN].lags.is_on;
+    problems->is_notified[TROUBLE_DAEMON] |=
+        problems->has_late_message && judge->sources.sites[site->number].coins[COIN_OWN].lags.is_on;
     for (enum trouble trouble = 0; trouble < TROUBLES_COUNT; trouble++) {
         if (spell_has_lasted(runs, NOTICE_MS) && !spell_is_recent(episodes[trouble], NOTICE_MS))
             problems->is_notified[trouble] = false;
@@ -437,7 +442,8 @@ static bool mentions(struct json_value document, const char *id)
 }
 
 // One peer is asked, half a minute to a minute after the find, when the share is among its last
-// links.
+// links. Between clocks that differ, a link is first held back, and then needs another to credit
+// it.
 static void check_credit(const struct judge *judge, const struct find *find,
                          struct site_problems *problems)
 {
@@ -447,7 +453,8 @@ static void check_credit(const struct judge *judge, const struct find *find,
         if (peer == find->device->site || !spell_has_lasted(&sources->has_peer, NOTICE_MS) ||
             !sources->has_work.is_on)
             continue;
-        long long from = integer_at(judge->statuses[peer->number], "tip.height") - PLAN_SITES_MAX;
+        long long from = integer_at(judge->statuses[peer->number], "tip.height") - PLAN_SITES_MAX -
+                         (stage_now(stage) - find->at_ms) / DELAY_LOOK;
         struct json_value credits =
             shoal_ask(peer->node, "{\"command\":\"credits\",\"from\":%lld}", from > 0 ? from : 0);
         bool is_credited = mentions(credits, find->share.id) ||
@@ -457,12 +464,13 @@ static void check_credit(const struct judge *judge, const struct find *find,
     }
 }
 
-// ledger.md, "Lost blocks": an orphan is no fault, but only an own daemon proves its delivery.
+// ledger.md, "Lost blocks": an orphan is no fault, but only an own daemon proves its delivery. By a
+// fast clock, its rival looks as old as behind a late daemon.
 static bool is_lost_by_fault(const struct stage *stage, const struct find *find, enum coin coin)
 {
     const struct block_entry *block = judge_find_block(stage->networks[coin], find, coin);
     return block == NULL || !block->was_connected ||
-           (!block->is_active && find->lacks_daemon[coin]);
+           (!block->is_active && (find->lacks_daemon[coin] || find->clock_ahead_ms > DELAY_CLOCK));
 }
 
 // borrowing.md, "Found blocks": only a lent template that builds on a block shows its delivery.
@@ -488,7 +496,14 @@ static void read_finds(const struct judge *judge, struct problems_memory *memory
             break;
         for (enum coin coin = 0; coin < stage->coins; coin++)
             memory->has_lost_block[coin] |= is_in_doubt(judge, find, coin);
-        if (find->is_for_pool && find->is_on_tip[COIN_OWN])
+    }
+    for (; memory->credited_count < stage->finds_count; memory->credited_count++) {
+        const struct find *find = &stage->finds[memory->credited_count];
+        if (stage_now(stage) - find->at_ms <
+            (find->do_clocks_differ ? DELAY_LINK_HELD : DELAY_LOOK))
+            break;
+        if (find->is_for_pool && find->is_on_tip[COIN_OWN] &&
+            find->clock_ahead_ms <= DELAY_LINK_HELD)
             check_credit(judge, find, &memory->sites[find->device->site->number]);
     }
 }

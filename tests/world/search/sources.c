@@ -40,17 +40,20 @@ static bool trails_network(const struct stage *stage, const struct site *site, e
 
 // The node counts a late block only when it arrives, and long gaps only in part. Half as much time
 // again covers that.
-static void update_lag(struct coin_sources *own, const struct stage *stage, const struct site *site, int64_t heard)
+static void update_lag(struct coin_sources *own, const struct stage *stage, const struct site *site,
+                       int64_t heard)
 {
     int64_t now = stage_now(stage), height = coin_daemon_height(site->daemons[COIN_OWN]);
-    bool is_fast = stage->plan->coin == PLAN_LITECOIN || pace_is_fast(stage_pace(site->daemons[COIN_OWN]), height);
+    bool is_fast = stage->plan->coin == PLAN_LITECOIN ||
+                   pace_is_fast(stage_pace(site->daemons[COIN_OWN]), height);
     if (!own->is_astray.is_on || own->disagrees.is_on ||
         stage_find_event(stage, DAEMON_IS_LATE, site->number, COIN_OWN) == NULL ||
         stage_find_event(stage, DAEMON_STALLS, site->number, COIN_OWN) != NULL)
         own->known_late_ms = 0;
     else if (heard > height)
         own->known_late_ms += now - own->lags.seen_ms;
-    spell_set(&own->lags, own->known_late_ms > (is_fast ? DELAY_WASTE_FAST : DELAY_WASTE_SLOW) * 3 / 2, now);
+    spell_set(&own->lags,
+              own->known_late_ms > (is_fast ? DELAY_WASTE_FAST : DELAY_WASTE_SLOW) * 3 / 2, now);
 }
 
 // A pause is normal on a test chain, so there a Dogecoin daemon must also trail the pool.
@@ -108,6 +111,18 @@ static void update_daemon(struct site_sources *all, const struct stage *stage,
     spell_set(&own->is_down, is_used && !answers, now);
     spell_set(&own->is_current, is_used && answers && follows, now);
     spell_set(&own->is_astray, is_used && answers && !follows, now);
+}
+
+static void update_old_tips(struct site_sources *own, const struct stage *stage,
+                            const struct site *site)
+{
+    const struct block *tip = &chain_tip(coin_daemon_chain(site->daemons[COIN_OWN]))->block;
+    int64_t dated_ms = (tip->header.time - world_start(stage->world)) * SECOND;
+    if (site->clock_ahead_ms <= DELAY_OLD_TIP || !own->coins[COIN_OWN].is_current.is_on ||
+        stage_now(stage) - site->changed_ms < DELAY_LOOK)
+        own->old_tips = 0;
+    else if (!hash_equal(&own->coins[COIN_OWN].tip, &tip->id))
+        own->old_tips += stage_now(stage) + site->clock_ahead_ms - dated_ms > DELAY_OLD_TIP;
 }
 
 static bool daemon_deceives(const struct coin_sources *own)
@@ -249,8 +264,8 @@ static void update_loan(struct sources *sources, const struct stage *stage, cons
     spell_set(&own->has_loan, has_good, now);
     spell_set(&own->has_fees, own->is_current.is_on || trusts_good, now);
     bool yields = own->lags.is_on && has_good && !has_rival_tip(stage, site);
-    spell_set(&own->is_deceived, (daemon_deceives(own) && !yields) || (!own->is_current.is_on && loan_deceives),
-              now);
+    spell_set(&own->is_deceived,
+              (daemon_deceives(own) && !yields) || (!own->is_current.is_on && loan_deceives), now);
     spell_set(&own->is_good,
               !own->is_deceived.is_on && (spell_has_lasted(&own->is_current, DELAY_DAEMON_SILENT) ||
                                           spell_has_lasted(&own->has_loan, DELAY_LENDER_RETURN)),
@@ -275,8 +290,10 @@ static void update_work(struct sources *sources, const struct stage *stage, cons
         stage->plan->pool == PLAN_PUBLIC || site->number == 0 || site->is_elsewhere;
     bool lacks_aux = settings->has_daemon[COIN_AUX] && settings->requires_aux &&
                      !own->coins[COIN_AUX].is_good.is_on;
+    own->awaits_links = !has_joined && stage_now(stage) < stage->clocks_differ_until_ms;
     spell_set(&own->has_work,
-              own->coins[COIN_OWN].is_good.is_on && !lacks_aux && !site->is_drained &&
+              !own->awaits_links && own->coins[COIN_OWN].is_good.is_on && !lacks_aux &&
+                  !site->is_drained &&
                   (needs_no_peer || has_joined || spell_has_lasted(&own->has_peer, DELAY_ALONE)),
               stage_now(stage));
 }
@@ -364,8 +381,10 @@ void sources_update(struct sources *sources, const struct stage *stage,
         update_search(sources, stage, site);
         for (enum coin coin = 0; coin < stage->coins; coin++) {
             update_daemon(own, stage, site, coin);
-            if (coin == COIN_OWN)
+            if (coin == COIN_OWN) {
                 update_poll(sources, stage, site);
+                update_old_tips(own, stage, site);
+            }
             update_evidence(&own->coins[coin], stage, site, coin, statuses[site->number]);
         }
     }

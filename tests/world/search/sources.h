@@ -28,8 +28,8 @@ struct coin_sources {
     struct spell trails_own_headers, trails_pool, trails_peer, stands_still;
     struct hash256 tip;
     struct spell is_behind; // the evidence has lasted, so the node must know
-    int64_t known_late_ms; // in which a daemon with a delay has lacked a block of the pool's links
-    struct spell lags;     // that has added up, so the node must know
+    int64_t known_late_ms;  // in which a daemon with a delay has lacked a block of the pool's links
+    struct spell lags;      // that has added up, so the node must know
 
     struct lender_bar bars[PLAN_SITES_MAX];
     struct spell has_loan; // a good one, or a peer that takes empty blocks
@@ -43,9 +43,12 @@ struct site_sources {
     struct spell runs;
     struct spell has_peer;
     bool may_have_peer;
+    bool awaits_links;      // protocol.md, "Synced": those of its peers are ahead of its clock
     int64_t peers_saved_ms; // when its store first had them; 0: it may have none
     bool may_search;        // it need not have met the others yet
     struct coin_sources coins[COINS_COUNT];
+    unsigned
+        old_tips; // blocks in a row that its current daemon has supplied to a far too fast clock
     struct spell has_work; // the node can make good jobs for its devices
     int64_t payouts;       // of its last job
 };

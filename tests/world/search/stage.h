@@ -36,9 +36,9 @@ struct site {
     const struct chain *earlier_chains[2];
     size_t earlier_chains_count;
     struct inbox *inbox;
-    struct rig *guests[STAGE_PLACES];    // NULL before their first visit
-    struct site_backup backup, restored; // the last one that it has made, and restored
-    int64_t clock_ahead_ms;
+    struct rig *guests[STAGE_PLACES];           // NULL before their first visit
+    struct site_backup backup, restored;        // the last one that it has made, and restored
+    int64_t clock_ahead_ms, clock_ahead_min_ms; // now, and the least so far
     bool is_drained;
     bool is_elsewhere;      // in a pool of its own
     int64_t started_ms;     // a live upgrade is no start
@@ -87,8 +87,10 @@ struct find {
     int64_t prev_height;            // of the block below its job
     const char *best_link;          // of its node before the find
     int64_t aux_height;             // of its job; 0: none
+    int64_t clock_ahead_ms;         // of its node
+    bool do_clocks_differ;
     bool is_job_listed; // in the node's status
-    bool is_for_pool;               // the plan's pool, and not solo
+    bool is_for_pool;   // the plan's pool, and not solo
 };
 
 enum event_phase { EVENT_WAITS, EVENT_LASTS, EVENT_IS_OVER };
@@ -110,6 +112,8 @@ struct stage {
     size_t newcomers_count;
     struct find *finds;
     size_t finds_count, finds_capacity;
+    // Until then, a wrong clock can make a node hold back or ignore the links of another one.
+    int64_t clocks_differ_until_ms;
     enum event_phase phases[PLAN_EVENTS_MAX];
 };
 
