@@ -3,7 +3,9 @@
 #include "node/mining/work/coin_mining.h"
 #include "node/mining/work/merged.h"
 
-#define COMPARED_MS 600000 // after the last share of another node
+#define COMPARED_MS   600000 // after the last share of another node
+#define GAPS_AVERAGED 16
+#define UNSEEN_FACTOR 2
 // A connection from the internet is believed to waste so many times its accepted work.
 #define REJECTED_FACTOR 4
 
@@ -32,7 +34,8 @@ static bool is_of_owner(const struct stratum_checked_share *checked)
 
 static bool is_compared(const struct node_waste *waste, enum coin coin)
 {
-    return !mono_is_due(waste->coins[coin].compared_until, now_of(waste));
+    const struct coin_waste *of = &waste->coins[coin];
+    return of->has_had_news && !mono_is_due(mono_after(of->news_at, COMPARED_MS), now_of(waste));
 }
 
 // A share that was under way when the block changed is accepted, but can be no block.
@@ -105,15 +108,24 @@ static void note_block(struct node_waste *waste, enum coin coin, struct block_pl
     lateness_note(&of->daemon, &block, (double)now_of(waste).mono.ms);
 }
 
+static void note_news(struct node_waste *waste, enum coin coin)
+{
+    struct coin_waste *of = &waste->coins[coin];
+    struct mono_time now = now_of(waste).mono;
+    if (is_compared(waste, coin))
+        of->news_gap_ms += ((double)(now.ms - of->news_at.ms) - of->news_gap_ms) / GAPS_AVERAGED;
+    of->has_had_news = true;
+    of->news_at = now;
+}
+
 void waste_share_became_valid(struct node_waste *waste, const struct new_share *news)
 {
-    if (news->is_own || news->is_fetched)
+    if (news->is_own || news->is_fetched || news->is_announced)
         return;
-    const struct mono_time until = mono_after(now_of(waste).mono, COMPARED_MS);
-    waste->coins[COIN_OWN].compared_until = until;
+    note_news(waste, COIN_OWN);
     if (!news->share->has_aux_work || news->share->aux_work.height == 0)
         return;
-    waste->coins[COIN_AUX].compared_until = until;
+    note_news(waste, COIN_AUX);
     note_block(waste, COIN_AUX, aux_tip_of(&news->share->aux_work));
 }
 
@@ -129,19 +141,31 @@ static void follow_jobs(struct node_waste *waste, enum coin coin, struct block_p
                          lateness_follow(&of->jobs, &tip, headers_of(waste, coin), of->accepted));
 }
 
-// A daemon that is down or syncs has a problem of its own, and is not late.
+// A delay is seen only from the next share of another node on, and in a small pool often not at
+// all. If shares come at random times, one average gap for each seen delay makes up for both. The
+// limit keeps a few short delays from looking long by chance.
+static double unseen_ms(const struct coin_waste *of, double seen_ms)
+{
+    return fmin(of->news_gap_ms, UNSEEN_FACTOR * seen_ms);
+}
+
 static void follow_daemon(struct node_waste *waste, enum coin coin, struct now now)
 {
-    const struct coin_sources *sources = &waste->work->coins[coin].sources;
-    struct lateness *lateness = &waste->coins[coin].daemon;
-    if (sources->own == NULL || sources->is_doubted) {
-        lateness_interrupt(lateness);
+    const struct coin_mining *mining = &waste->work->coins[coin];
+    struct coin_waste *of = &waste->coins[coin];
+    // A daemon that is down or syncs has a problem of its own.
+    if (mining->sources.own == NULL || mining->sources.is_doubted) {
+        lateness_interrupt(&of->daemon);
         return;
     }
-    const struct block_place tip = tip_of(sources->own);
-    efficiency_add_daemon_delay(
-        &waste->books->efficiency.coins[coin],
-        lateness_follow(lateness, &tip, headers_of(waste, coin), (double)now.mono.ms));
+    const struct block_place tip = tip_of(mining->sources.own);
+    double ms = lateness_follow(&of->daemon, &tip, headers_of(waste, coin), (double)now.mono.ms);
+    if (ms <= 0)
+        return;
+    if (mining->borrowing.state != BORROW_ACTIVE) // a lender announces each block at once
+        ms = fmin(ms + unseen_ms(of, ms), (double)(now.mono.ms - of->daemon_late_at.ms));
+    of->daemon_late_at = now.mono;
+    efficiency_add_daemon_delay(&waste->books->efficiency.coins[coin], ms);
 }
 
 void waste_turn_ended(struct node_waste *waste, struct now now)

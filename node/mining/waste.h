@@ -19,7 +19,11 @@ struct node_waste {
         double accepted;                 // work on the newest jobs of the node, since the start
         struct lateness jobs;            // measures that work
         struct lateness daemon;          // measures milliseconds
-        struct mono_time compared_until; // another node mines, so new blocks become known
+        struct mono_time daemon_late_at; // when it last adopted a block late
+        // The shares of other nodes, by which new blocks become known.
+        bool has_had_news;
+        struct mono_time news_at;
+        double news_gap_ms; // a moving average
     } coins[COINS_COUNT];
 };
 

@@ -51,7 +51,7 @@ void problem_find_late_daemon(struct problem_search *search, enum coin coin)
     if (!plan_is_lagging(&search->mining->work.facts.coins[coin]))
         return;
     write_format(&search->text,
-                 "%s gets new blocks late. It lacked the newest block for at least %.0f %% of the "
+                 "%s gets new blocks late. It lacked the newest block for about %.0f %% of the "
                  "last %.0f hours.",
                  problem_daemon_product(search, coin),
                  100 * efficiency_figures(efficiency, efficiency->period_ms).daemon_late_part,
