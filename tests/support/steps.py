@@ -122,6 +122,8 @@ ALL = [
          is_patient=True),
     Step("watch-week", ["unit-build"], [["build/tests/unit/stratum_watch_test", "--week"]],
          count_one, is_patient=True),
+    Step("healthy-week", ["unit-build"], [["build/tests/unit/world_test", "healthy_week"]],
+         count_one, is_patient=True),
     Step("search-devices", ["unit-build"], [[SEARCH, "--devices", "real", "--last-seed", "200"]],
          is_patient=True),
     Step("search-failing", ["unit-build"], [[SEARCH, "--devices", "failing", "--last-seed", "40"]],

@@ -18,7 +18,10 @@ static const struct pool *add_retarget(struct world *world, const struct pool *p
     struct pool *copy = memory_copy(pool, sizeof(*copy));
     world_at_end(world, free, chain);
     world_at_end(world, free, copy);
-    chain->bits_rule = BITS_RETARGET;
+    if (chain->bits_rule == BITS_CONSTANT)
+        chain->bits_limit = world->retarget_bits;
+    else
+        chain->bits_rule = BITS_RETARGET;
     copy->chain = chain;
     return copy;
 }
@@ -35,9 +38,12 @@ struct header_chain *__wrap_header_chain_new(const struct env *env, const struct
 }
 
 // The real formula overflows with targets that are as easy as those of a world.
-uint32_t __real_chain_retarget_bits(const struct chain_params *params, uint32_t bits, int64_t first_time, int64_t last_time);
-uint32_t __wrap_chain_retarget_bits(const struct chain_params *params, uint32_t bits, int64_t first_time, int64_t last_time);
-uint32_t __wrap_chain_retarget_bits(const struct chain_params *params, uint32_t bits, int64_t first_time, int64_t last_time)
+uint32_t __real_chain_retarget_bits(const struct chain_params *params, uint32_t bits,
+                                    int64_t first_time, int64_t last_time);
+uint32_t __wrap_chain_retarget_bits(const struct chain_params *params, uint32_t bits,
+                                    int64_t first_time, int64_t last_time);
+uint32_t __wrap_chain_retarget_bits(const struct chain_params *params, uint32_t bits,
+                                    int64_t first_time, int64_t last_time)
 {
     if (the_world != NULL && the_world->retarget_bits != 0)
         return the_world->retarget_bits;

@@ -1,0 +1,44 @@
+// Two homes that mine in one pool for hours, in a scaled world. Each has a node and its own
+// daemons. Blocks of other pools and the miners' shares come at random times. No share is a block.
+#ifndef SHOAL_TESTS_WORLD_SCENES_TWO_HOMES_H
+#define SHOAL_TESTS_WORLD_SCENES_TWO_HOMES_H
+
+#include "node/base/coin.h"
+#include "tests/world/actors/inbox.h"
+#include "tests/world/actors/scene.h"
+
+#define HOMES_MINERS_MAX 6
+#define HOMES_HASHRATE   2e11 // a share of difficulty 512 in 11 seconds
+
+enum homes_coin { HOMES_BITCOIN, HOMES_LITECOIN, HOMES_FAST_CASH };
+
+struct two_homes {
+    struct scene peer; // its daemons get each block first
+    struct scene own;
+    struct inbox *hook; // of the own node
+    int64_t block_ms;
+    struct home_miner {
+        struct rig *rig;
+        double hashrate;   // 0: it is switched off
+        double duplicates; // the part of its shares that it sends twice
+        double low_difficulty;
+    } miners[HOMES_MINERS_MAX]; // the first one is the peer's
+    size_t miners_count;
+};
+
+// The peer runs and mines. The own node is configured, trusts it as a lender, and may not borrow.
+struct two_homes homes_prepare(struct world *world, enum homes_coin coin);
+// Starts the own node with one Bitaxe, which is `own.rig`.
+struct home_miner *homes_start(struct two_homes *homes);
+struct home_miner *homes_add_miner(struct two_homes *homes, const struct rig_options *options,
+                                   double hashrate);
+void homes_run(struct two_homes *homes, int64_t duration_ms);
+
+// The severity of this alert of the own node; "" if it has none.
+const char *homes_alert(const struct two_homes *homes, const char *code);
+// A number in the status of the own node.
+double homes_figure(const struct two_homes *homes, const char *path);
+// Notifications about this problem, its end included.
+size_t homes_told(const struct two_homes *homes, const char *code);
+
+#endif
