@@ -196,6 +196,7 @@ static const struct chain_params chains[] = {
         DEVCHAIN,
         .rpc_port = 19643,
         .rpc_chain_names = {"devchain-scrypt"},
+        .has_mweb = true, // never active, as in the first blocks of Litecoin's regtest
     },
     {
         .code = CHAIN_BITCOINCASH,

@@ -74,6 +74,7 @@ struct daemon {
     struct main_lock lock;
     int64_t headers_height;
     const char *warning; // in getblockchaininfo and getnetworkinfo; NULL: none
+    bool is_blocks_only; // only getnetworkinfo shows it
     struct proposal_script proposal_script;
     uint64_t proposals_count; // that were answered
     struct now started;

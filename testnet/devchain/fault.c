@@ -9,7 +9,8 @@ static const char *const names[] = {
     [FAULT_ERROR500] = "error500", [FAULT_EMPTY] = "empty",
     [FAULT_WARMUP] = "warmup",     [FAULT_OTHER_CHAIN] = "other-chain",
     [FAULT_OVERPAY] = "overpay",   [FAULT_REJECT] = "reject",
-    [FAULT_EXPIRED] = "expired",
+    [FAULT_EXPIRED] = "expired",   [FAULT_NO_PEERS] = "no-peers",
+    [FAULT_DENIED] = "denied",
 };
 
 bool fault_from_text(const char *text, enum fault_kind *kind)

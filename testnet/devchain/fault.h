@@ -5,7 +5,8 @@
 #include <stdbool.h>
 
 #define FAULT_CHOICES                                                                              \
-    "off|hang|slow|garbage|error500|empty|warmup|overpay|other-chain|reject|expired"
+    "off|hang|slow|garbage|error500|empty|warmup|overpay|other-chain|reject|expired|no-peers|"     \
+    "denied"
 #define FAULT_METHOD_SIZE 32
 
 enum fault_kind {
@@ -20,6 +21,8 @@ enum fault_kind {
     FAULT_OTHER_CHAIN, // reports the chain "main" and builds templates on an unknown block
     FAULT_REJECT,      // submitblock answers bad-cb-amount
     FAULT_EXPIRED,     // RPC error -100, like a release of Bitcoin Cash Node after its last day
+    FAULT_NO_PEERS,    // RPC error -9 for templates, like a daemon that has lost its last peer
+    FAULT_DENIED,      // HTTP 403 after the login, like bitcoind for a call outside rpcwhitelist
 };
 
 struct fault {

@@ -94,6 +94,8 @@ static void run(struct rpc_call *call, struct json_value request)
     else if (is_hit && fault->kind == FAULT_EXPIRED)
         rpc_fail(call, RPC_DISABLED,
                  "RPC is disabled: this version is old. Upgrade, or set expire=0.");
+    else if (is_hit && fault->kind == FAULT_NO_PEERS && strcmp(name, "getblocktemplate") == 0)
+        rpc_fail(call, RPC_CLIENT_NOT_CONNECTED, "devchain is not connected!");
     else if (is_hit && fault->kind == FAULT_REJECT && strcmp(name, "submitblock") == 0)
         json_write_text(&call->result, NULL, "bad-cb-amount");
     else
@@ -173,12 +175,13 @@ static void answer_batch(const struct answering *answering, struct json_value ba
 }
 
 // The fault that applies to the request, or FAULT_OFF. Faults of single answers (warmup,
-// other-chain, reject, expired) are handled elsewhere.
+// other-chain, reject, expired, no-peers) are handled elsewhere.
 static enum fault_kind transport_fault(const struct daemon *daemon, struct json_value root)
 {
     const struct fault *fault = &daemon->fault;
     if (fault->kind == FAULT_WARMUP || fault->kind == FAULT_OTHER_CHAIN ||
-        fault->kind == FAULT_REJECT || fault->kind == FAULT_EXPIRED)
+        fault->kind == FAULT_REJECT || fault->kind == FAULT_EXPIRED ||
+        fault->kind == FAULT_NO_PEERS)
         return FAULT_OFF;
     char name[METHOD_SIZE_MAX];
     if (!json_is_array(root)) {
@@ -211,6 +214,9 @@ static bool apply_fault(enum fault_kind kind, struct rpc_response *reply, enum r
         reply->content_type = "text/html";
         write_text(&reply->body, page);
         return true;
+    case FAULT_DENIED:
+        reply->http_status = 403;
+        return true;
     case FAULT_EMPTY:
         return true;
     case FAULT_OFF:
@@ -219,6 +225,7 @@ static bool apply_fault(enum fault_kind kind, struct rpc_response *reply, enum r
     case FAULT_OTHER_CHAIN:
     case FAULT_REJECT:
     case FAULT_EXPIRED:
+    case FAULT_NO_PEERS:
         break;
     }
     return false;

@@ -158,6 +158,7 @@ void rpc_getnetworkinfo(struct rpc_call *call)
     json_write_u64(out, "version", version);
     json_write_text(out, "subversion",
                     options->subversion != NULL ? options->subversion : subversion);
+    json_write_bool(out, "localrelay", !call->daemon->is_blocks_only);
     json_write_u64(out, "connections", 0);
     json_write_bool(out, "networkactive", false);
     rpc_write_warnings(call);
