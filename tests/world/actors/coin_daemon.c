@@ -443,6 +443,11 @@ void coin_daemon_set_version(struct coin_daemon *daemon, uint32_t version)
     daemon->core->options.version = version;
 }
 
+void coin_daemon_set_blocks_only(struct coin_daemon *daemon, bool is_on)
+{
+    daemon->core->is_blocks_only = is_on;
+}
+
 void coin_daemon_set_warning(struct coin_daemon *daemon, const char *text)
 {
     daemon->core->warning = text;
