@@ -14,6 +14,8 @@
 #define COMPLETED_MAX (LENDER_BLOCKS_PER_TIP * LENT_TEMPLATES_MAX)
 // After this time the coin's own network has spread the block.
 #define SHARE_WAIT_MS 30000
+// The last offer stands this long while its successor waits for a header.
+#define HEADER_WAIT_MS 5000
 
 struct completed_block {
     struct hash256 id, prev;
@@ -30,6 +32,7 @@ struct lender {
     struct blocks_handed *handed;
     enum coin coin;
     struct block_template *newest; // of the last offer; NULL: none
+    struct mono_time withdraw_at;  // MONO_NEVER unless a template waits for its header
     struct lent_templates lent;
     struct pow_memory *pow_memory; // NULL until a block needs it
     struct completed_block completed[COMPLETED_MAX];
@@ -47,6 +50,7 @@ struct lender *lender_new(const struct node_core *core, struct swarm *swarm,
     lender->daemons = blocks->daemons;
     lender->handed = &blocks->handed;
     lender->coin = blocks->coin;
+    lender->withdraw_at = MONO_NEVER;
     return lender;
 }
 
@@ -102,7 +106,14 @@ static void follow_template(struct lender *lender, struct block_template *newest
     if (!is_on(lender->core) || block_template_is_borrowed(newest) ||
         daemons_fail(lender->daemons) || blocks_handed_is_stalled(lender->handed, now))
         newest = NULL;
-    if (newest == lender->newest || lacks_header(lender, newest))
+    if (newest != lender->newest && lacks_header(lender, newest)) {
+        // The work causes a turn each second while it lacks that header.
+        lender->withdraw_at = mono_min(lender->withdraw_at, mono_after(now, HEADER_WAIT_MS));
+        newest = now.ms < lender->withdraw_at.ms ? lender->newest : NULL;
+    } else {
+        lender->withdraw_at = MONO_NEVER;
+    }
+    if (newest == lender->newest)
         return;
     block_template_release(lender->newest);
     lender->newest = newest == NULL ? NULL : block_template_hold(newest);

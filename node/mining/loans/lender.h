@@ -11,7 +11,7 @@
 //
 // Invariants:
 // - Only the templates of a working own daemon are lent, and none while the self-check stops their
-//   work. The header of their prev can be served.
+//   work. The header of their prev can be served. An offer outlasts its tip by seconds at most.
 // - A block is completed once. Each tip takes at most LENDER_BLOCKS_PER_TIP blocks.
 // - The lender does not judge a coinbase: its daemon does. The block is no find of this node, and
 //   it is relayed only if peers will accept it as the block of its share.

@@ -199,7 +199,8 @@ static void stop_if_stale(struct node_work *work, const char *reason)
 }
 
 // The header of prev is also fetched if no job needs it. Only it tells whether the daemon
-// disagrees, and a node that waits for its first peer needs it for the keys of rendezvous.
+// disagrees. The lender needs it for its offer, and a node that waits for its first peer for the
+// keys of rendezvous.
 static void fetch_daemon_header(struct node_work *work, struct now now)
 {
     const struct coin_sources *sources = &work->coins[COIN_OWN].sources;

@@ -8,6 +8,7 @@
 #include "node/mining/work/work.h"
 
 #define FETCH_AGAIN_MS 60000
+#define FETCH_RETRY_MS 2000 // after the daemon has failed to supply the header of its own template
 
 void work_fetch_headers(struct node_work *work, const struct hash256 *tip)
 {
@@ -163,6 +164,9 @@ void work_headers_finished(void *context, const struct hash256 *tip, enum header
 {
     struct node_work *work = context;
     work->is_fetching_headers = false;
+    if (result == HEADERS_NO_TIP && hash_equal(tip, &work->daemon_header.id))
+        work->daemon_header.again_at =
+            mono_after(net_loop_now(work->core->loop).mono, FETCH_RETRY_MS);
     if (result == HEADERS_NO_ANCHOR &&
         log_take_turn(&work->chain_log_again_at, net_loop_now(work->core->loop)))
         log_event(work->core->log, LOG_ERROR, "work",

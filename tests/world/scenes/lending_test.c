@@ -304,3 +304,45 @@ WORLD_TEST(borrower_leaves_the_empty_job_of_a_new_tip_as_soon_as_its_lender)
     assert_true(loans_find_block(&loan.scene, loan.rig));
     assert_true(coin_daemon_tip(daemon).transactions > 5);
 }
+
+static void assert_loan_follows_without_jobs(const struct loan *loan, const char *reason)
+{
+    const struct scene *scene = &loan->scene;
+    world_until(scene->world,
+                json_text_equals(value_at(shoal_ask(scene->node, "status"), "choice.code"), reason),
+                MINUTE);
+    for (int i = 0; i < 3; i++) {
+        coin_daemon_mine(scene->daemon, 1);
+        coin_daemon_mine(scene->aux_daemon, 1);
+        world_until(scene->world, loans_is_current(scene, loan->borrower), 3 * SECOND);
+        world_advance(scene->world, 20 * SECOND);
+    }
+    assert_true(loans_find_block(scene, loan->rig));
+    assert_int_equal(shoal_logged(loan->borrower, "lender lost"), 0);
+}
+
+WORLD_TEST(drained_lender_lends_each_new_block)
+{
+    struct loan loan = begin(scene_prepare_merged(world));
+    shoal_ask(loan.scene.node, "drain");
+    assert_loan_follows_without_jobs(&loan, "drained");
+}
+
+WORLD_TEST(lender_whose_clock_allows_no_jobs_lends_each_new_block)
+{
+    struct loan loan = begin(scene_prepare_merged(world));
+    host_set_clock(shoal_host(loan.scene.node), -DAY);
+    assert_loan_follows_without_jobs(&loan, "clock");
+}
+
+WORLD_TEST(old_block_is_withdrawn_while_the_lender_lacks_the_header_of_the_new_one)
+{
+    struct loan loan = begin(scene_prepare_merged(world));
+    shoal_ask(loan.scene.node, "drain");
+    coin_daemon_break(loan.scene.daemon, FAULT_WARMUP, "getblockheader");
+    coin_daemon_mine(loan.scene.daemon, 1);
+    world_advance(world, 8 * SECOND);
+    assert_string_equal(text_at(shoal_ask(loan.borrower, "status"), "borrowing.state"), "seeking");
+    coin_daemon_break(loan.scene.daemon, FAULT_OFF, NULL);
+    world_until(world, loans_is_current(&loan.scene, loan.borrower), 20 * SECOND);
+}
