@@ -13,6 +13,8 @@
 #define LOOK_MS       1000 // between two looks at the configuration and the network
 #define EMPTY_RENEW_S 30   // an empty block gets a new time as often as a daemon's template
 #define RESUMED_S     600  // a block of the last process is judged if it is this recent
+// After a live upgrade, a lender without an open port must dial again, which it does after 30 s.
+#define RECONNECT_MS 60000
 
 _Static_assert(CONFIG_LIST_MAX <= LOAN_NAMED_MAX, "the network takes all named lenders");
 
@@ -176,7 +178,8 @@ void borrower_continue(struct node_borrower *borrower, enum coin coin,
     // Solo miners keep their jobs until the peers are back.
     if (block_template_is_empty_block(block_template))
         borrower->empty.solo_until = mono_after(now_of(borrower).mono, EMPTY_FOLLOWED_MS);
-    expire_like_daemon(borrower, of);
+    of->expires_at = mono_after(now_of(borrower).mono,
+                                coin == COIN_AUX ? DAEMONS_AUX_UNSAFE_AFTER_MS : RECONNECT_MS);
     set_state(borrower, of, BORROW_SEEKING);
 }
 
