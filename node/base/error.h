@@ -14,6 +14,8 @@
 enum error_code {
     ERROR_OTHER,
     ERROR_LOGIN,           // a daemon has refused the user or the password
+    ERROR_DENIED,          // a daemon does not allow the call from this machine or user
+    ERROR_NO_PEERS,        // a daemon gives no template because it has no peers
     ERROR_UNKNOWN_COMMAND, // the running node is of a release without this command
     ERROR_ONCE_ACCEPTED,   // a setting is wrong, but earlier releases have started with it
 };

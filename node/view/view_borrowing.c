@@ -50,6 +50,7 @@ static void find_own_daemon(const struct view *view, enum coin coin,
         if (own != OWN_DAEMON_SYNCING || daemon->height <= borrowing->daemon_height)
             continue;
         borrowing->daemon_height = daemon->height;
+        borrowing->is_daemon_alone = daemon->error.code == ERROR_NO_PEERS;
         borrowing->wanted_height =
             daemon->wanted_height > daemon->height ? daemon->wanted_height : -1;
     }
@@ -79,7 +80,10 @@ static void advise(struct view_borrowing *borrowing, enum coin coin)
         if (borrowing->wanted_height > 0)
             error_append(advice, ", at block %" PRId64 " of %" PRId64, borrowing->daemon_height,
                          borrowing->wanted_height);
-        error_append(advice, ". The node changes to its templates by itself.");
+        error_append(advice, "%s",
+                     borrowing->is_daemon_alone
+                         ? ", but has no peers. Check its network connection."
+                         : ". The node changes to its templates by itself.");
         break;
     case OWN_DAEMON_READY:
         error_append(advice, "The node waits for a current template of your %s.", program);

@@ -28,6 +28,7 @@ struct view_borrowing {
     bool allows_empty_blocks;
     const char *product, *product_url; // the usual daemon of the coin; the URL may be NULL
     enum own_daemon own;
+    bool is_daemon_alone;                      // it syncs, but has no peers
     const char *daemon;                        // the same as one of VIEW_OWN_DAEMONS
     int64_t daemon_height, wanted_height;      // of one that syncs; -1: unknown
     char lender[ENDPOINT_TEXT_SIZE];           // empty without one

@@ -6,7 +6,7 @@
 //   READY        its last probe has passed
 //   SYNCING      it lags behind its own headers or the pool's anchor, or refuses templates
 //                until it has synced
-//   DOWN         a call has failed
+//   DOWN         a call has failed, or it has no peers after its initial download
 //   WRONG_CHAIN  it reports another chain, or has blocks of another coin (lineage.h)
 //
 // Transitions:

@@ -357,9 +357,12 @@ static void receive_job(struct backend *backend, struct template_job *job)
     }
     struct error error;
     describe_job(job, &daemon->client, &error);
-    bool is_waiting = job->reply.is_error && (job->reply.code == RPC_STILL_SYNCING ||
-                                              job->reply.code == RPC_NOT_CONNECTED);
+    // A daemon has no peers yet when its download begins. Later, waiting does not help.
+    bool lacks_peers = job->reply.is_error && job->reply.code == RPC_NOT_CONNECTED;
+    bool is_waiting = lacks_peers ? daemon->is_syncing
+                                  : job->reply.is_error && job->reply.code == RPC_STILL_SYNCING;
     coin_daemon_fail(daemon, is_waiting ? DAEMON_SYNCING : DAEMON_DOWN, error.text, true);
+    daemon->error.code = lacks_peers ? ERROR_NO_PEERS : ERROR_OTHER;
 }
 
 // Runs on the other thread.

@@ -297,3 +297,45 @@ WORLD_TEST(block_waits_for_a_network_that_starts_late_after_an_upgrade)
     assert_string_equal(rig_send(pair.rig, &block), "accepted");
     world_until(world, coin_daemon_height(pair.scene.daemon) == HISTORY + 1, 30 * SECOND);
 }
+
+WORLD_TEST(upgrade_keeps_miners_until_a_lender_without_an_open_port_has_connected_again)
+{
+    struct pair pair = prepare(scene_prepare(world));
+    struct foreign_pool *other = foreign_pool_new(world, "other");
+    shoal_configure(pair.node, "upstream-url = %s", foreign_pool_url(other));
+    shoal_stop(pair.scene.node);
+    host_add_router(shoal_host(pair.scene.node), false);
+    // A lender without a further peer would dial again at once.
+    struct shoal *seed = scene_add_node(&pair.scene, "seed");
+    shoal_configure(seed, "lend-templates = 0");
+    shoal_start(seed);
+    scene_await_work(seed);
+    shoal_seed(pair.node, seed);
+    shoal_start(pair.node);
+    shoal_seed(pair.scene.node, seed);
+    shoal_start(pair.scene.node);
+    world_advance(world, 5 * MINUTE);
+    pair.rig = rig_start(pair.node, "ben");
+    assert_true(shoal_upgrade(pair.node));
+    world_advance(world, 25 * SECOND);
+    assert_string_equal(text_at(shoal_ask(pair.node, "status"), "borrowing.state"), "seeking");
+    world_advance(world, MINUTE);
+    assert_int_equal(foreign_pool_counts(other).connections, 0);
+    assert_int_equal(find_block(&pair), 1);
+}
+
+WORLD_TEST(daemon_that_loses_its_peers_has_failed_and_is_not_syncing)
+{
+    struct pair pair = prepare(scene_prepare(world));
+    struct coin_daemon *daemon = add_daemon(&pair, COIN_OWN);
+    start(&pair);
+    coin_daemon_break(daemon, FAULT_NO_PEERS, NULL);
+    world_advance(world, 2 * MINUTE);
+    struct json_value status = shoal_ask(pair.node, "status");
+    assert_string_equal(text_at(status, "borrowing.daemon"), "failing");
+    assert_string_equal(text_at(status, "alerts.0.code"), "daemon");
+    assert_contains(text_at(status, "alerts.0.advice"), "has no peers");
+    assert_int_equal(find_block(&pair), 1);
+    coin_daemon_break(daemon, FAULT_OFF, NULL);
+    world_until(world, shoal_logged(pair.node, OWN_AGAIN) == 1, 20 * SECOND);
+}

@@ -346,18 +346,21 @@ static void words_of_the_daemon_are_translated(void **state)
         const char *message;
         const char *part;
         enum daemon_state state;
+        bool says_syncing;
     } cases[] = {
         {-10, "is in initial sync", "still downloading the chain (is in initial sync)",
-         DAEMON_SYNCING},
-        {-9, "is not connected!", "has no peers (is not connected!)", DAEMON_SYNCING},
-        {-28, "Verifying blocks", "is starting: Verifying blocks", DAEMON_DOWN},
-        {-32601, "Method not found", "does not support getblocktemplate", DAEMON_DOWN},
-        {-8, "odd\nwords", "rejected getblocktemplate: odd words (code -8)", DAEMON_DOWN},
+         DAEMON_SYNCING, false},
+        {-9, "is not connected!", "has no peers (is not connected!)", DAEMON_SYNCING, true},
+        {-9, "is not connected!", "has no peers (is not connected!)", DAEMON_DOWN, false},
+        {-28, "Verifying blocks", "is starting: Verifying blocks", DAEMON_DOWN, false},
+        {-32601, "Method not found", "does not support getblocktemplate", DAEMON_DOWN, false},
+        {-8, "odd\nwords", "rejected getblocktemplate: odd words (code -8)", DAEMON_DOWN, false},
     };
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         struct harness harness;
         harness_init(&harness, 1);
         struct fake_daemon_settings *settings = fake_daemon_settings(harness.daemons[0]);
+        settings->says_syncing = cases[i].says_syncing;
         settings->error_code = cases[i].code;
         settings->error_message = cases[i].message;
         settings->error_method = "getblocktemplate";
@@ -366,6 +369,7 @@ static void words_of_the_daemon_are_translated(void **state)
         assert_error(&harness, 0, cases[i].part);
         harness_run_for(&harness, 100); // successful probes do not clear the error
         assert_error(&harness, 0, cases[i].part);
+        assert_int_equal(harness_daemon_view(&harness, 0).state, cases[i].state);
         settings->error_code = 0;
         harness_run_until(&harness, has_work);
         assert_string_equal(harness_daemon_view(&harness, 0).error.text, "");
