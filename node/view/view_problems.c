@@ -580,7 +580,8 @@ static void find_refused_share(struct problem_search *search, enum coin coin)
 
 bool view_problem_is_undecided(const struct view *view, enum problem_kind kind, enum coin coin)
 {
-    if (problem_is_loan_undecided(view, kind, coin) || problem_is_template_undecided(view, kind) ||
+    if (problem_is_loan_undecided(view, kind, coin) ||
+        problem_is_template_undecided(view, kind, coin) ||
         problem_is_service_undecided(view, kind) || problem_is_refusal_undecided(view, kind) ||
         problem_is_activation_undecided(view, kind) || problem_is_device_undecided(view, kind))
         return true;
@@ -715,6 +716,7 @@ static void find_all(struct problem_search *search)
     problem_find_coin_upgrade(search, &daemons);
     problem_find_old_tips(search);
     find_daemon_warnings(search);
+    for_each_coin(search, problem_find_blocks_only);
     problem_find_limits(search);
     problem_find_refused_logins(search);
     problem_find_lost_proxy(search);

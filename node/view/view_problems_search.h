@@ -56,7 +56,8 @@ void problem_find_unused_proxy(struct problem_search *search);
 void problem_find_lost_proxy(struct problem_search *search);
 // view_problems_templates.c
 void problem_find_old_tips(struct problem_search *search);
-bool problem_is_template_undecided(const struct view *view, enum problem_kind kind);
+void problem_find_blocks_only(struct problem_search *search, enum coin coin);
+bool problem_is_template_undecided(const struct view *view, enum problem_kind kind, enum coin coin);
 
 // view_problems_waste.c
 void problem_find_late_daemon(struct problem_search *search, enum coin coin);

@@ -37,7 +37,41 @@ void problem_find_old_tips(struct problem_search *search)
                                       .is_error = is_at_risk && work->plan.jobs != WORK_JOBS_NONE});
 }
 
-bool problem_is_template_undecided(const struct view *view, enum problem_kind kind)
+// The setting shortens the first sync, and does no harm until the daemon makes templates.
+void problem_find_blocks_only(struct problem_search *search, enum coin coin)
 {
+    struct backend_view seen;
+    backend_get_view(search->mining->coins[coin].daemons.backend, &seen);
+    for (size_t i = 0; i < seen.daemons_count; i++) {
+        const struct daemon_view *daemon = &seen.daemons[i];
+        if (daemon->state != DAEMON_READY || daemon->relay != RELAY_BLOCKS_ONLY)
+            continue;
+        write_format(&search->text,
+                     "%s accepts no transactions from its peers, so its blocks earn no fees.",
+                     problem_daemon_product(search, coin));
+        write_format(
+            &search->advice,
+            "Remove blocksonly from the configuration of the full node at %s, and restart it.",
+            daemon->url);
+        problem_add(search, (struct view_problem){.kind = PROBLEM_BLOCKS_ONLY, .coin = coin});
+        return;
+    }
+}
+
+static bool may_be_blocks_only(const struct view *view, enum coin coin)
+{
+    struct backend_view seen;
+    backend_get_view(view->mining->coins[coin].daemons.backend, &seen);
+    for (size_t i = 0; i < seen.daemons_count; i++) {
+        if (seen.daemons[i].relay != RELAY_ALL)
+            return true;
+    }
+    return false;
+}
+
+bool problem_is_template_undecided(const struct view *view, enum problem_kind kind, enum coin coin)
+{
+    if (kind == PROBLEM_BLOCKS_ONLY)
+        return may_be_blocks_only(view, coin);
     return kind == PROBLEM_OLD_TIPS && view->mining->tip_ages.state != TIPS_CURRENT;
 }

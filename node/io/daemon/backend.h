@@ -187,9 +187,14 @@ enum daemon_state {
 };
 const char *daemon_state_text(enum daemon_state state);
 
+// The data that a daemon accepts from its peers. RELAY_ALL is assumed if its answer leaves that
+// open.
+enum daemon_relay { RELAY_UNKNOWN, RELAY_ALL, RELAY_BLOCKS_ONLY };
+
 struct daemon_view {
     char url[256]; // without user and password
     enum daemon_state state;
+    enum daemon_relay relay;
     bool is_active; // its templates are in use
     bool is_slow;   // `error` says so, unless it has a worse problem
     bool has_longpoll;

@@ -163,10 +163,11 @@ static bool describe_refusal(const struct daemon_client *client, const struct ht
         return true;
     }
     if (answer->status == 403) {
-        error_set(error,
-                  "%s denies access to this machine or user: check rpcallowip and rpcwhitelist in "
-                  "the configuration of %s",
-                  url, name);
+        error_set_code(
+            error, ERROR_DENIED,
+            "%s denies access to this machine or user: check rpcallowip and rpcwhitelist in "
+            "the configuration of %s",
+            url, name);
         return true;
     }
     if (is_queue_full(answer)) {

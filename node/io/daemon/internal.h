@@ -93,8 +93,9 @@ struct coin_daemon {
     struct mono_time answered_at; // MONO_NEVER: never
     struct mono_time served_at;   // when the last answered call was sent, long-polls excluded
     struct call_slot version_call;
-    struct mono_time version_at;   // no request before this time
-    uint32_t version;              // of getnetworkinfo; 0: unknown
+    struct mono_time version_at; // no request before this time
+    uint32_t version;            // of getnetworkinfo; 0: unknown
+    enum daemon_relay relay;
     char notice[RPC_MESSAGE_SIZE]; // its warnings
     bool is_expiring;              // they announce its expiry
     bool has_batch;

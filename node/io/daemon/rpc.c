@@ -78,3 +78,9 @@ bool rpc_read_rule(const struct rpc_reply *reply, char rule[RPC_RULE_SIZE])
     }
     return false;
 }
+
+bool rpc_is_blocks_only(struct json_value network_info)
+{
+    bool relays = true;
+    return json_to_bool(json_get(network_info, "localrelay"), &relays) && !relays;
+}

@@ -41,5 +41,7 @@ bool rpc_read_reply(struct json_value value, struct rpc_reply *reply);
 // Reads the consensus rule that a daemon requires its callers to support. False if the error is
 // another one.
 bool rpc_read_rule(const struct rpc_reply *reply, char rule[RPC_RULE_SIZE]);
+// True if this result of getnetworkinfo is from a daemon with blocksonly=1.
+bool rpc_is_blocks_only(struct json_value network_info);
 
 #endif

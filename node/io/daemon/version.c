@@ -1,5 +1,5 @@
-// Requests the version of a daemon, on chains whose older daemons lack consensus rules. An old
-// daemon stays in use: its blocks are valid unless a transaction violates one of those rules.
+// Requests the version of a daemon, and whether it accepts transactions from its peers. An old
+// daemon stays in use: its blocks are valid unless a transaction violates a rule that it lacks.
 //
 // The request follows each probe, because the node does not notice every restart of a daemon. A
 // failed request does not count against the daemon.
@@ -53,28 +53,29 @@ static bool is_comparable(const struct chain_params *params, struct json_value i
 }
 
 // 0 if the daemon lacks the method, denies it, or is another program.
-static uint32_t read_version(const struct coin_daemon *daemon, const struct daemon_answer *answer)
+static uint32_t read_version(const struct chain_params *params, struct json_value info)
 {
-    struct error error;
-    struct rpc_reply reply;
     uint64_t version = 0;
-    if (answer->body == NULL)
-        return 0;
-    struct json *json = daemon_parse_reply(&daemon->client, answer, method, &reply, &error);
-    bool is_read = json != NULL && is_comparable(daemon->client.params, reply.result) &&
-                   json_to_u64(json_get(reply.result, "version"), &version);
-    json_free(json);
+    bool is_read = is_comparable(params, info) && json_to_u64(json_get(info, "version"), &version);
     return is_read && version <= UINT32_MAX ? (uint32_t)version : 0;
 }
 
-static void on_version(void *context, const struct daemon_answer *answer)
+static void take_relay(struct coin_daemon *daemon, struct json_value info)
 {
-    struct coin_daemon *daemon = context;
+    enum daemon_relay relay = rpc_is_blocks_only(info) ? RELAY_BLOCKS_ONLY : RELAY_ALL;
+    if (relay == RELAY_BLOCKS_ONLY && daemon->relay != relay)
+        log_event(
+            daemon->backend->env->log, LOG_WARN, "backend",
+            "coin daemon accepts no transactions, so its blocks earn no fees",
+            LOG_TEXT("daemon", daemon->client.shown),
+            LOG_TEXT("what_to_do", "remove blocksonly from its configuration once it has synced"));
+    daemon->relay = relay;
+}
+
+static void take_version(struct coin_daemon *daemon, uint32_t version)
+{
     const struct backend *backend = daemon->backend;
     struct error warning;
-    if (answer->body == NULL && answer->status != 403)
-        return; // the next probe shows whether the daemon is down
-    uint32_t version = read_version(daemon, answer);
     if (version == 0)
         daemon->version_at = mono_after(net_loop_now(backend->loop).mono, AFTER_REFUSAL_MS);
     if (version == daemon->version)
@@ -86,11 +87,26 @@ static void on_version(void *context, const struct daemon_answer *answer)
                   LOG_TEXT("daemon", daemon->client.shown), LOG_TEXT("problem", warning.text));
 }
 
+static void on_version(void *context, const struct daemon_answer *answer)
+{
+    struct coin_daemon *daemon = context;
+    struct error error;
+    struct rpc_reply reply = {.is_error = false};
+    struct json *json = NULL;
+    if (answer->body == NULL && answer->status != 403)
+        return; // the next probe shows whether the daemon is down
+    if (answer->body != NULL)
+        json = daemon_parse_reply(&daemon->client, answer, method, &reply, &error);
+    struct json_value info = json != NULL ? reply.result : (struct json_value){.document = NULL};
+    take_version(daemon, read_version(daemon->client.params, info));
+    take_relay(daemon, info);
+    json_free(json);
+}
+
 void version_request(struct coin_daemon *daemon, struct now now)
 {
     const struct backend_config *config = &daemon->backend->config;
-    if (config->params->daemon_version_min == 0 || !mono_is_due(daemon->version_at, now) ||
-        daemon_call_is_pending(&daemon->version_call.call))
+    if (!mono_is_due(daemon->version_at, now) || daemon_call_is_pending(&daemon->version_call.call))
         return;
     call_slot_begin(&daemon->version_call, method);
     call_slot_send(&daemon->version_call, daemon, config->request_timeout_ms, on_version, false);

@@ -58,6 +58,7 @@ static void view_daemon(const struct coin_daemon *daemon, struct now now, struct
 {
     snprintf(view->url, sizeof(view->url), "%s", daemon->client.shown);
     view->state = shown_state(daemon);
+    view->relay = daemon->relay;
     view->is_active = daemon->backend->active == daemon->index;
     view->is_slow = coin_daemon_is_slow(daemon);
     bool is_paused = daemon->longpoll_pause_ms > 0 && !mono_is_due(daemon->longpoll_free_at, now);

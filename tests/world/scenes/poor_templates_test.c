@@ -63,3 +63,35 @@ WORLD_TEST(clock_that_is_ahead_is_a_warning_while_jobs_have_the_time_of_the_daem
     assert_string_equal(severity_of(scene.node, "old_tips"), "warning");
     assert_true(loans_find_block(&scene, scene.rig));
 }
+
+WORLD_TEST(daemon_that_relays_no_transactions_is_a_warning_once_it_has_synced)
+{
+    struct scene scene = scene_prepare_merged(world);
+    struct inbox *hook = inbox_new(world, "hook");
+    shoal_configure(scene.node, "notify = http://hook/");
+    coin_daemon_set_blocks_only(scene.daemon, true);
+    coin_daemon_set_headers(scene.daemon, HISTORY + 5000);
+    shoal_start(scene.node);
+    world_advance(world, 20 * SECOND);
+    assert_string_equal(severity_of(scene.node, "blocks_only"), "");
+    coin_daemon_set_headers(scene.daemon, 0);
+    world_until(world, inbox_count(hook, "blocks_only") == 1, 5 * MINUTE);
+    assert_string_equal(severity_of(scene.node, "blocks_only"), "warning");
+    assert_string_equal(severity_of(scene.node, "aux_blocks_only"), "");
+    assert_false(json_is_present(value_at(shoal_ask(scene.node, "status"), "banner")));
+    assert_int_equal(shoal_logged(scene.node, "blocksonly"), 1);
+
+    coin_daemon_stop(scene.daemon);
+    shoal_stop(scene.node);
+    shoal_start(scene.node);
+    world_advance(world, 10 * MINUTE);
+    assert_int_equal(inbox_count(hook, "blocks_only"), 1);
+    coin_daemon_set_blocks_only(scene.daemon, false);
+    coin_daemon_start(scene.daemon);
+    world_until(world, inbox_count(hook, "blocks_only") == 2, 10 * MINUTE);
+    assert_string_equal(severity_of(scene.node, "blocks_only"), "");
+
+    coin_daemon_set_blocks_only(scene.aux_daemon, true);
+    world_advance(world, 20 * SECOND);
+    assert_string_equal(severity_of(scene.node, "aux_blocks_only"), "warning");
+}

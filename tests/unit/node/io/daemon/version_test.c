@@ -155,13 +155,14 @@ static void warnings_of_daemons_that_do_not_expire_are_no_problem(void **state)
     harness_clear(&harness);
 }
 
-static void daemon_of_a_test_chain_is_not_asked(void **state)
+static void daemon_of_a_test_chain_is_never_too_old(void **state)
 {
     (void)state;
     struct harness harness;
-    const struct fake_daemon_settings *settings = begin(&harness, "litecoin-regtest", 200, debian);
-    harness_run_until(&harness, has_probed_often);
-    assert_int_equal(settings->recorded_calls, 0);
+    begin(&harness, "litecoin-regtest", 200, debian);
+    harness_run_until(&harness, has_answered);
+    assert_false(has_warning(&harness));
+    assert_int_equal(harness_daemon_view(&harness, 0).relay, RELAY_ALL);
     harness_clear(&harness);
 }
 
@@ -190,7 +191,7 @@ int main(void)
         cmocka_unit_test(only_bitcoin_cash_node_is_compared_with_its_releases),
         cmocka_unit_test(warnings_are_passed_on_without_the_advice_to_ignore_the_expiry),
         cmocka_unit_test(warnings_of_daemons_that_do_not_expire_are_no_problem),
-        cmocka_unit_test(daemon_of_a_test_chain_is_not_asked),
+        cmocka_unit_test(daemon_of_a_test_chain_is_never_too_old),
         cmocka_unit_test(daemon_that_denies_the_call_works_and_is_asked_again_after_its_restart),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
