@@ -147,7 +147,7 @@ static bool edit_local(struct settings_change *change, bool is_aux)
     struct trial_daemon found;
     if (find_local(change, is_aux, &found))
         return set_daemon(change, is_aux, found.url, found.cookie);
-    if (found.state.is_accepted)
+    if (found.state.is_accepted || (found.state.is_reached && found.error.code != ERROR_LOGIN))
         return settings_refuse(change, 400, "place", "The test failed: %s", found.error.text);
     return settings_refuse(
         change, 400, "place",
@@ -253,6 +253,10 @@ static void write_answered(struct settings_change *change, const struct chain_pa
     if (state->is_syncing && !change->fresh.borrow_templates)
         write_format(&out, " To mine meanwhile, set borrow-templates = 1%s.",
                      settings_needs_lender(&change->pool) ? " with a lender that you trust" : "");
+    if (state->is_blocks_only)
+        write_format(&out,
+                     " Remove blocksonly from its configuration%s, or its blocks earn no fees.",
+                     state->is_syncing ? " after the sync" : "");
     if (chain->daemon_size_option != NULL)
         write_format(&out, " Its configuration needs %s, so that all its blocks fit.",
                      chain->daemon_size_option);

@@ -338,6 +338,15 @@ static void client_close(struct rpc_client *client)
     net_loop_free(client->loop);
 }
 
+// A daemon may deny this call, so its failure is no error.
+static bool is_blocks_only(struct rpc_client *client)
+{
+    const struct error before = *client->error;
+    bool is_answered = call(client, "getnetworkinfo", NULL, 0);
+    *client->error = before;
+    return is_answered && rpc_is_blocks_only(client->result);
+}
+
 bool pool_daemon_check(const struct pool_daemon *daemon, const struct chain_params *chain,
                        const struct pool *pool, struct pool_daemon_state *state,
                        struct error *error)
@@ -345,6 +354,7 @@ bool pool_daemon_check(const struct pool_daemon *daemon, const struct chain_para
     struct rpc_client client = {.error = error};
     *state = (struct pool_daemon_state){.height = 0};
     bool is_good = client_open(&client, daemon, chain) && check(&client, pool, state);
+    state->is_blocks_only = is_good && is_blocks_only(&client);
     state->is_reached = client.is_reached;
     state->is_accepted = client.is_accepted;
     client_close(&client);

@@ -24,6 +24,7 @@ struct pool_daemon_state {
     int64_t height;
     double difficulty; // of the block at that height; 0: not reported
     bool is_syncing;
+    bool is_blocks_only;
     bool lacks_fast_blocks; // it is syncing and still has slow ones, although new blocks are fast
     const char *other_coin; // title of the coin that its blocks show, if that is not the wanted one
     bool lacks_anchor;      // it has another block at the height of the pool's anchor

@@ -92,14 +92,24 @@ bool trial_daemon_find(const struct chain_params *chain, const char *data,
     bool is_good = trial_daemon_check(&daemon, chain, found);
     if (is_good || !found->state.is_reached)
         return is_good;
+    // With rpcwhitelist, a daemon denies the calls of a correct login. Wrong logins must not hide
+    // that.
+    struct error refusal = found->error;
     for (size_t i = 0; !found->state.is_accepted && i < LOCAL_COOKIES_COUNT; i++) {
         local_cookie_path(chain, data, i, found->cookie, sizeof(found->cookie));
         daemon.cookie_file = found->cookie;
-        if (access(found->cookie, R_OK) == 0)
-            (void)trial_daemon_check(&daemon, chain, found);
+        if (access(found->cookie, R_OK) != 0 || trial_daemon_check(&daemon, chain, found))
+            continue;
+        if (found->error.code == ERROR_DENIED)
+            refusal = found->error;
     }
-    if (!found->state.is_accepted)
+    if (!found->state.is_accepted) {
         found->cookie[0] = '\0';
+        if (refusal.code == ERROR_LOGIN)
+            found->error.code = ERROR_LOGIN; // also if the last file had no login at all
+        else
+            found->error = refusal;
+    }
     found->chain = chain;
     return true;
 }

@@ -235,3 +235,34 @@ WORLD_TEST(node_with_a_configured_daemon_looks_for_no_other)
     world_advance(world, MINUTE);
     assert_false(mines_aux(scene.node));
 }
+
+static const char *test_local_daemon(struct world *world, struct client *admin)
+{
+    world_advance(world, SECOND); // stays below the rate limit
+    return client_post(admin, "settings/daemon", "{'mode':'test','place':'local'}").text;
+}
+
+WORLD_TEST(test_of_a_local_daemon_names_the_setting_that_is_in_the_way)
+{
+    world_use_own_home(world);
+    struct scene scene = scene_prepare(world);
+    struct coin_daemon *daemon = add_local_daemon(world, "devchain");
+    scene_use_setup(&scene);
+    scene_start(&scene);
+    struct client *admin = client_with_role(scene.node, "admin");
+    struct own_login login; // is tried after the cookie, and is wrong
+    struct error error;
+    assert_true(own_login_open(shoal_data(scene.node), &login, &error));
+    coin_daemon_require(daemon, "ana:secret");
+    assert_contains(test_local_daemon(world, admin), "rpcauth");
+
+    renew_cookie(world, daemon, "__cookie__:first");
+    coin_daemon_break(daemon, FAULT_DENIED, NULL);
+    assert_contains(test_local_daemon(world, admin), "rpcwhitelist");
+
+    coin_daemon_set_blocks_only(daemon, true);
+    coin_daemon_break(daemon, FAULT_DENIED, "getnetworkinfo");
+    assert_contains(test_local_daemon(world, admin), "\"problem\":null");
+    coin_daemon_break(daemon, FAULT_OFF, NULL);
+    assert_contains(test_local_daemon(world, admin), "blocksonly");
+}
