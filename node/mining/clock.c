@@ -84,7 +84,8 @@ static void write_hint(const struct clock_evidence *evidence, struct clock_view 
 {
     int64_t ahead_s = evidence->ahead_of_few_s;
     char off[UNITS_TEXT_SIZE];
-    if (!is_kept_out(evidence, ahead_s))
+    // With a clock that is only minutes behind, the peers' newest links are always held back.
+    if (!is_kept_out(evidence, ahead_s) && !(evidence->is_held_back && ahead_s < -SLACK_S))
         return;
     units_duration(ahead_s < 0 ? -ahead_s : ahead_s, off);
     snprintf(view->hint, sizeof(view->hint),

@@ -247,6 +247,8 @@ static void few_peers_give_a_hint_only_to_a_node_that_cannot_join(void **state)
     assert_string_equal(judge(&test, 0)->hint, "");
     test.evidence.is_held_back = true;
     assert_non_null(strstr(judge(&test, 0)->hint, "about 20 min later"));
+    test.evidence.ahead_of_few_s = -300;
+    assert_non_null(strstr(judge(&test, 0)->hint, "5 min"));
     assert_int_equal(test.view.ahead_s, 0);
     assert_false(test.view.is_refused);
 }
