@@ -42,7 +42,8 @@
 #define DELAY_SWITCH (DELAY_DAEMON_SILENT + DELAY_LENDER_LOST + DELAY_FALL_BACK_AFTER + DELAY_LOOK)
 
 // jobs.md, "The watch"
-#define DELAY_VERDICT       (5 * MINUTE) // until a device that fails on the coinbase is named
+#define DELAY_VERDICT       (5 * MINUTE)   // until a device that fails on the coinbase is named
+#define DELAY_VERDICT_MIN   (155 * SECOND) // of silence on long jobs, in five rounds
 #define DELAY_VERDICT_LASTS HOUR
 #define DELAY_CONTROL       (30 * SECOND) // a solo job for a device that has sent no share
 // miners.md, "When the coinbase is too long"

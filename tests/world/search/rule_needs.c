@@ -3,7 +3,7 @@
 //   terms      It never has a job that it cannot use, unless a hidden coinbase limit is the reason.
 //   health     One that works is not listed as refused, and is not kept on control jobs.
 //   failure    One that cannot work is listed in time, with its true cause, and the owner is told.
-//              It then gets no such job again.
+//              It then gets no such job again. A short silence is no proof, as it may be a pause.
 //   split      One that both pools suit takes part, without help from its owner.
 #include <string.h>
 #include "tests/world/search/delays.h"
@@ -11,6 +11,7 @@
 
 struct device_needs {
     int64_t lost_ms;    // by a coinbase that is too long, since the node could begin to watch
+    int64_t silent_ms;  // in the whole story, with such a coinbase
     int64_t listed_ms;  // when it was first seen with its present verdict; 0: it has none
     size_t listed_size; // the verdict also covers a coinbase that is shorter by less than an eighth
     bool has_overflowed; // since its last verdict
@@ -65,6 +66,10 @@ static void read_refusal(struct judge *judge, const struct device *device,
     if (!is_by_table(device, row) && !is_true_verdict(device, row))
         judge_fail(judge, "wrong cause", "device %s (%s) reads \"%s\"", device->name,
                    device->model.name, text_at(row, "reason"));
+    if (json_text_equals(json_get(row, "cause"), "no_shares") &&
+        needs->silent_ms < DELAY_VERDICT_MIN - DELAY_LOOK)
+        judge_fail(judge, "hasty verdict", "device %s (%s) is refused after %lld s of silence",
+                   device->name, device->model.name, (long long)(needs->silent_ms / SECOND));
     // The row of an earlier verdict stays while the device is tried again.
     if (!needs->has_overflowed ||
         spell_is_recent(&own->overflows, age_ms - STAGE_STEP_MS - SECOND) ||
@@ -86,6 +91,7 @@ static void check_failure(struct judge *judge, const struct device *device,
     if (!spell_has_lasted(&site->runs, STAGE_STEP_MS) || now - device->tried_ms <= DELAY_LOOK ||
         now - needs->listed_ms > DELAY_VERDICT_LASTS - 2 * DELAY_LOOK)
         needs->listed_ms = 0;
+    needs->silent_ms += own->overflows.is_on ? STAGE_STEP_MS : 0;
     needs->has_overflowed |= own->overflows.is_on && needs->listed_ms == 0;
     if (!site->has_work.is_on || !own->may_not_fit.is_on ||
         now - device->disturbed_ms <= STAGE_STEP_MS)

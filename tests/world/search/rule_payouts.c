@@ -109,7 +109,8 @@ static void add_credits(const struct payout_check *check, struct json_value list
             int64_t weight = strtoll(text_at(grain, "weight"), NULL, 10);
             int64_t fee = weight * stage->pool.inclusion_fee_bp / 10000;
             link->is_aux_known &= is_aux_known(find);
-            if (!earns(find, coin) || (coin == COIN_AUX && find->prev_height + EPOCH_LEVELS <= link->tip_height))
+            if (!earns(find, coin) ||
+                (coin == COIN_AUX && find->prev_height + EPOCH_LEVELS <= link->tip_height))
                 continue;
             link->credits[coin][finder] += earns(own, coin) ? fee : 0;
             link->credits[coin][miner_of(check->judge, grain)] += weight - fee;
@@ -182,14 +183,17 @@ static int64_t paid_to(const struct payout_check *check, size_t miner)
 }
 
 // The heavier miner comes first, and of two equal ones that with the lower script.
-static bool comes_before(const struct payout_check *check, const int64_t *weights, size_t a, size_t b)
+static bool comes_before(const struct payout_check *check, const int64_t *weights, size_t a,
+                         size_t b)
 {
     if (weights[a] != weights[b] || weights[a] == 0)
         return weights[a] > weights[b];
     struct script scripts[2];
     for (size_t i = 0; i < 2; i++) {
         const char *address = judge_miner(check->judge, i == 0 ? a : b, check->coin).address;
-        assert_int_equal(address_decode(judge_chain(check->judge, check->coin), address, strlen(address), &scripts[i]), ADDRESS_OK);
+        assert_int_equal(address_decode(judge_chain(check->judge, check->coin), address,
+                                        strlen(address), &scripts[i]),
+                         ADDRESS_OK);
     }
     return memcmp(scripts[0].bytes, scripts[1].bytes, scripts[0].size) < 0;
 }

@@ -75,7 +75,8 @@ static void check_failed_daemon(struct judge *judge, const struct site *site)
         may_be_down |= !spell_has_lasted(&own->is_current, DELAY_SWITCH);
     }
     bool has_failed = truth_at(judge->statuses[site->number], "verdict.has_failed_daemon");
-    if (has_failed ? !may_be_down : is_down && stage_now(judge->stage) - site->changed_ms > DELAY_SWITCH)
+    if (has_failed ? !may_be_down
+                   : is_down && stage_now(judge->stage) - site->changed_ms > DELAY_SWITCH)
         judge_fail(judge, "wrong verdict", "node %s takes its full node to have %s", site->name,
                    has_failed ? "failed" : "no fault");
 }
