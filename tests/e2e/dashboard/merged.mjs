@@ -38,6 +38,27 @@ async function judgeWords(watched, scene) {
     check('a miner without one sees what to do', true);
 }
 
+async function judgeEfficiency(watched) {
+    const change = (document) => {
+        if (document.document === 'status') {
+            Object.assign(document.efficiency, { useful_part: 0.7, rejected_part: 0.2,
+                                                 upstream_part: 0.1, late_part: 0 });
+            Object.assign(document.aux_efficiency,
+                          { useful_part: 0.55, rejected_part: 0.2, late_part: 0.25 });
+        }
+        return document;
+    };
+    await watched.whileChanged(change, async () => {
+        await watched.goTo('');
+        await watched.checkText('the overview has the useful part of both coins',
+                                '#efficiency-fold', (text) => /70\.0.*55\.0/s.test(text));
+        await watched.unfold('efficiency');
+        await watched.checkText('one click shows the losses, and what a lone node cannot measure',
+                                '#efficiency', (text) => /20\.0.*10\.0.*not measured.*25\.0/s.test(text));
+        await watched.judgeLayout('the losses by cause');
+    });
+}
+
 async function judgeEarlierCoin(watched, scene) {
     const change = (document) => Object.assign(document, document.document !== 'payments' ? {} : {
         is_earlier_coin: true, coin_name: 'Bitcoin', coin: 'BTC', related: [] });
@@ -222,6 +243,7 @@ export async function judgeMerged(browser) {
     await part('words', () => judgeWords(watched, scene));
     await part('payments', () => judgePayments(watched, scene));
     await part('an earlier coin', () => judgeEarlierCoin(watched, scene));
+    await part('useful work', () => judgeEfficiency(watched));
     await part('the self-check', () => judgeSelfCheck(watched));
     await part('commands', () => judgeCommands(scene));
     const { aux: { blocks: [block] } } = await scene.node.ask('blocks');
