@@ -41,6 +41,7 @@ size_t view_next_workers(const struct view *view, const struct view_step *step,
             mine(worker, now);
         const struct worker_pace pace = {.is_checked = true,
                                          .is_low = worker->is_low,
+                                         .trend = worker->trend,
                                          .has_rejects = worker->has_rejects,
                                          .hashrate = worker->is_slow ? 40 : 100,
                                          .usual = worker->is_slow && !worker->is_low ? 60 : 100,

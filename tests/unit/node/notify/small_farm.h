@@ -10,6 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <cmocka.h>
+#include "node/books/miners/worker_trend.h"
 #include "node/notify/event.h"
 #include "node/notify/look.h"
 #include "node/view/view_news.h"
@@ -33,6 +34,7 @@ struct farm_worker {
     double work;
     bool is_forgotten, is_guest;
     bool sends_no_share;
+    struct worker_trend trend;
     bool is_slow; // at 40 % of its hashrate; low until that is the usual one
     struct wall_time stopped_at, share_at;
 };

@@ -352,6 +352,30 @@ static void other_troubles_end_silently_with_an_absence_but_not_with_a_return(vo
     assert_int_equal(fixture->farm.events_count, 0);
 }
 
+static void slow_worker_is_reported_once_despite_a_pause_and_a_restart(void **state)
+{
+    struct fixture *fixture = *state;
+    struct farm_worker *worker = only_worker(fixture);
+    const struct worker_trend slow = {
+        .recent_samples = 5, .is_slow = true, .hashrate = 70, .usual = 100};
+    worker->trend = slow;
+    pass(fixture, AWAY_MS);
+    farm_expect(&fixture->farm, "worker_slow", 1);
+    report_away(fixture);
+    worker->is_mining = true;
+    pass(fixture, HOUR_MS);
+    farm_expect(&fixture->farm, "worker_back", 1);
+    restart(fixture, MINUTE_MS);
+    worker->trend = (struct worker_trend){.is_slow = false};
+    pass(fixture, HOUR_MS);
+    worker->trend = slow;
+    pass(fixture, HOUR_MS);
+    worker->trend.is_slow = false;
+    worker->trend.hashrate = 95;
+    pass(fixture, AWAY_MS);
+    farm_expect(&fixture->farm, "worker_usual", 1);
+}
+
 static void long_outage_of_the_node_is_no_absence_of_a_worker(void **state)
 {
     struct fixture *fixture = *state;
@@ -636,6 +660,7 @@ int main(void)
         FARM_TEST(swings_of_the_second_coins_difficulty_are_no_news),
         FARM_TEST(worker_is_back_with_its_first_share_and_the_message_has_both_times),
         FARM_TEST(other_troubles_end_silently_with_an_absence_but_not_with_a_return),
+        FARM_TEST(slow_worker_is_reported_once_despite_a_pause_and_a_restart),
         FARM_TEST(long_outage_of_the_node_is_no_absence_of_a_worker),
         FARM_TEST(forgotten_worker_returns_silently_unless_the_clock_was_in_doubt),
         FARM_TEST(clock_that_was_ahead_at_the_first_start_hides_no_worker),
