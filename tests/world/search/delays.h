@@ -41,6 +41,8 @@
 // and the miners wait before they leave.
 #define DELAY_SWITCH (DELAY_DAEMON_SILENT + DELAY_LENDER_LOST + DELAY_FALL_BACK_AFTER + DELAY_LOOK)
 
+// jobs.md, "No header twice": vardiff's rise after a silence can use up the lead of the jobs' time
+#define DELAY_VARDIFF_RISE (10 * SECOND)
 // jobs.md, "The watch"
 #define DELAY_VERDICT       (5 * MINUTE)   // until a device that fails on the coinbase is named
 #define DELAY_VERDICT_MIN   (155 * SECOND) // of silence on long jobs, in five rounds

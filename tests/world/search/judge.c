@@ -24,6 +24,15 @@ struct judge *judge_new(const struct stage *stage, struct judge_verdict *verdict
     return judge;
 }
 
+static void read_statuses(struct judge *judge)
+{
+    const struct stage *stage = judge->stage;
+    for (const struct site *site = stage->sites; site < stage->sites + stage->sites_count; site++) {
+        if (shoal_is_running(site->node))
+            judge->statuses[site->number] = shoal_ask(site->node, "status");
+    }
+}
+
 // A bit for each condition whose end can send the site's devices to a fall-back pool.
 static unsigned supports_of(const struct judge *judge, size_t site)
 {
@@ -48,6 +57,18 @@ static void update_sources(struct judge *judge)
         if (!judge->sources.sites[i].runs.is_on)
             judge->statuses[i] = (struct json_value){0};
     }
+}
+
+// A new block can lengthen the coinbase, and the node may lose its job before the next status.
+void judge_note_block(struct judge *judge)
+{
+    const struct stage *stage = judge->stage;
+    const struct hash256 *tip = stage_tip(stage->networks[COIN_OWN]);
+    if (!stage->plan->has_real_devices || hash_equal(&judge->tip, tip))
+        return;
+    judge->tip = *tip;
+    read_statuses(judge);
+    update_sources(judge);
 }
 
 void judge_note_event(struct judge *judge)
@@ -90,9 +111,10 @@ void judge_look(struct judge *judge)
         if (!shoal_is_running(site->node) &&
             stage_find_event(stage, NODE_IS_OFF, site->number, 0) == NULL)
             judge_fail(judge, "node ends", "node %s has ended by itself", site->name);
-        if (judge->are_statuses_new && shoal_is_running(site->node))
-            judge->statuses[site->number] = shoal_ask(site->node, "status");
     }
+    judge_note_block(judge);
+    if (judge->are_statuses_new)
+        read_statuses(judge);
     update_sources(judge);
     for (size_t i = 0; i < stage->devices_count; i++)
         judge->jobs[i] = job_of(judge, &stage->devices[i]);

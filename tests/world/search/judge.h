@@ -32,6 +32,7 @@ struct judge {
     int64_t wasted_ms[PLAN_SITES_MAX][COINS_COUNT];
     int64_t changed_ms; // of the last event, or change of any site's sources
     struct judge_verdict *verdict;
+    struct hash256 tip; // the last one that it has noted
     uint64_t looks;
     void *memories[]; // of the rules
 };
@@ -46,6 +47,8 @@ extern const struct judge_rule rule_needs, rule_work, rule_blocks, rule_problems
 
 // The judge lasts as long as the world.
 struct judge *judge_new(const struct stage *stage, struct judge_verdict *verdict);
+// Call it before each event.
+void judge_note_block(struct judge *judge);
 // Call it after each event, which may be over before the next look.
 void judge_note_event(struct judge *judge);
 // Applies all rules. Call it every STAGE_STEP_MS.

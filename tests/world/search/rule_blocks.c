@@ -168,7 +168,7 @@ static void check_report(struct judge *judge, const struct site *site, const str
         (coin == COIN_AUX && !has_daemon && has_reached_a_daemon(judge->stage, find, coin)))
         return;
     bool is_finder = site == find->device->site;
-    bool is_witness = has_daemon && find->is_for_pool && find->clock_ahead_ms <= DELAY_LINK_HELD &&
+    bool is_witness = has_daemon && find->is_for_pool && !find->do_clocks_differ &&
                       find->is_on_tip[COIN_OWN] && own->has_peer.is_on &&
                       own->has_peer.since_ms < find->at_ms - DELAY_ALONE;
     const char *what =

@@ -14,7 +14,9 @@ struct device_needs {
     int64_t silent_ms;  // in the whole story, with such a coinbase
     int64_t listed_ms;  // when it was first seen with its present verdict; 0: it has none
     size_t listed_size; // the verdict also covers a coinbase that is shorter by less than an eighth
-    bool has_overflowed; // since its last verdict
+    bool has_overflowed;          // since its last verdict
+    int64_t dated_ms, refused_ms; // its last refusal, by the node's clock and by the true time
+    int64_t clock_ahead_ms;       // at the last status
     struct spell is_controlled, is_untold, misses_split;
 };
 
@@ -49,6 +51,21 @@ static bool is_true_verdict(const struct device *device, struct json_value row)
            good <= limit && limit < integer_at(row, "coinbase_size");
 }
 
+// A row has the time of the node's clock, which may have been set since.
+static int64_t age_of(const struct stage *stage, const struct site *site, struct json_value row,
+                      struct device_needs *needs)
+{
+    int64_t now = stage_now(stage),
+            dated_ms = (integer_at(row, "at") - world_start(stage->world)) * SECOND;
+    if (dated_ms != needs->dated_ms) {
+        int64_t by_old_ms = dated_ms - needs->clock_ahead_ms;
+        bool is_by_old = by_old_ms <= now && now - by_old_ms <= DELAY_LOOK + SECOND;
+        needs->refused_ms = is_by_old ? by_old_ms : dated_ms - site->clock_ahead_ms;
+        needs->dated_ms = dated_ms;
+    }
+    return now - needs->refused_ms;
+}
+
 static void read_refusal(struct judge *judge, const struct device *device,
                          struct device_needs *needs)
 {
@@ -58,8 +75,7 @@ static void read_refusal(struct judge *judge, const struct device *device,
     // rule_work.c judges a refusal for the terms of a fall-back pool.
     if (!json_exists(row) || strstr(text_at(row, "reason"), ": the fall-back pool") != NULL)
         return;
-    int64_t age_ms =
-        stage_now(stage) - (integer_at(row, "at") - world_start(stage->world)) * SECOND;
+    int64_t age_ms = age_of(stage, device->site, row, needs);
     if (!spell_is_recent(&own->may_not_fit, age_ms + DELAY_LOOK))
         judge_fail(judge, "healthy device refused", "device %s (%s) reads \"%s\"", device->name,
                    device->model.name, text_at(row, "reason"));
@@ -170,8 +186,10 @@ static void look(struct judge *judge, void *context)
         check_terms(judge, device);
         if (judge->are_statuses_new && json_exists(judge->statuses[device->site->number]))
             read_refusal(judge, device, &all[i]);
-        if (judge->are_statuses_new)
+        if (judge->are_statuses_new) {
+            all[i].clock_ahead_ms = device->site->clock_ahead_ms;
             check_report(judge, device, &all[i]);
+        }
         check_failure(judge, device, &all[i]);
         check_controls(judge, device, &all[i]);
     }

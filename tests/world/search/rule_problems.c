@@ -16,7 +16,7 @@
 enum cause {
     CAUSE_DAEMON,     // the site has no current daemon
     CAUSE_ASTRAY,     // although it has set one
-    CAUSE_SILENCE,    // a daemon of either coin does not answer
+    CAUSE_SILENCE,    // a daemon of either coin does not answer, or its connection stalls
     CAUSE_NO_LOAN,    // nor a good loan
     CAUSE_BLOCK,      // a block that any site has found is lost by a fault, or in doubt
     CAUSE_ACTIVATION, // its daemon has another one
@@ -165,7 +165,9 @@ static void update_causes(const struct judge *judge, const struct site *site,
         [CAUSE_AWAY] =
             !spell_has_lasted(&own->has_work, return_ms) ||
             (stage->plan->pool == PLAN_PUBLIC && !spell_has_lasted(&own->has_peer, return_ms)),
-        [CAUSE_SILENCE] = own->coins[COIN_OWN].is_down.is_on || own->coins[COIN_AUX].is_down.is_on,
+        [CAUSE_SILENCE] = own->coins[COIN_OWN].is_down.is_on ||
+                          own->coins[COIN_AUX].is_down.is_on ||
+                          stage_has_new_address(stage, site, DELAY_DAEMON_SILENT),
         [CAUSE_PEER] =
             !spell_has_lasted(&own->has_peer, DELAY_LOOK) || is_reconnecting || own->awaits_links,
         [CAUSE_DISK] = stage_find_event(stage, DISK_IS_FULL, site->number, 0) != NULL,

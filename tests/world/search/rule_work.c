@@ -82,7 +82,11 @@ static void check_bits(struct judge *judge, const struct device *device)
 static void check_repeats(struct judge *judge, const struct device *device)
 {
     struct hashing_time time = rig_hashing_time(device->rig);
-    if (time.repeated_ms > REPEATED_MAX * fmax(time.all_ms, HOUR))
+    const struct plan_device *drawn =
+        &judge->stage->plan->sites[device->site->number].devices[device->part];
+    bool may_rise = drawn->has_vardiff && drawn->habits.rolled_s > 0 && device->disturbed_ms > 0;
+    if (time.repeated_ms - (may_rise ? DELAY_VARDIFF_RISE : 0) >
+        REPEATED_MAX * fmax(time.all_ms, HOUR))
         judge_fail(judge, "repeated headers", "device %s has wasted %.0f of %.0f s on them",
                    device->name, time.repeated_ms / SECOND, time.all_ms / SECOND);
 }

@@ -90,11 +90,6 @@ static void update_evidence(struct coin_sources *own, const struct stage *stage,
               spell_has_lasted(&own->trails_own_headers, DELAY_DAEMON_SYNCING) || is_outrun, now);
 }
 
-static bool has_new_address(const struct stage *stage, const struct site *site, int64_t within_ms)
-{
-    return site->readdressed_ms > 0 && stage_now(stage) - site->readdressed_ms < within_ms;
-}
-
 static void update_daemon(struct site_sources *all, const struct stage *stage,
                           const struct site *site, enum coin coin)
 {
@@ -153,7 +148,7 @@ static void update_search(struct sources *sources, const struct stage *stage,
         own->peers_saved_ms = 0;
     if (stage->plan->has_rendezvous)
         own->may_search = !spell_has_lasted(&own->runs, DELAY_MEETING) ||
-                          has_new_address(stage, site, DELAY_MEETING);
+                          stage_has_new_address(stage, site, DELAY_MEETING);
     else
         own->may_search = site != stage->sites && own->peers_saved_ms == 0 &&
                           (own->may_search || !own->runs.is_on) &&

@@ -313,6 +313,11 @@ struct json_value stage_find_refusal(const struct device *device)
     return row;
 }
 
+bool stage_has_new_address(const struct stage *stage, const struct site *site, int64_t within_ms)
+{
+    return site->readdressed_ms > 0 && stage_now(stage) - site->readdressed_ms < within_ms;
+}
+
 bool stage_is_off(const struct stage *stage, const struct device *device)
 {
     return stage_find_event(stage, DEVICE_IS_OFF, device->site->number, device->part) != NULL;

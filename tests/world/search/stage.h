@@ -134,6 +134,7 @@ struct pace stage_pace(const struct coin_daemon *daemon);
 bool stage_has_control(const struct device *device, int64_t payouts);
 // The device's row in the list of refused miners of its running node; absent if it has none.
 struct json_value stage_find_refusal(const struct device *device);
+bool stage_has_new_address(const struct stage *stage, const struct site *site, int64_t within_ms);
 bool stage_is_off(const struct stage *stage, const struct device *device);
 // The event of this kind that the subject is in; NULL if there is none.
 const struct plan_event *stage_find_event(const struct stage *stage, enum plan_event_kind kind,

@@ -36,6 +36,7 @@ static void play(struct world *world, const struct plan *plan, struct judge_verd
          (ms <= end_ms || awaits_fast_blocks(stage)) && judge_holds(verdict); ms += STAGE_STEP_MS) {
         while (events_next_ms(stage) < ms) {
             advance_to(stage, events_next_ms(stage));
+            judge_note_block(judge);
             events_play_next(stage);
             judge_note_event(judge);
         }
