@@ -96,8 +96,12 @@ endforeach()
 set(short_seeds
   57351 # A device finds a Dogecoin block on its last job, which the status no longer shows.
   57374 # An address seems slower than its only worker, which once left without a share.
+  17    # An empty block pays too much.
+  131   # An empty block keeps the bits of its parent at a retarget.
+  160   # Miners stay with a daemon that gets each block late, although a lender has it.
 )
-set(short_cuts 1ea03ffbec00024620 1e005ebb5c64000008)
+set(short_cuts 1ea03ffbec00024620 1e005ebb5c64000008 1e0000d3ee40000068 e00002dc040020268
+  1bfffffffe00000000)
 foreach(seed cuts IN ZIP_LISTS short_seeds short_cuts)
   add_test(NAME world_search_${seed} COMMAND world_search --seed ${seed} --cuts ${cuts})
   shoal_label_test(world_search_${seed} world_search)
