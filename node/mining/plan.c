@@ -89,7 +89,7 @@ static bool is_working(const struct coin_facts *facts)
 
 bool plan_is_lagging(const struct coin_facts *facts)
 {
-    return facts->lags && is_working(facts);
+    return facts->lags && is_working(facts) && !facts->is_refused;
 }
 
 static enum work_source choose_source(const struct coin_facts *facts)
@@ -124,7 +124,8 @@ static struct coin_plan choose_coin(const struct coin_facts *facts)
                               .is_mined = source == WORK_SOURCE_PEERS ||
                                           (source == WORK_SOURCE_DAEMON && !facts->is_refused),
                               .seeks_peers = facts->peers != PEERS_OFFER_FORBIDDEN &&
-                                             (!is_content || facts->lags) && !is_starting,
+                                             (!is_content || plan_is_lagging(facts)) &&
+                                             !is_starting,
                               .may_lend = is_content && !facts->is_refused && !facts->is_dubious};
 }
 

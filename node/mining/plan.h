@@ -117,7 +117,7 @@ struct work_plan {
 struct work_plan plan_choose(const struct work_facts *facts);
 // True if the source of this coin is a daemon that is behind.
 bool plan_is_behind(const struct work_facts *facts, const struct work_plan *plan, enum coin coin);
-// True if the daemon works, but lags.
+// True if the daemon works and accepts the node's blocks, but lags.
 bool plan_is_lagging(const struct coin_facts *facts);
 // True if the miners get the same under both plans, at the same time.
 bool plan_moves_alike(const struct work_plan *a, const struct work_plan *b);

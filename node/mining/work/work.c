@@ -277,8 +277,11 @@ static void wait_for_template(struct node_work *work, const struct mint *mint)
 
 struct node_workbase *work_draft(struct node_work *work, enum coin coin)
 {
-    if (work->block_template == NULL || work->block_template->is_provisional ||
-        work->plan.coins[coin].seeks_peers)
+    const struct coin_plan *plan = &work->plan.coins[coin];
+    // The loan for a lagging daemon stays open while its own templates are in use.
+    bool uses_daemon = !plan->seeks_peers || (plan->source == WORK_SOURCE_DAEMON &&
+                                              plan_is_lagging(&work->facts.coins[coin]));
+    if (work->block_template == NULL || work->block_template->is_provisional || !uses_daemon)
         return NULL;
     struct mint *mint =
         make_mint(work, work->core->is_built_in && swarm_refuses_work(work->swarm) != NULL,

@@ -115,3 +115,30 @@ WORLD_TEST_V1(block_found_during_a_bridged_delay_reaches_the_chain, OWN_PROTOCOL
     assert_true(watch(&homes, 20 * MINUTE).old < 0.03);
     assert_int_equal(homes_told(&homes, "block_lost") + homes_told(&homes, "block_rejected"), 0);
 }
+
+static struct two_homes begin_late(struct world *world, const char *settings)
+{
+    struct two_homes homes = homes_prepare(world, HOMES_FAST_CASH);
+    shoal_configure(homes.own.node, "%s", settings);
+    homes_start(&homes);
+    coin_daemon_set_delay(homes.own.daemon, 3 * MINUTE);
+    homes_run(&homes, 30 * MINUTE);
+    assert_string_equal(homes_alert(&homes, "daemon_late"), "warning");
+    return homes;
+}
+
+WORLD_TEST_V1(late_daemon_with_invalid_templates_stops_the_work_beside_a_loan, OWN_PROTOCOL)
+{
+    struct two_homes homes = begin_late(world, "borrow-templates = 1");
+    coin_daemon_set_delay(homes.own.daemon, 20 * SECOND);
+    coin_daemon_break(homes.own.daemon, FAULT_OVERPAY, NULL);
+    homes_run(&homes, 70 * MINUTE);
+    for (int i = 0; i < 60; i++) {
+        homes_run(&homes, LOOK_MS);
+        assert_string_equal(text_at(shoal_ask(homes.own.node, "status"), "choice.code"),
+                            "work_refused");
+    }
+    coin_daemon_break(homes.own.daemon, FAULT_OFF, NULL);
+    homes_run(&homes, 10 * MINUTE);
+    assert_true(rig_has_job(homes.own.rig));
+}
