@@ -142,3 +142,11 @@ WORLD_TEST_V1(late_daemon_with_invalid_templates_stops_the_work_beside_a_loan, O
     homes_run(&homes, 10 * MINUTE);
     assert_true(rig_has_job(homes.own.rig));
 }
+
+WORLD_TEST_V1(late_daemon_that_gets_no_more_blocks_has_solved_nothing, OWN_PROTOCOL)
+{
+    struct two_homes homes = begin_late(world, "borrow-templates = 0");
+    coin_daemon_isolate(homes.own.daemon, true);
+    homes_run(&homes, 150 * MINUTE);
+    assert_int_equal(inbox_count(homes.hook, "\"event\":\"solved\""), 0);
+}
