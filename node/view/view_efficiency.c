@@ -7,7 +7,12 @@ struct view_efficiency view_efficiency(const struct view *view, enum coin coin)
 {
     struct view_efficiency shown = {
         .day = efficiency_figures(&view->mining->books->efficiency.coins[coin], EFFICIENCY_DAY_MS)};
-    if (shown.day.unchecked_part >= UNCHECKED_MIN)
+    const struct node_work *work = &view->mining->work;
+    if (shown.day.shares > 0 && plan_is_behind(&work->facts, &work->plan, coin))
+        error_set(
+            &shown.note,
+            "The full node is behind. Work on its old block counts as useful until it catches up.");
+    else if (shown.day.unchecked_part >= UNCHECKED_MIN)
         error_set(&shown.note,
                   "Losses on old blocks could not be measured for %.0f %% of the work. That needs "
                   "another mining node to compare with%s.",

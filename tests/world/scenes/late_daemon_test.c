@@ -149,4 +149,5 @@ WORLD_TEST_V1(late_daemon_that_gets_no_more_blocks_has_solved_nothing, OWN_PROTO
     coin_daemon_isolate(homes.own.daemon, true);
     homes_run(&homes, 150 * MINUTE);
     assert_int_equal(inbox_count(homes.hook, "\"event\":\"solved\""), 0);
+    assert_true(json_is_text(value_at(shoal_ask(homes.own.node, "status"), "efficiency.note")));
 }
