@@ -593,6 +593,8 @@ bool view_problem_is_undecided(const struct view *view, enum problem_kind kind, 
                (view_has_daemon(view, coin) && facts->daemon != DAEMON_OFFER_GOOD);
     if (kind == PROBLEM_WORK_WASTED)
         return plan_is_behind(&work->facts, &work->plan, coin);
+    if (kind == PROBLEM_DAEMON_BEHIND && plan_is_lagging(facts))
+        return true; // it catches up in each long pause between blocks
     if (kind == PROBLEM_DAEMON_BEHIND || kind == PROBLEM_DAEMON_FORK)
         return view_has_daemon(view, coin) &&
                view->mining->coins[coin].daemons.lag.state != LAG_NONE;

@@ -151,3 +151,21 @@ WORLD_TEST_V1(late_daemon_that_gets_no_more_blocks_has_solved_nothing, OWN_PROTO
     assert_int_equal(inbox_count(homes.hook, "\"event\":\"solved\""), 0);
     assert_true(json_is_text(value_at(shoal_ask(homes.own.node, "status"), "efficiency.note")));
 }
+
+WORLD_TEST_V1(late_daemon_that_falls_behind_again_and_again_is_reported_once, OWN_PROTOCOL)
+{
+    struct two_homes homes = homes_prepare(world, HOMES_LITECOIN);
+    homes_start(&homes);
+    homes.block_ms = INT64_MAX;
+    coin_daemon_set_delay(homes.own.daemon, 8 * MINUTE);
+    for (int round = 0; round < 2; round++) {
+        for (int i = 0; i < 10; i++) {
+            coin_daemon_mine(homes.peer.daemon, 1);
+            homes_run(&homes, 2 * MINUTE);
+        }
+        assert_string_equal(homes_alert(&homes, "daemon_behind"), "loss");
+        homes_run(&homes, 15 * MINUTE);
+        assert_string_equal(homes_alert(&homes, "daemon_behind"), "");
+    }
+    assert_int_equal(inbox_count(homes.hook, "\"event\":\"solved\""), 0);
+}
