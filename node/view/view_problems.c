@@ -6,7 +6,6 @@
 #include "node/base/text/units.h"
 #include "node/io/daemon/stall.h"
 #include "node/mining/upstream/feeds.h"
-#include "node/view/view_own_miners.h"
 #include "node/view/view_problems_search.h"
 #include "node/view/view_borrowing.h"
 #include "node/view/view_certificate.h"
