@@ -246,7 +246,7 @@ static const struct problem_action *action_of(const struct view *view, const str
 {
     static const struct problem_action change_seeds = {"Change the seeds", "#/settings/seeds"};
     static const struct problem_action add_pool = {"Add a fall-back pool", "#/settings/fall-back"};
-    const struct problem_row *row = view_problem_row(alert->kind);
+    const struct problem_kind_row *row = view_problem_row(alert->kind);
     struct view_upstream upstream;
     if (alert->is_about_seeds)
         return &change_seeds;

@@ -22,7 +22,7 @@ static const struct problem_action show_workers = {"Show the workers", "#/miners
 static const struct problem_action change_receivers = {"Change the notifications",
                                                        "#/settings/notifications"};
 
-static const struct problem_row kinds[PROBLEM_KINDS_COUNT] = {
+static const struct problem_kind_row kinds[PROBLEM_KINDS_COUNT] = {
     [PROBLEM_STOPPING] = {"stopping", "The node is stopping", "The node runs again",
                           SUBJECT_OPERATOR, .cost = COST_NONE},
     [PROBLEM_DISK] = {"disk", "The disk cannot save data", "The disk works again", SUBJECT_DISK,
@@ -171,7 +171,7 @@ static const struct problem_row kinds[PROBLEM_KINDS_COUNT] = {
                           SUBJECT_OWN, .cost = COST_NONE, .action = &change_receivers},
 };
 
-const struct problem_row *view_problem_row(enum problem_kind kind)
+const struct problem_kind_row *view_problem_row(enum problem_kind kind)
 {
     return &kinds[kind];
 }

@@ -83,7 +83,7 @@ struct problem_action {
     const char *words, *href;
 };
 
-struct problem_row {
+struct problem_kind_row {
     const char *code;
     const char *title;  // one line on a phone, without a full stop
     const char *solved; // the title of its end: it states what is true now
@@ -99,7 +99,7 @@ struct problem_row {
     bool is_alert_only;
 };
 
-const struct problem_row *view_problem_row(enum problem_kind kind);
+const struct problem_kind_row *view_problem_row(enum problem_kind kind);
 enum problem_subject view_problem_subject(enum problem_kind kind);
 // The member `code` of the API and of notifications: "aux_daemon". It is stored, and never changes.
 const char *view_problem_code(enum problem_kind kind, enum coin coin);

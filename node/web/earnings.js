@@ -115,7 +115,7 @@ export function stateOf(miner, now) {
     if (all === 0)
         return { tone: 'idle', text: `Not mining here: ${share}.` };
     if (mining === 0)
-        return { tone: 'bad', text: `Not mining here: ${share}.`,
+        return { tone: 'warn', text: `Not mining here: ${share}.`,
                  advice: ' Check the power and network of your miner.' };
     const words = workersWords(mining, all);
     const where = isAtFallBack(miner) ? 'at the fall-back pool' : 'here';

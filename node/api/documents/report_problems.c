@@ -145,7 +145,7 @@ struct alerts_visit {
 static void visit_receiver_alert(void *context, const struct view_problem *problem)
 {
     const struct alerts_visit *alerts = context;
-    const struct problem_row *row = view_problem_row(problem->kind);
+    const struct problem_kind_row *row = view_problem_row(problem->kind);
     alerts->visit(alerts->context, &(struct view_alert){.code = row->code,
                                                         .severity = "warning",
                                                         .action = row->action,

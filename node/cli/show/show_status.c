@@ -78,10 +78,13 @@ static void show_own_workers(struct json_value workers, struct show_out *out)
 {
     int64_t mining = show_get_number(workers, "mining"), slow = show_get_number(workers, "slow");
     int64_t stopped = show_get_number(workers, "stopped");
-    if (slow + stopped > 0)
+    if (slow > 0)
         show_line(out, "workers",
                   "%" PRId64 " mining (%" PRId64 " slow), %" PRId64 " stopped: shoal workers",
                   mining, slow, stopped);
+    else if (stopped > 0)
+        show_line(out, "workers", "%" PRId64 " mining, %" PRId64 " stopped: shoal workers", mining,
+                  stopped);
     else if (mining > 0)
         show_line(out, "workers", "%" PRId64 " mining", mining);
 }

@@ -304,12 +304,14 @@ async function judgeAdvice(watched) {
 async function judgeEarlierRelease(watched) {
     const banner = { code: 'disk', level: 'error', text: 'The disk is full.', advice: '' };
     const change = byName({ status: (status) =>
-        Object.assign(status, { banner, verdict: undefined, alerts: undefined, checklist: undefined }) });
+        Object.assign(status, { banner, verdict: undefined, alerts: undefined,
+                                checklist: undefined }) });
     await watched.whileChanged(change, async () => {
         await watched.goTo('');
         await watched.checkText('the problem of an earlier release is shown', '#alarms',
                                 (text) => text.includes(banner.text));
-        await watched.checkText('also in place of the verdict', '#verdict', (text) => text === banner.text);
+        await watched.checkText('also in place of the verdict', '#verdict',
+                                (text) => text === banner.text);
     });
 }
 

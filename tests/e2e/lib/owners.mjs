@@ -133,7 +133,8 @@ class Owner {
         const are = (count) => (count === 1 ? '1 worker is' : `${count} workers are`);
         Object.assign(status.verdict, { text: '', is_alert: false }, stopped > 0 ?
             { severity: 'warning', label: 'Warning', title: `${are(stopped)} not mining` } :
-            { severity: 'ok', label: 'Working', title: `${are(this.counts.workers_mining)} mining` });
+            { severity: 'ok', label: 'Working',
+              title: `${are(this.counts.workers_mining)} mining` });
         if (this.others)
             return;
         status.network.problem = 'no other node found';

@@ -54,7 +54,7 @@ async function checkStrictly(program) {
     const ask = () => shoal('status', '--check', '--strict', '--data', scene.node.data);
     const rig = await scene.connect('first', 'p2wpkh');
     await rig.grain();
-    checkEqual('a healthy node of the earlier release passes the strict check', (await ask()).code, 0);
+    checkEqual('its healthy node passes the strict check', (await ask()).code, 0);
     await scene.daemon.process.kill();
     await waitFor('the check to fail without a full node', WAIT_S, async () => {
         const { code, out } = await ask();
