@@ -191,14 +191,6 @@ void watch_node_report(struct watch_node *watch, const struct look *look)
     watch->count = kept;
 }
 
-// The problem neither begins nor ends in this look.
-static void leave_undecided(struct watch_node *watch, enum problem_kind kind, enum coin coin)
-{
-    struct watched_problem *problem = find(watch, view_problem_code(kind, coin));
-    if (problem != NULL)
-        problem->is_seen = true;
-}
-
 // A problem that was reported does not end in this look.
 static void keep_open(struct watch_node *watch, enum problem_kind kind, enum coin coin)
 {
@@ -227,7 +219,7 @@ static void see_problem(void *context, const struct view_problem *problem)
         check->is_work_refused = true;
     // The message about refused work, which is visited earlier, says that miners are not served.
     if (problem->kind == PROBLEM_PAUSED && check->is_work_refused) {
-        leave_undecided(check->watch, problem->kind, problem->coin);
+        keep_open(check->watch, problem->kind, problem->coin);
         return;
     }
     // A refused or lost block is no short interruption that might end by itself.
@@ -291,13 +283,8 @@ void watch_node_look(struct watch_node *watch, const struct look *look)
     view_each_alert(look->view, false, see_alert, &check);
     for (enum problem_kind kind = 0; kind < PROBLEM_KINDS_COUNT; kind++) {
         for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
-            if (!view_problem_is_undecided(look->view, kind, coin))
-                continue;
-            // A miner that is corrected in time is no news, and neither is a short pause.
-            if (view_problem_row(kind)->cost == COST_DIRECT || kind == PROBLEM_PAUSED)
+            if (view_problem_is_undecided(look->view, kind, coin))
                 keep_open(watch, kind, coin);
-            else
-                leave_undecided(watch, kind, coin);
         }
     }
     watch_node_report(watch, look);
