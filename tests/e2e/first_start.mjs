@@ -617,6 +617,10 @@ async function judgeLitecoinValues(watched) {
     check('the default pool of Litecoin accepts user name and password', true);
     await waitForMiner(watched, 'Miners with a dogecoin-regtest address get no work');
     await fillConnect(watched, { no_aux: true });
+    const corrected = minerOf(await readSettings(watched), 'Antminer L7/1');
+    await corrected.connect();
+    await waitFor('a job for the miner that was sent away', WAIT_S, () => corrected.job !== null);
+    corrected.connection.close();
     // An ASIC gets at least difficulty 512, which is too hard for this script.
     const miner = minerOf(await readSettings(watched), 'cpuminer/2.5.1');
     await miner.connect();
