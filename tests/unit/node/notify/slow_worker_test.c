@@ -1,12 +1,16 @@
 // From the shares of a worker, through the book of miners, to the trouble "worker_slow". Shares
-// arrive at seeded random times. An argument multiplies the number of seeds.
+// arrive at seeded random times. The variable SEEDS sets the number of runs of each kind.
 #include "node/notify/kinds.h"
 #include "tests/unit/node/books/miners/miner_book_fixture.h"
 
 #define HOUR_S 3600.0
 #define DAY_S  (24 * HOUR_S)
 
-static uint64_t seeds_factor = 1;
+static uint64_t count_seeds(void)
+{
+    const char *text = getenv("SEEDS");
+    return text != NULL ? strtoull(text, NULL, 10) : 1;
+}
 
 // Something that lasts for so long, at the end of each period.
 struct spell {
@@ -116,7 +120,7 @@ static void healthy_workers_are_never_reported(void **state)
     for (const struct habits *habits = all_habits; habits < all_habits + HABITS_COUNT; habits++) {
         double days = 0;
         size_t reports = 0;
-        for (uint64_t seed = 1; seed <= seeds_factor; seed++) {
+        for (uint64_t seed = 1; seed <= count_seeds(); seed++) {
             struct run run = begin(state, habits, seed);
             mine(&run, 100000, 1);
             days += run.at_s / DAY_S;
@@ -129,7 +133,7 @@ static void healthy_workers_are_never_reported(void **state)
 
 static void dead_board_is_reported_once_against_the_full_hashrate(void **state)
 {
-    for (uint64_t seed = 0; seed < HABITS_COUNT * seeds_factor; seed++) {
+    for (uint64_t seed = 0; seed < HABITS_COUNT * count_seeds(); seed++) {
         struct run run = begin(state, &all_habits[seed % HABITS_COUNT], seed);
         mine(&run, 20000, 1);
         mine(&run, 500, 2.0 / 3);
@@ -168,7 +172,7 @@ static void short_dip_small_loss_and_low_worker_are_not_slow(void **state)
     assert_int_equal(run.reports, 0);
 }
 
-int main(int count, char **arguments)
+int main(void)
 {
     const struct CMUnitTest tests[] = {
         BOOK_TEST(healthy_workers_are_never_reported),
@@ -176,7 +180,5 @@ int main(int count, char **arguments)
         BOOK_TEST(one_board_of_four_is_found_after_a_power_cut_and_so_is_its_repair),
         BOOK_TEST(short_dip_small_loss_and_low_worker_are_not_slow),
     };
-    if (count > 1)
-        seeds_factor = strtoull(arguments[1], NULL, 10);
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
