@@ -864,6 +864,7 @@ bool refused_ring_add(struct refused_ring *ring, const struct stratum_refused_de
                       struct mono_time now);
 
 // owners.c
+bool owners_is_nearby(const struct stratum_peer *peer);
 // Whether the host or the miner is known to be the owner's.
 bool owners_has_host(const struct stratum *stratum, const struct stratum_peer *peer);
 bool owners_has_miner(const struct channel *channel);

@@ -27,11 +27,16 @@ static uint64_t host_key(const struct stratum *stratum, const struct ip *ip)
     return key_of(stratum, host.bytes, host.family == IP_V4 ? 4 : sizeof(host.bytes));
 }
 
+bool owners_is_nearby(const struct stratum_peer *peer)
+{
+    return peer->is_neighbor || !ip_is_public(&peer->ip);
+}
+
 bool owners_has_host(const struct stratum *stratum, const struct stratum_peer *peer)
 {
     uint64_t key = host_key(stratum, &peer->ip);
-    return !peer->is_guest && (peer->is_neighbor || !ip_is_public(&peer->ip) ||
-                               stratum->owners.hosts[key % OWNERS_HOSTS_MAX] == key);
+    return !peer->is_guest &&
+           (owners_is_nearby(peer) || stratum->owners.hosts[key % OWNERS_HOSTS_MAX] == key);
 }
 
 bool owners_has_miner(const struct channel *channel)

@@ -219,6 +219,7 @@ struct stratum_checked_share {
     double difficulty; // the difficulty credited; for a refused share that of its job; 0: unknown
     double hash_difficulty;  // the difficulty that the hash reaches; 0: not hashed
     bool is_guest;           // as in struct stratum_peer
+    bool is_nearby;          // the miner is in the node's own network
     bool is_own;             // the work was the node's own
     uint8_t split_percent;   // as in struct stratum_session_view
     uint8_t foreign_percent; // the same

@@ -16,14 +16,15 @@
 #define FOLLOW_MS     1000
 #define SAVE_MS       600000
 
-void efficiency_add_share(struct efficiency_tally *tally, enum efficiency_counter fate, double work,
-                          bool is_compared)
+void efficiency_add_share(struct efficiency_tally *tally, const struct tallied_share *share)
 {
-    double *hour = tally->hours[0].of;
-    hour[fate] += work;
+    double *hour = tally->hours[0].of, work = share->work;
+    bool is_lost = share->fate == COUNTED_LATE || share->fate == COUNTED_REJECTED;
+    hour[share->fate] += work;
     hour[COUNTED_SHARES]++;
     hour[COUNTED_SQUARES] += work * work;
-    hour[COUNTED_COMPARED] += is_compared ? work : 0;
+    hour[COUNTED_COMPARED] += share->is_compared ? work : 0;
+    hour[COUNTED_REMOTE_LOST] += share->is_remote && is_lost ? work : 0;
     hour[COUNTED_MINING_MS] += fmin((double)tally->quiet_ms, PAUSE_MS);
     tally->quiet_ms = 0;
     tally->is_changed = true;
@@ -87,6 +88,7 @@ static struct efficiency_figures figures_of(const double sum[COUNTERS_COUNT], in
         .lost_parts = {[WASTE_REJECTED] = sum[COUNTED_REJECTED] / all,
                        [WASTE_UPSTREAM] = refused * sum[COUNTED_UPSTREAM] / all,
                        [WASTE_LATE] = sum[COUNTED_LATE] / all},
+        .remote_part = sum[COUNTED_REMOTE_LOST] / all,
         .unchecked_part = fdim(all, sum[COUNTED_COMPARED]) / all,
         .daemon_late_part = fmin(1, sum[COUNTED_DAEMON_LATE_MS] / (double)span_ms),
         .shares = (uint64_t)ceil(sum[COUNTED_SHARES])};

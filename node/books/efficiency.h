@@ -25,9 +25,10 @@ enum efficiency_counter {
     COUNTED_REJECTED,
     // The others.
     COUNTED_SHARES,
-    COUNTED_SQUARES,   // of the work of each share
-    COUNTED_MINING_MS, // the time in which shares arrived
-    COUNTED_COMPARED,  // work on jobs of this node while another node was mining
+    COUNTED_SQUARES,     // of the work of each share
+    COUNTED_MINING_MS,   // the time in which shares arrived
+    COUNTED_COMPARED,    // work on jobs of this node while another node was mining
+    COUNTED_REMOTE_LOST, // work that remote miners have spoiled or sent late
     COUNTED_FORWARDED_SHARES,
     COUNTED_FORWARDED,      // their work, at the fall-back pool's difficulty
     COUNTED_FORWARDED_LOST, // the part that the pool has rejected or not answered
@@ -50,8 +51,13 @@ struct efficiency_tally {
     bool is_changed;     // since the last save
 };
 
-void efficiency_add_share(struct efficiency_tally *tally, enum efficiency_counter fate, double work,
-                          bool is_compared);
+struct tallied_share {
+    enum efficiency_counter fate;
+    double work;
+    bool is_compared; // see COUNTED_COMPARED
+    bool is_remote;   // its miner has connected from the internet
+};
+void efficiency_add_share(struct efficiency_tally *tally, const struct tallied_share *share);
 void efficiency_add_forwarded(struct efficiency_tally *tally, uint64_t shares, double difficulty,
                               bool is_lost);
 // So much of the newest useful work has turned out to be late.
@@ -65,6 +71,7 @@ enum waste_cause { WASTE_REJECTED, WASTE_UPSTREAM, WASTE_LATE, WASTE_CAUSES_COUN
 struct efficiency_figures {
     double useful_part;
     double lost_parts[WASTE_CAUSES_COUNT];
+    double remote_part;      // lost by the fault of remote miners, which may be strangers
     double unchecked_part;   // whose lateness the node could not see
     double daemon_late_part; // of the time
     uint64_t shares;

@@ -26,44 +26,31 @@ static struct block_place aux_tip_of(const struct aux_work *aux)
 
 // Shares
 
-// A session that has closed has no payout, and may have been a guest's.
-static bool is_of_owner(const struct stratum_checked_share *checked)
-{
-    return !checked->is_guest && checked->payout != NULL;
-}
-
 static bool is_compared(const struct node_waste *waste, enum coin coin)
 {
     const struct coin_waste *of = &waste->coins[coin];
     return of->has_had_news && !mono_is_due(mono_after(of->news_at, COMPARED_MS), now_of(waste));
 }
 
-// A share that was under way when the block changed is accepted, but can be no block.
-static void count_own(struct node_waste *waste, enum coin coin, bool is_current, double work)
+static void count(struct node_waste *waste, enum coin coin, struct tallied_share share)
 {
-    struct coin_waste *of = &waste->coins[coin];
-    of->accepted += is_current ? work : 0;
-    efficiency_add_share(&waste->books->efficiency.coins[coin],
-                         is_current ? COUNTED_USEFUL : COUNTED_LATE, work,
-                         is_compared(waste, coin));
+    share.is_compared &= is_compared(waste, coin);
+    waste->coins[coin].accepted += share.fate == COUNTED_USEFUL ? share.work : 0;
+    efficiency_add_share(&waste->books->efficiency.coins[coin], &share);
 }
 
-void waste_share_accepted(struct node_waste *waste, const struct stratum_checked_share *checked)
+// A share that was under way when the block changed is accepted, but can be no block.
+static void count_own(struct node_waste *waste, const struct stratum_share *found,
+                      struct tallied_share share)
 {
-    const struct node_work *work = waste->work;
-    if (!is_of_owner(checked))
-        return;
-    if (!checked->is_own) {
-        efficiency_add_share(&waste->books->efficiency.coins[COIN_OWN], COUNTED_UPSTREAM,
-                             checked->difficulty, false);
-        return;
-    }
-    const struct node_workbase *base = checked->share->owner;
-    const struct mint *mint = base->mint, *newest = work->mint != NULL ? work->mint : mint;
-    count_own(waste, COIN_OWN, hash_equal(&mint->prev, &newest->prev), checked->difficulty);
-    if (base->aux_template != NULL && checked->share->payee->aux.size > 0)
-        count_own(waste, COIN_AUX, mint->aux_work.height >= newest->aux_work.height,
-                  checked->difficulty);
+    const struct node_workbase *base = found->owner;
+    const struct mint *mint = base->mint;
+    const struct mint *newest = waste->work->mint != NULL ? waste->work->mint : mint;
+    share.fate = hash_equal(&mint->prev, &newest->prev) ? COUNTED_USEFUL : COUNTED_LATE;
+    count(waste, COIN_OWN, share);
+    share.fate = mint->aux_work.height >= newest->aux_work.height ? COUNTED_USEFUL : COUNTED_LATE;
+    if (base->aux_template != NULL && found->payee->aux.size > 0)
+        count(waste, COIN_AUX, share);
 }
 
 // A rejected share proves no work, and its sender has chosen its difficulty. So a stranger's
@@ -77,24 +64,39 @@ static double believed_work(const struct node_waste *waste,
     return REJECTED_FACTOR * miner->work_accepted / waste->books->hashes_per_difficulty / rejects;
 }
 
-void waste_share_rejected(struct node_waste *waste, const struct stratum_checked_share *checked,
-                          bool is_at_home)
+static void count_rejected(struct node_waste *waste, struct channel_id channel,
+                           struct tallied_share share)
 {
     struct stratum_session_view miner;
-    if (!is_of_owner(checked) ||
-        !stratum_find_session(waste->work->stratum, checked->channel, now_of(waste), &miner))
+    if (!stratum_find_session(waste->work->stratum, channel, now_of(waste), &miner))
         return;
-    double work = checked->difficulty > 0 ? checked->difficulty : miner.difficulty;
-    if (!is_at_home)
-        work = fmin(work, believed_work(waste, &miner));
-    if (work <= 0)
+    share.fate = COUNTED_REJECTED;
+    share.is_compared = miner.has_own_jobs;
+    share.work = share.work > 0 ? share.work : miner.difficulty; // its job may be unknown
+    if (share.is_remote)
+        share.work = fmin(share.work, believed_work(waste, &miner));
+    if (share.work <= 0)
         return;
-    efficiency_add_share(&waste->books->efficiency.coins[COIN_OWN], COUNTED_REJECTED, work,
-                         miner.has_own_jobs && is_compared(waste, COIN_OWN));
+    count(waste, COIN_OWN, share);
     if (miner.has_own_jobs && miner.aux_payout != NULL &&
         waste->work->plan.coins[COIN_AUX].is_mined)
-        efficiency_add_share(&waste->books->efficiency.coins[COIN_AUX], COUNTED_REJECTED, work,
-                             is_compared(waste, COIN_AUX));
+        count(waste, COIN_AUX, share);
+}
+
+void waste_share_checked(struct node_waste *waste, const struct stratum_checked_share *checked)
+{
+    const struct tallied_share share = {.fate = COUNTED_UPSTREAM,
+                                        .work = checked->difficulty,
+                                        .is_compared = checked->is_own,
+                                        .is_remote = !checked->is_nearby};
+    if (checked->is_guest || checked->payout == NULL) // a closed session may have been a guest's
+        return;
+    if (checked->verdict != STRATUM_ACCEPTED)
+        count_rejected(waste, checked->channel, share);
+    else if (checked->is_own)
+        count_own(waste, checked->share, share);
+    else
+        count(waste, COIN_OWN, share);
 }
 
 // Blocks

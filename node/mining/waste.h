@@ -27,10 +27,7 @@ struct node_waste {
     } coins[COINS_COUNT];
 };
 
-void waste_share_accepted(struct node_waste *waste, const struct stratum_checked_share *checked);
-// is_at_home: the miner has connected from a private address.
-void waste_share_rejected(struct node_waste *waste, const struct stratum_checked_share *checked,
-                          bool is_at_home);
+void waste_share_checked(struct node_waste *waste, const struct stratum_checked_share *checked);
 void waste_share_became_valid(struct node_waste *waste, const struct new_share *news);
 // Call it after the work of the turn has been made.
 void waste_turn_ended(struct node_waste *waste, struct now now);

@@ -81,7 +81,9 @@ void problem_find_waste(struct problem_search *search, enum coin coin)
     if (period.shares == 0 || (coin == COIN_AUX && cause == WASTE_REJECTED &&
                                efficiency_of(search, COIN_OWN)->is_wasting))
         return;
-    bool goes_on = efficiency_figures(efficiency, HOUR_MS).useful_part < 1 - STILL_LOST_MIN;
+    const struct efficiency_figures hour = efficiency_figures(efficiency, HOUR_MS);
+    bool goes_on = 1 - hour.useful_part > STILL_LOST_MIN;
+    bool is_of_remote = 1 - hour.useful_part - hour.remote_part <= STILL_LOST_MIN;
     write_format(&search->text,
                  "In the last %.0f hours, %.0f %% of the work for %s was wasted. The largest part "
                  "%s.%s",
@@ -89,6 +91,8 @@ void problem_find_waste(struct problem_search *search, enum coin coin)
                  problem_coin_title(search, coin), causes[cause].fate,
                  goes_on ? "" : " Little was wasted in the last hour.");
     write_text(&search->advice, causes[cause].advice);
-    problem_add(search, (struct view_problem){
-                            .kind = PROBLEM_WORK_WASTED, .coin = coin, .is_error = goes_on});
+    problem_add(search, (struct view_problem){.kind = PROBLEM_WORK_WASTED,
+                                              .coin = coin,
+                                              .is_error = goes_on,
+                                              .may_be_stranger = is_of_remote});
 }

@@ -9,12 +9,6 @@
 #include "node/mining/upstream/feeds.h"
 #include "node/mining/waste.h"
 
-static bool is_at_home(const struct net_connection *connection)
-{
-    const struct net_address *peer = connection == NULL ? NULL : net_connection_peer(connection);
-    return peer != NULL && (peer->is_unix || ip_is_home(&peer->ip));
-}
-
 static void on_share_checked(void *context, const struct stratum_checked_share *checked)
 {
     struct node_miners *miners = context;
@@ -23,10 +17,7 @@ static void on_share_checked(void *context, const struct stratum_checked_share *
         net_connection_prefer(connection);
     for (size_t i = 0; i < COINS_COUNT && checked->is_own && checked->share != NULL; i++)
         self_check_offer(miners->coins[i].check, checked->share, checked->is_guest);
-    if (checked->verdict == STRATUM_ACCEPTED)
-        waste_share_accepted(miners->waste, checked);
-    else
-        waste_share_rejected(miners->waste, checked, is_at_home(connection));
+    waste_share_checked(miners->waste, checked);
     core_publish(miners->core, &(struct event){.kind = EVENT_SHARE, .share = checked});
     if (log_wants(miners->core->log, LOG_DEBUG))
         log_event(miners->core->log, LOG_DEBUG, "stratum", "share judged",

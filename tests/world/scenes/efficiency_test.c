@@ -111,11 +111,34 @@ WORLD_TEST_V1(headers_that_the_daemon_refuses_count_for_nothing, OWN_PROTOCOL)
     assert_float_equal(homes_figure(&homes, "efficiency.useful_part"), 1, 1e-6);
 }
 
+static void add_faulty_miner(struct two_homes *homes, const char *host)
+{
+    const struct rig_options options = {
+        .name = "ana.hot", .host = host, .has_vardiff = true, .model = device_model_get("Bitaxe")};
+    homes_add_miner(homes, &options, HOMES_HASHRATE)->duplicates = 0.4;
+}
+
+WORLD_TEST_V1(rejects_of_a_miner_that_may_be_a_stranger_are_only_a_warning, OWN_PROTOCOL)
+{
+    struct two_homes homes = homes_prepare(world, HOMES_FAST_CASH);
+    shoal_stop(homes.peer.node);
+    homes.miners[0].hashrate = 0;
+    shoal_configure(homes.own.node, "seed =\nfirst-node = 1");
+    homes_start(&homes)->hashrate = 0;
+    add_faulty_miner(&homes, "stranger");
+    homes_run(&homes, HOUR);
+    assert_string_equal(homes_alert(&homes, "work_wasted"), "warning");
+    assert_string_equal(text_at(shoal_ask(homes.own.node, "status"), "verdict.severity"),
+                        "warning");
+}
+
 WORLD_TEST_V1(rejects_are_one_alert_for_both_coins_that_outlasts_a_crash, OWN_PROTOCOL)
 {
     struct two_homes homes = homes_prepare(world, HOMES_LITECOIN);
     homes.miners[0].hashrate = 0;
-    homes_start(&homes)->duplicates = 0.4;
+    homes_start(&homes)->hashrate = 0;
+    world_home_host(world, "cellar");
+    add_faulty_miner(&homes, "cellar");
     homes_run(&homes, 20 * MINUTE);
     assert_string_equal(homes_alert(&homes, "work_wasted"), "");
     homes_run(&homes, 50 * MINUTE);

@@ -41,7 +41,8 @@ static void pass(int64_t ms)
 static void mine(int64_t duration_ms, int64_t gap_ms, int64_t every, enum efficiency_counter fate)
 {
     for (int64_t i = 1; i <= duration_ms / gap_ms; i++) {
-        efficiency_add_share(own, i % every == 0 ? fate : COUNTED_USEFUL, 1, true);
+        efficiency_add_share(
+            own, &(struct tallied_share){i % every == 0 ? fate : COUNTED_USEFUL, .work = 1});
         pass(gap_ms);
     }
 }
@@ -96,8 +97,8 @@ static void one_heavy_share_among_many_light_ones_is_no_finding(void **state)
 {
     (void)state;
     mine(2 * HOUR, 3000, 1, COUNTED_USEFUL);
-    efficiency_add_share(own, COUNTED_REJECTED, 1000, true);
-    efficiency_add_share(own, COUNTED_LATE, 1000, true);
+    efficiency_add_share(own, &(struct tallied_share){COUNTED_REJECTED, .work = 1000});
+    efficiency_add_share(own, &(struct tallied_share){COUNTED_LATE, .work = 1000});
     pass(MINUTE);
     assert_true(useful_part(2 * HOUR) < 0.6);
     assert_false(own->is_wasting);
