@@ -26,7 +26,7 @@ static struct block_place aux_tip_of(const struct aux_work *aux)
 
 // Shares
 
-static bool is_compared(const struct node_waste *waste, enum coin coin)
+bool waste_can_compare(const struct node_waste *waste, enum coin coin)
 {
     const struct coin_waste *of = &waste->coins[coin];
     return of->has_had_news && !mono_is_due(mono_after(of->news_at, COMPARED_MS), now_of(waste));
@@ -34,7 +34,7 @@ static bool is_compared(const struct node_waste *waste, enum coin coin)
 
 static void count(struct node_waste *waste, enum coin coin, struct tallied_share share)
 {
-    share.is_compared &= is_compared(waste, coin);
+    share.is_compared &= waste_can_compare(waste, coin);
     waste->coins[coin].accepted += share.fate == COUNTED_USEFUL ? share.work : 0;
     efficiency_add_share(&waste->books->efficiency.coins[coin], &share);
 }
@@ -114,7 +114,7 @@ static void note_news(struct node_waste *waste, enum coin coin)
 {
     struct coin_waste *of = &waste->coins[coin];
     struct mono_time now = now_of(waste).mono;
-    if (is_compared(waste, coin))
+    if (waste_can_compare(waste, coin))
         of->news_gap_ms += ((double)(now.ms - of->news_at.ms) - of->news_gap_ms) / GAPS_AVERAGED;
     of->has_had_news = true;
     of->news_at = now;

@@ -29,6 +29,8 @@ struct node_waste {
 
 void waste_share_checked(struct node_waste *waste, const struct stratum_checked_share *checked);
 void waste_share_became_valid(struct node_waste *waste, const struct new_share *news);
+// True while another node mines this coin, so that new blocks become known.
+bool waste_can_compare(const struct node_waste *waste, enum coin coin);
 // Call it after the work of the turn has been made.
 void waste_turn_ended(struct node_waste *waste, struct now now);
 

@@ -154,7 +154,7 @@ static const struct problem_kind_row kinds[PROBLEM_KINDS_COUNT] = {
                              .cost = COST_NONE, .action = &read_efficiency,
                              .aux_code = "aux_daemon_late", .is_alert_only = true},
     [PROBLEM_WORK_WASTED] = {"work_wasted", "Much of the work is wasted",
-                             "Little work is wasted now", SUBJECT_OWN, .cost = COST_DIRECT,
+                             "Little waste is measured now", SUBJECT_OWN, .cost = COST_DIRECT,
                              .action = &read_efficiency, .aux_code = "aux_work_wasted",
                              .is_alert_only = true},
     [PROBLEM_MINER_UNSERVED] = {"miner_unserved", "A miner gets no work",

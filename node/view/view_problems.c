@@ -584,16 +584,8 @@ bool view_problem_is_undecided(const struct view *view, enum problem_kind kind, 
         problem_is_service_undecided(view, kind) || problem_is_refusal_undecided(view, kind) ||
         problem_is_activation_undecided(view, kind) || problem_is_device_undecided(view, kind))
         return true;
-    // A delay counts only when it ends, so a daemon without new blocks seems to improve.
-    const struct node_work *work = &view->mining->work;
-    const struct coin_facts *facts = &work->facts.coins[coin];
-    if (kind == PROBLEM_DAEMON_LATE)
-        return view->mining->books->efficiency.coins[coin].is_daemon_late ||
-               (view_has_daemon(view, coin) && facts->daemon != DAEMON_OFFER_GOOD);
-    if (kind == PROBLEM_WORK_WASTED)
-        return plan_is_behind(&work->facts, &work->plan, coin);
-    if (kind == PROBLEM_DAEMON_BEHIND && plan_is_lagging(facts))
-        return true; // it catches up in each long pause between blocks
+    if (problem_is_waste_undecided(view, kind, coin))
+        return true;
     if (kind == PROBLEM_DAEMON_BEHIND || kind == PROBLEM_DAEMON_FORK)
         return view_has_daemon(view, coin) &&
                view->mining->coins[coin].daemons.lag.state != LAG_NONE;

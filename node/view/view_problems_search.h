@@ -62,6 +62,7 @@ bool problem_is_template_undecided(const struct view *view, enum problem_kind ki
 // view_problems_waste.c
 void problem_find_late_daemon(struct problem_search *search, enum coin coin);
 void problem_find_waste(struct problem_search *search, enum coin coin);
+bool problem_is_waste_undecided(const struct view *view, enum problem_kind kind, enum coin coin);
 // view_problems_activation.c
 void problem_find_disagreement(struct problem_search *search);
 void problem_find_coin_upgrade(struct problem_search *search, const struct backend_view *daemons);

@@ -1,5 +1,6 @@
 // The problems that the node has measured (node/books/efficiency.h).
 #include "node/view/view_problems_search.h"
+#include "node/view/view_daemons.h"
 
 #define HOUR_MS        3600000
 #define STILL_LOST_MIN 0.05 // of the last hour
@@ -40,9 +41,10 @@ static const char *loan_advice(const struct problem_search *search, enum coin co
                                  "who could spoil a block."};
     if (is_bridged(search, coin))
         return of_source[search->mining->coins[coin].borrowing.source];
-    return search->view->config->borrow_templates
+    return search->mining->work.plan.coins[coin].seeks_peers
                ? "No peer lends templates to bridge the delay."
-               : "To bridge the delay, borrow templates (set borrow-templates = 1).";
+               : "To bridge the delay, borrow templates (set borrow-templates = 1) from a lender "
+                 "that you trust (set lender).";
 }
 
 void problem_find_late_daemon(struct problem_search *search, enum coin coin)
@@ -95,4 +97,18 @@ void problem_find_waste(struct problem_search *search, enum coin coin)
                                               .coin = coin,
                                               .is_error = goes_on,
                                               .may_be_stranger = is_of_remote});
+}
+
+// A delay counts only when it ends, and only if another node shows it. So a daemon seems to improve
+// when it gets no blocks at all, and when the other nodes stop mining.
+bool problem_is_waste_undecided(const struct view *view, enum problem_kind kind, enum coin coin)
+{
+    const struct node_work *work = &view->mining->work;
+    const struct coin_facts *facts = &work->facts.coins[coin];
+    if (kind == PROBLEM_DAEMON_LATE)
+        return view_has_daemon(view, coin) && (facts->lags || facts->daemon != DAEMON_OFFER_GOOD ||
+                                               !waste_can_compare(&view->mining->waste, coin));
+    if (kind == PROBLEM_DAEMON_BEHIND) // a late one catches up in each long pause between blocks
+        return plan_is_lagging(facts);
+    return kind == PROBLEM_WORK_WASTED && plan_is_behind(&work->facts, &work->plan, coin);
 }

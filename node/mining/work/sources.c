@@ -97,13 +97,18 @@ struct coin_facts sources_look(struct coin_sources *sources, struct now now)
         agreement_judge(&sources->agreement, sources->daemons->core, sources->daemons->backend,
                         sources->own);
     enum daemon_offer daemon = look_at_daemons(sources, now);
-    return (struct coin_facts){
+    struct coin_facts facts = {
         .daemon = daemon,
         .peers = look_at_peers(sources, now),
         .is_dubious = lag->is_on_fork || lag->is_still,
         .lags = sources->books->efficiency.coins[sources->daemons->coin].is_daemon_late,
         .is_refused = sources->is_refused,
         .disagrees = sources->agreement.state == AGREEMENT_DIFFERS};
+    // Nothing proves an auxiliary height, so a stranger could stay ahead of a working daemon.
+    if (sources->daemons->coin == COIN_AUX && plan_is_lagging(&facts) &&
+        !borrower_has_trusted_lenders(sources->borrower))
+        facts.peers = PEERS_OFFER_FORBIDDEN;
+    return facts;
 }
 
 struct chosen_template sources_follow(struct coin_sources *sources, const struct coin_plan *plan,

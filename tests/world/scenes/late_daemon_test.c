@@ -169,3 +169,18 @@ WORLD_TEST_V1(late_daemon_that_falls_behind_again_and_again_is_reported_once, OW
     }
     assert_int_equal(inbox_count(homes.hook, "\"event\":\"solved\""), 0);
 }
+
+WORLD_TEST_V1(late_dogecoind_yields_to_no_stranger_and_stays_unsolved_without_peers, OWN_PROTOCOL)
+{
+    struct two_homes homes = homes_prepare(world, HOMES_LITECOIN);
+    shoal_configure(homes.own.node, "borrow-templates = 1\nlender =");
+    homes_start(&homes);
+    coin_daemon_set_delay(homes.own.aux_daemon, 2 * MINUTE);
+    homes_run(&homes, 30 * MINUTE);
+    assert_int_equal(homes_told(&homes, "aux_daemon_late"), 1);
+    assert_int_equal(integer_at(shoal_ask(homes.peer.node, "status"), "lending.aux_borrowers"), 0);
+    homes.miners[0].hashrate = 0;
+    homes_run(&homes, 150 * MINUTE);
+    assert_string_equal(homes_alert(&homes, "aux_daemon_late"), "");
+    assert_int_equal(homes_told(&homes, "aux_daemon_late"), 1);
+}
