@@ -99,7 +99,8 @@ static void on_version(void *context, const struct daemon_answer *answer)
         json = daemon_parse_reply(&daemon->client, answer, method, &reply, &error);
     struct json_value info = json != NULL ? reply.result : (struct json_value){.document = NULL};
     take_version(daemon, read_version(daemon->client.params, info));
-    take_relay(daemon, info);
+    if (json_is_object(info) || daemon->relay != RELAY_BLOCKS_ONLY) // an error shows no change
+        take_relay(daemon, info);
     json_free(json);
 }
 

@@ -94,4 +94,7 @@ WORLD_TEST(daemon_that_relays_no_transactions_is_a_warning_once_it_has_synced)
     coin_daemon_set_blocks_only(scene.aux_daemon, true);
     world_advance(world, 20 * SECOND);
     assert_string_equal(severity_of(scene.node, "aux_blocks_only"), "warning");
+    coin_daemon_break(scene.aux_daemon, FAULT_WARMUP, "getnetworkinfo");
+    world_advance(world, MINUTE);
+    assert_string_equal(severity_of(scene.node, "aux_blocks_only"), "warning");
 }
