@@ -105,16 +105,18 @@ static void check_row(const struct tax_check *check, const char *row)
                    check->site->name, (int)strcspn(row, "\r\n"), row, fault);
 }
 
+// A gap that still lasts ends at the present time of the node's clock.
 static bool states_gap(const struct tax_check *check, int64_t time_s)
 {
-    char time[CALENDAR_TEXT_SIZE];
+    char time[CALENDAR_TEXT_SIZE], own_time[CALENDAR_TEXT_SIZE];
+    calendar_write_time(time_s + check->site->clock_ahead_min_ms / SECOND, 0, own_time);
     calendar_write_time(time_s, 0, time);
     const char *lead = world_text(check->judge->stage->world, "payments of %s from ",
                                   chain_label(judge_chain(check->judge, check->coin)));
     // Times in one zone sort as texts.
     for (const char *at = check->file.error; (at = strstr(at, lead)) != NULL; at++) {
         const char *since = at + strlen(lead), *until = strstr(since, " to ") + strlen(" to ");
-        if (strncmp(since, time, strlen(time)) <= 0 && strncmp(until, time, strlen(time)) >= 0)
+        if (strncmp(since, time, strlen(time)) <= 0 && strncmp(until, own_time, strlen(time)) >= 0)
             return true;
     }
     return false;
