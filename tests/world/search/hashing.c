@@ -229,6 +229,13 @@ static bool is_outgrown(const struct stage *stage, enum coin coin)
     return false;
 }
 
+static void dial(const struct stage *stage, struct device *device)
+{
+    if (device->readdressed_ms < device->site->readdressed_ms)
+        device->readdressed_ms = stage_now(stage);
+    rig_dial(device->rig);
+}
+
 void hashing_step(struct stage *stage, uint64_t step)
 {
     uint64_t steps =
@@ -237,7 +244,7 @@ void hashing_step(struct stage *stage, uint64_t step)
         struct device *device = &stage->devices[i];
         if (!rig_is_connected(device->rig) && step % DIAL_STEPS == 0 &&
             !stage_is_off(stage, device))
-            rig_dial(device->rig);
+            dial(stage, device);
         if (rig_has_job(device->rig))
             device->departure = DEPARTURE_UNSURE;
         if (rig_has_job(device->rig) && rig_is_silent(device->rig))

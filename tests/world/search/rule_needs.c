@@ -105,12 +105,14 @@ static void check_failure(struct judge *judge, const struct device *device,
     const struct device_sources *own = &judge->sources.devices[device->number];
     int64_t now = stage_now(judge->stage);
     if (!spell_has_lasted(&site->runs, STAGE_STEP_MS) || now - device->tried_ms <= DELAY_LOOK ||
+        now - device->readdressed_ms <= DELAY_LOOK ||
         now - needs->listed_ms > DELAY_VERDICT_LASTS - 2 * DELAY_LOOK)
         needs->listed_ms = 0;
     needs->silent_ms += own->overflows.is_on ? STAGE_STEP_MS : 0;
     needs->has_overflowed |= own->overflows.is_on && needs->listed_ms == 0;
     if (!site->has_work.is_on || !own->may_not_fit.is_on ||
-        now - device->disturbed_ms <= STAGE_STEP_MS)
+        now - device->disturbed_ms <= STAGE_STEP_MS ||
+        now - device->readdressed_ms <= STAGE_STEP_MS)
         needs->lost_ms = 0;
     else if (own->overflows.is_on || own->has_control)
         needs->lost_ms += STAGE_STEP_MS;

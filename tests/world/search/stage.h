@@ -70,6 +70,7 @@ struct device {
     double hashes;                  // that a real one has done since its last share
     int64_t tried_ms;               // when its owner chose "Try it anyway"; 0: that is not in force
     int64_t disturbed_ms;           // when it was last silent, or disconnected by an event
+    int64_t readdressed_ms;         // when it first dialled from its site's new address
     int64_t shared_ms;              // when the node last accepted a share
     int64_t known_ms;    // of its first share that the node cannot have forgotten; 0: none
     const char *refusal; // of a valid share for a job that it still has; NULL: none
