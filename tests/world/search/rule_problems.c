@@ -127,11 +127,11 @@ static void find_device_causes(const struct judge *judge, const struct site *sit
                                struct site_problems *problems, bool causes[CAUSES_COUNT])
 {
     const struct stage *stage = judge->stage;
-    bool is_idle = false, is_off = false;
+    bool is_idle = false, is_gone = site->readdressed_ms > 0;
     for (size_t i = 0; i < stage->devices_count; i++) {
         if (stage->devices[i].site != site)
             continue;
-        is_off |= stage_is_off(stage, &stage->devices[i]);
+        is_gone |= stage_is_off(stage, &stage->devices[i]);
         is_idle |= judge->jobs[i] == JOB_NONE && !stage_is_off(stage, &stage->devices[i]);
         causes[CAUSE_COINBASE] |= may_be_listed_unfit(judge, i);
         causes[CAUSE_SPLIT] |=
@@ -140,9 +140,9 @@ static void find_device_causes(const struct judge *judge, const struct site *sit
         for (size_t pool = 0; pool < site->settings.fall_backs; pool++)
             causes[CAUSE_REFUSAL] |= !judge->sources.serves[i][pool].is_on;
     }
-    // The node cannot know that a device which it has sent away is switched off.
+    // The node cannot know that a device which it has sent away is off, or has a new address.
     spell_set(&problems->has_idle_device, is_idle, stage_now(stage));
-    causes[CAUSE_UNSERVED] = is_idle || (is_off && may_be_listed(&problems->has_idle_device));
+    causes[CAUSE_UNSERVED] = is_idle || (is_gone && may_be_listed(&problems->has_idle_device));
 }
 
 static void update_causes(const struct judge *judge, const struct site *site,

@@ -105,11 +105,16 @@ static void check_row(const struct tax_check *check, const char *row)
                    check->site->name, (int)strcspn(row, "\r\n"), row, fault);
 }
 
-// A gap that still lasts ends at the present time of the node's clock.
+// A gap that still lasts ends at the present time of the node's clock, and so includes a block that
+// is dated ahead.
 static bool states_gap(const struct tax_check *check, int64_t time_s)
 {
     char time[CALENDAR_TEXT_SIZE], own_time[CALENDAR_TEXT_SIZE];
-    calendar_write_time(time_s + check->site->clock_ahead_min_ms / SECOND, 0, own_time);
+    const struct stage *stage = check->judge->stage;
+    int64_t found_by_s = world_start(stage->world) + (stage_now(stage) - ROUND_MS) / SECOND;
+    calendar_write_time((time_s < found_by_s ? time_s : found_by_s) +
+                            check->site->clock_ahead_min_ms / SECOND,
+                        0, own_time);
     calendar_write_time(time_s, 0, time);
     const char *lead = world_text(check->judge->stage->world, "payments of %s from ",
                                   chain_label(judge_chain(check->judge, check->coin)));
