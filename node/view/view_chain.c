@@ -9,6 +9,7 @@
 
 #define SPACING_BLOCKS 100 // over which the pace of a chain for development is measured
 #define RATE_LINKS     60  // over which the hashrate of the pool is measured
+#define SHORT_PAUSE_S  300 // ten usual times between links, or a restart
 // Dogecoin's difficulty changes with each block, but by much less than this factor within weeks.
 #define CLAIM_EASIER_MAX 16
 
@@ -43,7 +44,8 @@ int64_t view_spacing(const struct view *view, enum coin coin)
     return measured < usual ? measured : usual;
 }
 
-double view_pool_hashrate(const struct view *view, const struct link_view *tip)
+// The time since the last link counts too, apart from its first pause_s.
+static double measure(const struct view *view, const struct link_view *tip, int64_t pause_s)
 {
     // The links after this one took the time since it. The duration of link 1 is unknown, because
     // link 0 has the time of the pool file.
@@ -55,23 +57,37 @@ double view_pool_hashrate(const struct view *view, const struct link_view *tip)
             work += u256_to_double(&link.credits);
     }
     bool has_first = sharechain_link_at(view->core->sharechain, first, &link);
-    // The time without a link counts too, so that the figure falls when mining stops.
-    double end = fmax(tip->time, (double)wall_seconds(view_now(view).wall));
+    double end = fmax(tip->time, (double)(wall_seconds(view_now(view).wall) - pause_s));
     return has_first && tip->time > link.time ? work / (end - link.time) : 0;
 }
 
-double view_forecast_hashrate(const struct view *view)
+double view_pool_hashrate(const struct view *view, const struct link_view *tip)
+{
+    return measure(view, tip, 0);
+}
+
+static double forecast(const struct view *view, int64_t pause_s)
 {
     struct link_view tip;
     struct stratum_totals totals;
     sharechain_tip(view->core->sharechain, &tip);
     stratum_totals(view->mining->miners.stratum, view_now(view), &totals);
-    double measured = fmax(view_pool_hashrate(view, &tip), totals.pool_hashrate_10m);
+    double measured = fmax(measure(view, &tip, pause_s), totals.pool_hashrate_10m);
     const struct mint *mint = view->mining->work.mint;
     if (mint == NULL || mint->is_alone)
         return measured;
     // Both averages lag behind miners that have just come from a fall-back pool.
     return fmax(measured, totals.hashrate_10m * view_parts(view, NULL, RATE_10M).pool);
+}
+
+double view_forecast_hashrate(const struct view *view)
+{
+    return forecast(view, 0);
+}
+
+double view_lasting_hashrate(const struct view *view)
+{
+    return forecast(view, SHORT_PAUSE_S);
 }
 
 static struct view_maturity mature(int64_t confirmations)

@@ -16,6 +16,8 @@ int64_t view_spacing(const struct view *view, enum coin coin);
 double view_pool_hashrate(const struct view *view, const struct link_view *tip);
 // The same for forecasts: at least that of this node's miners, as a new pool has too few links.
 double view_forecast_hashrate(const struct view *view);
+// The same for the next payment of an address, which a pause of a few minutes must not postpone.
+double view_lasting_hashrate(const struct view *view);
 
 // Where a block stands in its coin's chain.
 struct view_maturity {

@@ -227,7 +227,7 @@ static struct view_prospect make_prospect(const struct view *view, enum coin coi
     double work = block_work(view, coin);
     // A node that is alone records no work, so no block of other miners will pay for it.
     bool is_alone = mint != NULL && mint->is_alone;
-    double pool = is_alone ? hashrate : fmax(view_forecast_hashrate(view), hashrate);
+    double pool = is_alone ? hashrate : fmax(view_lasting_hashrate(view), hashrate);
     if (!(work > 0) || !(pool > 0))
         return (struct view_prospect){.wait_s = INFINITY};
     bool is_counted = part > 0 && !is_unshared(mint, coin);

@@ -185,3 +185,24 @@ WORLD_TEST(hashrate_of_the_pool_falls_when_mining_stops)
     assert_true(client_metric(client_with_role(scene.node, "viewer"),
                               "shoal_pool_hashrate_hashes_per_second") < tenth);
 }
+
+static double payment_wait_s(const struct scene *scene)
+{
+    struct client *client = client_new(scene->node, "phone");
+    return number_at(client_read(client, "addresses/%s", rig_address(scene->rig)),
+                     "earnings.next_payment_s");
+}
+
+WORLD_TEST(only_a_long_pause_of_the_pool_postpones_the_next_payment)
+{
+    struct scene scene = scene_begin(world);
+    scene_share_payouts(&scene);
+    shoal_stop(scene.node);
+    shoal_start(scene.node);
+    scene_await_work(scene.node);
+    double wait_s = payment_wait_s(&scene);
+    world_advance(world, 4 * MINUTE);
+    assert_true(payment_wait_s(&scene) == wait_s);
+    world_advance(world, HOUR);
+    assert_true(payment_wait_s(&scene) > 10 * wait_s);
+}
