@@ -14,14 +14,14 @@ static struct now now_of(const struct node_waste *waste)
     return net_loop_now(waste->work->core->loop);
 }
 
-static struct block_place tip_of(const struct block_template *block_template)
+static struct seen_block tip_of(const struct block_template *block_template)
 {
-    return (struct block_place){block_template->prev, block_template->height - 1};
+    return (struct seen_block){block_template->prev, block_template->height - 1};
 }
 
-static struct block_place aux_tip_of(const struct aux_work *aux)
+static struct seen_block aux_tip_of(const struct aux_work *aux)
 {
-    return (struct block_place){aux->prev, (int64_t)aux->height - 1};
+    return (struct seen_block){aux->prev, (int64_t)aux->height - 1};
 }
 
 // Shares
@@ -101,7 +101,7 @@ void waste_share_checked(struct node_waste *waste, const struct stratum_checked_
 
 // Blocks
 
-static void note_block(struct node_waste *waste, enum coin coin, struct block_place block)
+static void note_block(struct node_waste *waste, enum coin coin, struct seen_block block)
 {
     struct coin_waste *of = &waste->coins[coin];
     // Empty blocks follow the headers themselves, so a stranger could prove its own header.
@@ -136,7 +136,7 @@ static const struct header_chain *headers_of(const struct node_waste *waste, enu
     return coin == COIN_AUX ? NULL : sharechain_headers(waste->work->core->sharechain);
 }
 
-static void follow_jobs(struct node_waste *waste, enum coin coin, struct block_place tip)
+static void follow_jobs(struct node_waste *waste, enum coin coin, struct seen_block tip)
 {
     struct coin_waste *of = &waste->coins[coin];
     efficiency_mark_late(&waste->books->efficiency.coins[coin],
@@ -160,7 +160,7 @@ static void follow_daemon(struct node_waste *waste, enum coin coin, struct now n
         lateness_interrupt(&of->daemon);
         return;
     }
-    const struct block_place tip = tip_of(mining->sources.own);
+    const struct seen_block tip = tip_of(mining->sources.own);
     double ms = lateness_follow(&of->daemon, &tip, headers_of(waste, coin), (double)now.mono.ms);
     if (ms <= 0)
         return;
@@ -176,12 +176,12 @@ void waste_turn_ended(struct node_waste *waste, struct now now)
     const struct mint *mint = work->mint;
     const struct header_node *best = header_chain_best(headers_of(waste, COIN_OWN));
     if (mint != NULL)
-        follow_jobs(waste, COIN_OWN, (struct block_place){mint->prev, mint->height - 1});
+        follow_jobs(waste, COIN_OWN, (struct seen_block){mint->prev, mint->height - 1});
     if (mint != NULL && mint->aux_work.height > 0)
         follow_jobs(waste, COIN_AUX, aux_tip_of(&mint->aux_work));
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
         follow_daemon(waste, coin, now);
-    note_block(waste, COIN_OWN, (struct block_place){best->id, best->height});
+    note_block(waste, COIN_OWN, (struct seen_block){best->id, best->height});
     if (work->merged->block_template != NULL)
         note_block(waste, COIN_AUX, tip_of(work->merged->block_template));
 }

@@ -41,6 +41,7 @@ ANSWERS = {
     "show_network.c": "peers dht chain",
     "show_parts.c": "*",
     "show_pool.c": "daemons template luck standings",
+    "show_efficiency.c": "status",
     "show_status.c": "status",
     "show_verdict.c": "status",
     "top.c": "status payouts",

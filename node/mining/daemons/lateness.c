@@ -4,7 +4,7 @@
 
 // A full list keeps the lowest blocks: the source adopts them first, and a share can name any
 // auxiliary height.
-void lateness_note(struct lateness *lateness, const struct block_place *block, double total)
+void lateness_note(struct lateness *lateness, const struct seen_block *block, double total)
 {
     struct awaited_block *awaited = lateness->awaited, *highest = awaited;
     if (hash_is_zero(&lateness->tip.id) || block->height <= lateness->tip.height)
@@ -22,7 +22,7 @@ void lateness_note(struct lateness *lateness, const struct block_place *block, d
         *highest = (struct awaited_block){*block, total};
 }
 
-double lateness_follow(struct lateness *lateness, const struct block_place *tip,
+double lateness_follow(struct lateness *lateness, const struct seen_block *tip,
                        const struct header_chain *headers, double total)
 {
     if (hash_equal(&lateness->tip.id, &tip->id))
@@ -34,7 +34,7 @@ double lateness_follow(struct lateness *lateness, const struct block_place *tip,
     double since = total;
     size_t kept = 0;
     for (size_t i = 0; i < lateness->count; i++) {
-        const struct block_place *block = &lateness->awaited[i].place;
+        const struct seen_block *block = &lateness->awaited[i].place;
         if (block->height > tip->height)
             lateness->awaited[kept++] = lateness->awaited[i];
         else if (header == NULL ? hash_equal(&block->id, &tip->id)
@@ -53,5 +53,5 @@ double lateness_follow(struct lateness *lateness, const struct block_place *tip,
 void lateness_interrupt(struct lateness *lateness)
 {
     lateness->count = 0;
-    lateness->tip = (struct block_place){.height = 0};
+    lateness->tip = (struct seen_block){.height = 0};
 }

@@ -12,27 +12,27 @@
 
 struct header_chain;
 
-struct block_place {
+struct seen_block {
     struct hash256 id;
     int64_t height;
 };
 
 // It begins as zeros.
 struct lateness {
-    struct block_place tip; // of the source
-    double settled;         // the total at the end of the last late stretch
+    struct seen_block tip; // of the source
+    double settled;        // the total at the end of the last late stretch
     size_t count;
     struct awaited_block {
-        struct block_place place;
+        struct seen_block place;
         double total; // when the node learned of it
     } awaited[LATENESS_AWAITED_MAX];
 };
 
 // The node has learned of this block. It may be one that the source has, or that was noted before.
-void lateness_note(struct lateness *lateness, const struct block_place *block, double total);
+void lateness_note(struct lateness *lateness, const struct seen_block *block, double total);
 // The source has this tip. Returns how much of the newest total has proved to be late. `headers` is
 // NULL for the auxiliary chain, where a tip proves only itself and not its ancestors.
-double lateness_follow(struct lateness *lateness, const struct block_place *tip,
+double lateness_follow(struct lateness *lateness, const struct seen_block *tip,
                        const struct header_chain *headers, double total);
 // The source has no tip. Nothing counts until it has one again.
 void lateness_interrupt(struct lateness *lateness);

@@ -54,7 +54,8 @@ async function judgeEfficiency(watched) {
                                 '#efficiency-fold', (text) => /70\.0.*55\.0/s.test(text));
         await watched.unfold('efficiency');
         await watched.checkText('one click shows the losses, and what a lone node cannot measure',
-                                '#efficiency', (text) => /20\.0.*10\.0.*not measured.*25\.0/s.test(text));
+                                '#efficiency',
+                                (text) => /20\.0.*10\.0.*not measured.*25\.0/s.test(text));
         await watched.judgeLayout('the losses by cause');
     });
 }

@@ -8,12 +8,12 @@
 
 static void note(struct lateness *lateness, uint8_t id, int64_t height, int total)
 {
-    lateness_note(lateness, &(struct block_place){{{id}}, height}, total);
+    lateness_note(lateness, &(struct seen_block){{{id}}, height}, total);
 }
 
 static int follow(struct lateness *lateness, uint8_t height, int total)
 {
-    return (int)lateness_follow(lateness, &(struct block_place){{{height}}, height}, NULL, total);
+    return (int)lateness_follow(lateness, &(struct seen_block){{{height}}, height}, NULL, total);
 }
 
 static void overlapping_delays_count_once_from_the_first_news(void **state)
