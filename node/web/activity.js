@@ -73,9 +73,10 @@ function* fleetChildren({ states, query }) {
 
 /** @param {Activity['workers'][number]} row */
 function tileOf({ worker, temperature_c: celsius }) {
-    const { name, state, device } = worker;
+    const { name, device } = worker;
+    const { word: state, tone } = stateOf(worker);
     return { name, state, device, href: workerLink(worker.address ?? '', name),
-             rate: hashrate(hashrateNow(worker)), tone: stateOf(worker).tone,
+             rate: hashrate(hashrateNow(worker)), tone,
              heat: celsius === null ? '' : `${Math.round(celsius)}\u00a0°C` };
 }
 

@@ -131,7 +131,7 @@ function selfCheckRows(check, chain, now) {
 const TROUBLED = [
     { state: 'away', label: 'Away',
       note: 'disconnected in the last 3 days: stopped, or mining elsewhere' },
-    { state: 'silent', label: 'Silent', note: 'connected, but no shares arrive: restart them' },
+    { state: 'silent', label: 'Silent', note: 'connected without shares: hung, or a backup' },
     { state: 'low', label: 'Low', note: 'below half of their usual hashrate' },
 ];
 

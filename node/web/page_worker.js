@@ -39,8 +39,8 @@ function connectionsOf(parameter) {
  * @returns {Sentence} The status sentence; the node's alarm comes first.
  */
 function stateOfWorker(documents, worker, now) {
-    const { state, state_since: since } = worker;
-    const { tone, advice } = stateOf(worker);
+    const { state_since: since } = worker;
+    const { word: state, tone, advice } = stateOf(worker);
     const trouble = troubleOf(documents);
     const words = state.charAt(0).toUpperCase() + state.slice(1);
     const obstacle = documents.miners?.miners.find((each) => each.split_obstacle)?.split_obstacle;

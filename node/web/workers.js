@@ -37,10 +37,15 @@ export const STATES = {
         '30 days.' },
 };
 
-/** @param {Worker} worker @returns {{ tone: Tone, advice: string }} */
-export function stateOf({ state, is_sent_away: isSentAway }) {
-    return isSentAway ? { tone: 'none', advice: 'This node disconnected it. It may mine at ' +
-        'another node or a backup pool. If not, check its power and network.' } : STATES[state];
+/** @param {Worker} worker @returns {{ word: string, tone: Tone, advice: string }} */
+export function stateOf({ state, is_sent_away: isSentAway, is_online: isOnline,
+                          last_share_at: last }) {
+    if (isOnline && last === null)
+        return { word: 'waiting', tone: 'idle', advice: 'Connected, no shares yet. That is ' +
+            'normal while it warms up, or if this node is its backup pool.' };
+    return { word: state, ...(isSentAway ? { tone: 'none', advice: 'This node disconnected it. ' +
+        'It may mine at another node or a backup pool. If not, check its power and network.' } :
+        STATES[state]) };
 }
 
 /** @param {Worker} worker @returns {boolean} */
@@ -81,7 +86,7 @@ export function detailsOf(worker, now) {
     const rejected = Object.values(shares).reduce((sum, number) => sum + number, 0) -
         (shares.accepted ?? 0);
     return [
-        ['State', `${state} for ${duration(now - worker.state_since)}`],
+        ['State', `${stateOf(worker).word} for ${duration(now - worker.state_since)}`],
         ['Last share', worker.last_share_at === null ? 'none yet' : ago(worker.last_share_at, now)],
         ['24 h average', hashrate(worker.hashrate_24h)],
         ...(state === 'low' && usual !== null ? [['Usual hashrate', hashrate(usual)]] : []),
@@ -148,8 +153,8 @@ function makeLine() {
 function fillLine(line, worker, { now, mayAct }) {
     const details = /** @type {HTMLDetailsElement} */ (line.firstElementChild);
     const [summary, body] = details.children;
-    const { name, state, last_share_at: last } = worker;
-    const { tone, advice } = stateOf(worker);
+    const { name, last_share_at: last } = worker;
+    const { word: state, tone, advice } = stateOf(worker);
     rebuild(summary, {
         name, state, tone, since: isTroubled(worker) ? ` ${shortAge(worker.state_since, now)}` : '',
         device: [worker.device, modeWords(worker)].filter(Boolean).join(', '),

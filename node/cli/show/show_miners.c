@@ -150,6 +150,16 @@ static void add_worker_name(struct text_table *table, struct json_value row,
     text_table_add(table, name.value[0] == '\0' ? "(no name)" : name.value);
 }
 
+// A worker that has never sent a share neither mines nor has stopped.
+static void add_worker_state(struct text_table *table, struct json_value row,
+                             const struct show_rows *rows)
+{
+    (void)rows;
+    bool is_waiting =
+        show_get_bool(row, "is_online") && json_is_null(json_get(row, "last_share_at"));
+    text_table_add(table, is_waiting ? "waiting" : show_get_text(row, "state").value);
+}
+
 // The ten-minute average outlasts a connection.
 static void add_current_hashrate(struct text_table *table, struct json_value row,
                                  const struct show_rows *rows)
@@ -167,7 +177,7 @@ static bool has_addresses(struct json_value workers)
 
 static const struct show_cell workers_layout[] = {
     {.member = "name", .fit = "+=", .add = add_worker_name},
-    {.member = "state"},
+    {.member = "state", .add = add_worker_state},
     {.member = "state_since", .fit = "~"},
     {.member = "hashrate_10m", .add = add_current_hashrate},
     {.member = "hashrate_24h", .fit = "~"},

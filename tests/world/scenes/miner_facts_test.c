@@ -3,6 +3,7 @@
 #include "tests/world/actors/inbox.h"
 #include "tests/world/actors/scene.h"
 #include "tests/world/client.h"
+#include "tests/world/command.h"
 
 #define SOLVED  "\"event\":\"solved\""
 #define AWAY    "\"event\":\"worker_away\""
@@ -85,6 +86,8 @@ WORLD_TEST(idle_backup_connection_has_not_stopped)
 {
     struct home home = begin(world, "");
     assert_int_equal(keep_dialing(&home, rig_start(home.node, "ana.backup"), 45), 0);
+    assert_contains(shoal_run(home.node, "workers"), " waiting ");
+    assert_string_equal(text_at(shoal_ask(home.node, "workers"), "workers.0.state"), "silent");
     assert_int_equal(inbox_count(home.hook, AWAY), 0);
 }
 
