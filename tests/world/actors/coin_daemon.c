@@ -591,6 +591,11 @@ const struct chain *coin_daemon_chain(const struct coin_daemon *daemon)
     return daemon->core->chain;
 }
 
+bool coin_daemon_has_transactions(const struct coin_daemon *daemon)
+{
+    return mempool_count(daemon->core->mempool) > 0;
+}
+
 int64_t coin_daemon_height(const struct coin_daemon *daemon)
 {
     return chain_tip(daemon->core->chain)->height;

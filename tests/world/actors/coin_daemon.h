@@ -146,6 +146,8 @@ struct coin_block {
     int64_t value_sats;     // their sum
 };
 
+// True if its next template has any. Blocks of other daemons can spend all its funds.
+bool coin_daemon_has_transactions(const struct coin_daemon *daemon);
 // All its blocks, also those of side branches.
 const struct chain *coin_daemon_chain(const struct coin_daemon *daemon);
 int64_t coin_daemon_height(const struct coin_daemon *daemon);

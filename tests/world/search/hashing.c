@@ -5,6 +5,7 @@
 #include "node/base/memory.h"
 #include "node/coin/pow/target.h"
 #include "tests/support/seeded.h"
+#include "tests/world/search/delays.h"
 
 // Each of these periods has one find. The devices take turns, and are slower than the pool's links
 // may come, so that the easiest target stays in force.
@@ -42,6 +43,7 @@ static void describe(const struct stage *stage, struct json_value job, struct fi
     (void)json_to_i64(value_at(job, "aux.height"), &find->aux_height);
     find->clock_ahead_ms = device->site->clock_ahead_ms;
     find->do_clocks_differ = find->at_ms < stage->clocks_differ_until_ms;
+    find->may_be_cut_off = stage_has_new_address(stage, device->site, DELAY_ALONE);
     find->is_job_listed = json_is_present(job);
     find->has_other_rules =
         stage_find_event(stage, DAEMON_DISAGREES, device->site->number, COIN_OWN) != NULL;

@@ -169,7 +169,7 @@ static void check_report(struct judge *judge, const struct site *site, const str
         return;
     bool is_finder = site == find->device->site;
     bool is_witness = has_daemon && find->is_for_pool && !find->do_clocks_differ &&
-                      find->is_on_tip[COIN_OWN] && own->has_peer.is_on &&
+                      !find->may_be_cut_off && find->is_on_tip[COIN_OWN] && own->has_peer.is_on &&
                       own->has_peer.since_ms < find->at_ms - DELAY_ALONE;
     const char *what =
         world_text(judge->stage->world, "%sblock that device %s found at %s", coin_word(coin),

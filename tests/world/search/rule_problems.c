@@ -168,8 +168,8 @@ static void update_causes(const struct judge *judge, const struct site *site,
         [CAUSE_SILENCE] = own->coins[COIN_OWN].is_down.is_on ||
                           own->coins[COIN_AUX].is_down.is_on ||
                           stage_has_new_address(stage, site, DELAY_DAEMON_SILENT),
-        [CAUSE_PEER] =
-            !spell_has_lasted(&own->has_peer, DELAY_LOOK) || is_reconnecting || own->awaits_links,
+        [CAUSE_PEER] = !spell_has_lasted(&own->has_peer, DELAY_LOOK) || is_reconnecting ||
+                       stage_now(stage) < stage->clocks_differ_until_ms,
         [CAUSE_DISK] = stage_find_event(stage, DISK_IS_FULL, site->number, 0) != NULL,
         [CAUSE_NO_LENDING] = !site->settings.lends && stage->plan->pool != PLAN_PUBLIC,
         [CAUSE_CLOCK] = llabs(site->clock_ahead_ms) > DELAY_CLOCK,

@@ -22,7 +22,7 @@ static void check_part(struct judge *judge, const struct device *device, const c
                    device->name, (long long)(lost_ms / SECOND), allowed_ms / SECOND);
 }
 
-// Each daemon always has transactions. A standard channel does not show whether its job has any.
+// A standard channel does not show whether its job has any.
 static bool lacks_fees(const struct judge *judge, const struct device *device)
 {
     const struct coin_sources *own = &judge->sources.sites[device->site->number].coins[COIN_OWN];

@@ -219,6 +219,15 @@ static void extend_bar(struct lender_bar *bar, bool is_lasting, int64_t now)
         bar->until_ms = now + DELAY_LENDER_LOST + (DELAY_LENDER_BAR << bar->count++);
 }
 
+static bool all_have_transactions(const struct stage *stage, enum coin coin)
+{
+    for (size_t i = 0; i < stage->sites_count; i++) {
+        if (!coin_daemon_has_transactions(stage->sites[i].daemons[coin]))
+            return false;
+    }
+    return true;
+}
+
 static void update_loan(struct sources *sources, const struct stage *stage, const struct site *site,
                         enum coin coin)
 {
@@ -257,7 +266,8 @@ static void update_loan(struct sources *sources, const struct stage *stage, cons
     has_good &= !own->disagrees.is_on;
     bool loan_deceives = is_misled || (trusts_bad && !trusts_good) || (has_bad && !has_good);
     spell_set(&own->has_loan, has_good, now);
-    spell_set(&own->has_fees, own->is_current.is_on || trusts_good, now);
+    spell_set(&own->has_fees,
+              (own->is_current.is_on || trusts_good) && all_have_transactions(stage, coin), now);
     bool yields = own->lags.is_on && has_good && !has_rival_tip(stage, site);
     spell_set(&own->is_deceived,
               (daemon_deceives(own) && !yields) || (!own->is_current.is_on && loan_deceives), now);
@@ -265,6 +275,13 @@ static void update_loan(struct sources *sources, const struct stage *stage, cons
               !own->is_deceived.is_on && (spell_has_lasted(&own->is_current, DELAY_DAEMON_SILENT) ||
                                           spell_has_lasted(&own->has_loan, DELAY_LENDER_RETURN)),
               now);
+}
+
+// p2p.md, "Clocks": three peers can prove that the coin would refuse the node's fast blocks.
+static bool may_stop_for_clock(const struct stage *stage, const struct site *site)
+{
+    return site->clock_ahead_ms > DELAY_OLD_TIP && stage->sites_count > 3 &&
+           coin_daemon_last_slow(stage->networks[COIN_OWN]) > 0;
 }
 
 static void update_work(struct sources *sources, const struct stage *stage, const struct site *site,
@@ -285,10 +302,11 @@ static void update_work(struct sources *sources, const struct stage *stage, cons
         stage->plan->pool == PLAN_PUBLIC || site->number == 0 || site->is_elsewhere;
     bool lacks_aux = settings->has_daemon[COIN_AUX] && settings->requires_aux &&
                      !own->coins[COIN_AUX].is_good.is_on;
-    own->awaits_links = !has_joined && stage_now(stage) < stage->clocks_differ_until_ms;
+    // protocol.md, "Synced": the links of its peers may be ahead of its clock.
+    bool awaits_links = !has_joined && stage_now(stage) < stage->clocks_differ_until_ms;
     spell_set(&own->has_work,
-              !own->awaits_links && own->coins[COIN_OWN].is_good.is_on && !lacks_aux &&
-                  !site->is_drained &&
+              !awaits_links && !may_stop_for_clock(stage, site) &&
+                  own->coins[COIN_OWN].is_good.is_on && !lacks_aux && !site->is_drained &&
                   (needs_no_peer || has_joined || spell_has_lasted(&own->has_peer, DELAY_ALONE)),
               stage_now(stage));
 }

@@ -43,7 +43,6 @@ struct site_sources {
     struct spell runs;
     struct spell has_peer;
     bool may_have_peer;
-    bool awaits_links;      // protocol.md, "Synced": those of its peers are ahead of its clock
     int64_t peers_saved_ms; // when its store first had them; 0: it may have none
     bool may_search;        // it need not have met the others yet
     struct coin_sources coins[COINS_COUNT];

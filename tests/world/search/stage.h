@@ -90,8 +90,9 @@ struct find {
     int64_t aux_height;             // of its job; 0: none
     int64_t clock_ahead_ms;         // of its node
     bool do_clocks_differ;
-    bool is_job_listed; // in the node's status
-    bool is_for_pool;   // the plan's pool, and not solo
+    bool may_be_cut_off; // a new address has just stalled its node's connections
+    bool is_job_listed;  // in the node's status
+    bool is_for_pool;    // the plan's pool, and not solo
 };
 
 enum event_phase { EVENT_WAITS, EVENT_LASTS, EVENT_IS_OVER };
