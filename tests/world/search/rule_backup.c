@@ -5,12 +5,28 @@
 #include "tests/world/search/judge.h"
 #include "tests/world/search/story.h"
 
+// ledger.md, "Disputed blocks": the loaded headers may show that the coin has left its block.
+static bool is_dead_payment(const struct stage *stage, const char *line, size_t size)
+{
+    struct hash256 id;
+    if (strncmp(line, "payment", strlen("payment")) != 0)
+        return false;
+    assert_true(hash_from_display(&id, world_text(stage->world, "%.64s", line + size - 64)));
+    const struct block_entry *block = chain_find(coin_daemon_chain(stage->networks[COIN_OWN]), &id);
+    for (size_t i = 0; i < stage->sites_count && block == NULL; i++) {
+        if (chain_find(stage_chain_of(&stage->sites[i], COIN_OWN, 0), &id) != NULL)
+            return true;
+    }
+    return block != NULL && !block->is_active;
+}
+
 static void compare(struct judge *judge, const struct site *site)
 {
     const struct site_backup *backup = &site->restored;
     for (const char *line = backup->before; *line != '\0'; line = strchr(line, '\n') + 1) {
         size_t size = strcspn(line, "\n");
-        if (memmem(backup->after, strlen(backup->after), line, size + 1) == NULL)
+        if (memmem(backup->after, strlen(backup->after), line, size + 1) == NULL &&
+            !is_dead_payment(judge->stage, line, size))
             judge_fail(judge, "incomplete backup", "the backup of node %s at %s lacks the %.*s",
                        site->name, story_time(backup->at_ms).text, (int)size, line);
     }

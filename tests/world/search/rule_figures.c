@@ -77,7 +77,11 @@ static void end_turn(struct judge *judge, const struct device *device,
         spell_has_lasted(&judge->sources.sites[device->site->number].has_work, DELAY_SPLIT_TURN) &&
         sources_have_fall_back(&judge->sources, device, DELAY_SPLIT_TURN) &&
         fabs(1 - part - device->site->settings.split_percent / 100.0) < PRECISION / 2;
-    if (here > 0 && here < all && !is_split)
+    // A device that fits only for a while may rejoin a split, and leave it before its turn here.
+    const struct spell *misfit = &judge->sources.devices[device->number].may_not_fit;
+    bool has_new_fit =
+        misfit->since_ms > 0 && misfit->seen_ms - misfit->since_ms < DELAY_SPLIT_TURN;
+    if ((here > 0 && here < all && !is_split) || has_new_fit)
         part = NAN;
     bool is_alike = fabs(part - figures->part) < PRECISION / 2;
     if (figures->wrong != NULL && figures->is_settled && is_alike)
