@@ -8,9 +8,6 @@
 #include <string.h>
 #include "stratum/engine.h"
 
-static const int64_t lasts_ms[REBUFFS_COUNT] = {
-    [REBUFF_LOGIN] = STRATUM_LOGIN_REFUSED_MS, [REBUFF_NO_WORK] = STRATUM_UNSERVED_MS};
-
 void stratum_set_recognizer(struct stratum *stratum, stratum_recognizer *recognizer)
 {
     stratum->owners.recognizer = recognizer;
@@ -84,7 +81,7 @@ void owners_note_rebuff(const struct channel *channel, enum rebuff rebuff)
     const struct session *session = channel->session;
     struct stratum *stratum = session->engine;
     struct rebuffed *list = stratum->owners.rebuffed[rebuff], *unused = NULL;
-    struct mono_time until = mono_after(stratum->now.mono, lasts_ms[rebuff]);
+    struct mono_time until = mono_after(stratum->now.mono, STRATUM_UNSERVED_MS);
     for (struct rebuffed *entry = list; entry < list + STRATUM_REFUSED_MAX; entry++) {
         if (is_entry_of(entry, channel, rebuff)) {
             entry->until = until;

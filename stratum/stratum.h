@@ -652,8 +652,7 @@ void stratum_each_refused(const struct stratum *stratum, stratum_refused_visitor
                           void *context);
 
 // The miners that are known to be the owner's (owners.c) and cannot mine, up to 32 of each kind.
-#define STRATUM_LOGIN_REFUSED_MS 180000
-#define STRATUM_UNSERVED_MS      900000 // a miner at its backup pool tries again within ten minutes
+#define STRATUM_UNSERVED_MS 900000 // a miner at its backup pool tries again within ten minutes
 struct stratum_turned_away {
     size_t refused;  // for their user name or password, without a valid login since
     size_t unserved; // sent away without work while others were admitted, and without a job since

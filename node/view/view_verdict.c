@@ -5,6 +5,8 @@
 #include "node/view/view_state.h"
 #include "node/view/view_stratum.h"
 
+#define CLIENT_REFUSED_MS 180000
+
 struct findings {
     struct view_verdict *verdict;
     bool is_starting;
@@ -55,7 +57,7 @@ static void see_refusal(void *context, const struct stratum_refused_device *devi
     const struct refusal_search *search = context;
     struct view_verdict *verdict = search->verdict;
     if (device->is_guest || device->coinbase_size > 0 || error_is_set(&verdict->text) ||
-        search->now.ms - device->time.ms >= STRATUM_LOGIN_REFUSED_MS)
+        search->now.ms - device->time.ms >= CLIENT_REFUSED_MS)
         return;
     set(verdict, "client_refused", "warning", "Warning");
     error_set(&verdict->title, "A miner was refused");

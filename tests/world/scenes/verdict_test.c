@@ -98,6 +98,8 @@ WORLD_TEST(refused_login_of_the_owner_is_one_loss_until_it_is_corrected)
     shoal_start(scene.node);
     for (int i = 0; i < 3; i++) { // it tries again from its backup pool
         world_advance(world, 9 * MINUTE);
+        if (i > 0)
+            assert_verdict(scene.node, "login_refused:loss");
         assert_false(rig_connect(rig_at(scene.node, "attic", "typo")));
     }
     world_advance(world, 150 * SECOND);
