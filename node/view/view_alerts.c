@@ -149,7 +149,10 @@ static struct alert *find_cause(struct alerts *alerts, const struct view_problem
     bool needs_clock = problem->kind == PROBLEM_NO_DAEMON || problem->kind == PROBLEM_NETWORK ||
                        problem->kind == PROBLEM_NO_LENDER;
     struct alert *pool = find(alerts, SUBJECT_FALL_BACK, COIN_OWN);
-    if (problem->kind == PROBLEM_MINER_UNSERVED && pool != NULL && pool->severity == SEVERITY_LOSS)
+    // The pool's alert comes and goes with the miner's attempts, so only a new node joins the two.
+    if (problem->kind == PROBLEM_MINER_UNSERVED && pool != NULL &&
+        pool->severity == SEVERITY_LOSS && !firsts_has(&alerts->view->mining->firsts, FIRST_POOL) &&
+        !has_had_daemon(alerts->view, COIN_OWN))
         return pool;
     if (subject == SUBJECT_OWN || view_problem_row(problem->kind)->is_about_block)
         return NULL;

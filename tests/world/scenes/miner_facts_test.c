@@ -138,6 +138,11 @@ WORLD_TEST(refused_name_is_a_loss_while_other_miners_work)
     assert_true(keep_dialing(&home, other, 10) >= 7);
     assert_true(rig_works_on(other, foreign_pool_tip(home.pool)));
     assert_true(has_loss(&home, "miner_unserved"));
+    rig_dial(rig);
+    for (int i = 0; i < 12; i++) {
+        world_advance(world, 10 * SECOND);
+        assert_true(has_loss(&home, "miner_unserved"));
+    }
     assert_int_equal(inbox_count(home.hook, SOLVED), 0);
 }
 
