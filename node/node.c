@@ -182,7 +182,8 @@ static void make_mining(struct node *node)
                                     .sharechain = sharechain,
                                     .publish = publish,
                                     .context = node,
-                                    .started = net_loop_now(options->loop)};
+                                    .started = net_loop_now(options->loop),
+                                    .process_started = net_loop_now(options->loop)};
     node->books = (struct books){.env = &node->env,
                                  .pool = options->pool,
                                  .loop = options->loop,

@@ -24,6 +24,7 @@ struct node_core {
     void *context;
 
     struct now started; // a process that takes over continues it
+    struct now process_started;
     bool is_stopping;
 };
 

@@ -99,5 +99,5 @@ void problem_find_devices(struct problem_search *search)
 bool problem_is_device_undecided(const struct view *view, enum problem_kind kind)
 {
     return (kind == PROBLEM_DEVICE_FAILS || kind == PROBLEM_DEVICE_LIMIT) &&
-           view_now(view).mono.ms - view->core->started.mono.ms < VIEW_REFUSAL_LASTS_MS;
+           view_now(view).mono.ms - view->core->process_started.mono.ms < VIEW_REFUSAL_LASTS_MS;
 }

@@ -39,7 +39,8 @@ void problem_find_refused_logins(struct problem_search *search)
 
 bool problem_is_refusal_undecided(const struct view *view, enum problem_kind kind)
 {
-    bool is_early = view_now(view).mono.ms - view->core->started.mono.ms < VIEW_REFUSAL_LASTS_MS;
+    bool is_early =
+        view_now(view).mono.ms - view->core->process_started.mono.ms < VIEW_REFUSAL_LASTS_MS;
     if (kind == PROBLEM_MINERS_REFUSED) {
         struct stratum_totals totals = view_stratum_totals(view);
         return is_early && totals.refusals[STRATUM_REFUSED_FULL] == 0 &&

@@ -86,10 +86,13 @@ bool problem_is_service_undecided(const struct view *view, enum problem_kind kin
         return true;
     feeds_view(view->mining->miners.feeds, &feeds);
     bool is_untried = supply[STRATUM_ONE_COIN] == SUPPLY_FALL_BACK && feeds.is_waiting;
-    if (kind != PROBLEM_MINER_UNSERVED)
-        return kind == PROBLEM_PAUSED && is_untried;
+    if (kind == PROBLEM_PAUSED)
+        return is_untried;
     // A restart forgets the miners that were sent away.
-    bool is_new = view_now(view).mono.ms - view->core->started.mono.ms < STRATUM_UNSERVED_MS;
+    bool is_new =
+        view_now(view).mono.ms - view->core->process_started.mono.ms < STRATUM_UNSERVED_MS;
+    if (kind == PROBLEM_UPSTREAM_REJECTS)
+        return is_new && supply[STRATUM_BOTH_COINS] != SUPPLY_OWN;
     return is_untried || supply[STRATUM_ONE_COIN] == SUPPLY_NONE ||
            (is_new && supply[STRATUM_BOTH_COINS] != SUPPLY_OWN);
 }

@@ -146,6 +146,20 @@ WORLD_TEST(refused_name_is_a_loss_while_other_miners_work)
     assert_int_equal(inbox_count(home.hook, SOLVED), 0);
 }
 
+WORLD_TEST(upgrade_does_not_solve_a_refused_name)
+{
+    struct home home = begin(world, "upstream-url = old:3333");
+    struct rig *rig = start_miner(&home, "ana.rig", NULL);
+    start_miner(&home, "ben.rig", NULL);
+    foreign_pool_settings(home.pool)->refused_user = rig_user(rig);
+    coin_daemon_stop(home.daemon);
+    keep_dialing(&home, rig, 20);
+    world_advance(world, 3 * MINUTE);
+    assert_true(shoal_upgrade(home.node));
+    world_advance(world, 5 * MINUTE);
+    assert_int_equal(inbox_count(home.hook, SOLVED), 0);
+}
+
 WORLD_TEST(logins_of_a_stranger_at_the_open_port_are_no_loss)
 {
     static const struct rig_options strangers[] = {

@@ -102,6 +102,7 @@ WORLD_TEST(refused_login_of_the_owner_is_one_loss_until_it_is_corrected)
             assert_verdict(scene.node, "login_refused:loss");
         assert_false(rig_connect(rig_at(scene.node, "attic", "typo")));
     }
+    assert_true(shoal_upgrade(scene.node));
     world_advance(world, 150 * SECOND);
     assert_int_equal(inbox_count(hook, "login_refused"), 1);
     assert_true(rig_connect(rig_at(scene.node, "attic", NULL)));
