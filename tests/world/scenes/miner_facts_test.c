@@ -165,12 +165,14 @@ WORLD_TEST(logins_of_a_stranger_at_the_open_port_are_no_loss)
     static const struct rig_options strangers[] = {
         {.name = "eve.rig", .host = "far"},
         {.name = "eve.typo", .host = "far", .address = "nonsense"},
+        {.name = "ana.off", .host = "far", .password = MINIMUM},
         {.name = "ana.rig", .host = "far", .password = MINIMUM}};
     struct home home = begin(world, "upstream-url = old:3333");
     struct rig *own = start_miner(&home, "ana.rig", NULL);
+    rig_disconnect(start_miner(&home, "ana.off", NULL));
     coin_daemon_stop(home.daemon);
     keep_dialing(&home, own, 3);
-    for (size_t i = 0; i < 3; i++) {
+    for (size_t i = 0; i < 4; i++) {
         struct rig *rig = rig_new(home.node, &strangers[i]);
         foreign_pool_settings(home.pool)->refused_user = i == 0 ? rig_user(rig) : NULL;
         rig_submit(own, SHARE_FOREIGN);
