@@ -1,5 +1,6 @@
 // The finders for templates that arrive, but give blocks of little worth (view_problems_search.h).
 #include "node/base/text/units.h"
+#include "node/view/view_network.h"
 #include "node/view/view_problems_search.h"
 
 // Slow blocks may be dated two hours ahead. Jobs also have a right time if the clock of the
@@ -9,6 +10,14 @@ static bool are_blocks_at_risk(const struct view *view, const struct block_templ
     const struct header_node *best = header_chain_best(sharechain_headers(view->core->sharechain));
     return pace_is_fast(best->pace, newest->height) &&
            wall_seconds(view_now(view).wall) - newest->time < TIP_OLD_S / 2;
+}
+
+// Other nodes ignore the links of a fast clock at first, which costs auxiliary credit.
+static bool is_credit_at_risk(const struct view *view)
+{
+    struct view_network network;
+    view_network(view, &network);
+    return network.peers > 0 && view->mining->work.plan.coins[COIN_AUX].is_mined;
 }
 
 void problem_find_old_tips(struct problem_search *search)
@@ -27,6 +36,11 @@ void problem_find_old_tips(struct problem_search *search)
                  age, is_borrowed ? "a peer's full node" : "your full node");
     if (is_at_risk)
         write_text(&search->text, " A block that your miners find would probably be lost.");
+    if (is_credit_at_risk(search->view)) {
+        write_format(&search->text, " A clock that is ahead loses credit for %s.",
+                     problem_coin_title(search, COIN_AUX));
+        is_at_risk = true;
+    }
     write_format(&search->advice,
                  "Set the clock, best by NTP: \"sudo timedatectl set-ntp true\". If the clock is "
                  "right, %s.",

@@ -64,6 +64,19 @@ WORLD_TEST(clock_that_is_ahead_is_a_warning_while_jobs_have_the_time_of_the_daem
     assert_true(loans_find_block(&scene, scene.rig));
 }
 
+WORLD_TEST(clock_that_is_ahead_of_a_peer_is_a_loss_with_merged_mining)
+{
+    struct scene scene = scene_prepare_merged(world);
+    scene_start(&scene);
+    struct shoal *peer = scene_add_node(&scene, "peer");
+    shoal_seed(peer, scene.node);
+    shoal_start(peer);
+    scene_await_work(peer);
+    host_set_clock(shoal_host(scene.node), 20 * MINUTE);
+    mine_each_minute(&scene, 10);
+    assert_string_equal(severity_of(scene.node, "old_tips"), "loss");
+}
+
 WORLD_TEST(daemon_that_relays_no_transactions_is_a_warning_once_it_has_synced)
 {
     struct scene scene = scene_prepare_merged(world);
