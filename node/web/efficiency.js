@@ -7,6 +7,8 @@ import { AUX_MONEY, counted, OWN_MONEY, percent } from './units.js';
 
 /** @param {Api['Status']} status @returns {CoinDay[]} The coins that have had work. */
 function coinsOf({ efficiency, aux_efficiency: aux }) {
+    if (efficiency === undefined) // behind a load balancer, an earlier release may answer
+        return [];
     return [{ chain: OWN_MONEY.chain(), day: efficiency },
             ...(aux === undefined ? [] : [{ chain: AUX_MONEY.chain(), day: aux }])]
         .filter(({ day }) => day.useful_part !== null);

@@ -305,7 +305,7 @@ async function judgeEarlierRelease(watched) {
     const banner = { code: 'disk', level: 'error', text: 'The disk is full.', advice: '' };
     const change = byName({ status: (status) =>
         Object.assign(status, { banner, verdict: undefined, alerts: undefined,
-                                checklist: undefined }) });
+                                checklist: undefined, efficiency: undefined }) });
     await watched.whileChanged(change, async () => {
         await watched.goTo('');
         await watched.checkText('the problem of an earlier release is shown', '#alarms',
