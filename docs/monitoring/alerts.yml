@@ -347,10 +347,14 @@ groups:
               or on (address, worker) group without (state) (shoal:worker_listed:timestamp))
             and on (address, worker) shoal:worker_state:best
 
+      # An idle backup connection has not stopped. Its last share is NaN, which differs from itself.
       - alert: ShoalWorkerStopped
         expr: |
           group without () (shoal:worker_node:last
             and on (address, worker) shoal:worker_state:best{state=~"away|silent"})
+            unless on (instance, address, worker) (
+              shoal_worker_last_share_timestamp_seconds != shoal_worker_last_share_timestamp_seconds
+                unless on (address, worker) shoal_worker_last_share_timestamp_seconds > 0)
         for: 10m
         labels: {severity: warning}
         annotations:

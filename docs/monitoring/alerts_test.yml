@@ -998,3 +998,20 @@ tests:
         eval_time: 6m
         exp_samples:
           - {labels: '{instance="a"}', value: 1}
+
+  - name: an idle backup connection has not stopped
+    interval: 1m
+    input_series:
+      - series: 'shoal_worker_state{instance="a",address="x",worker="backup",state="silent"}'
+        values: 1x12
+      - series: 'shoal_worker_last_share_timestamp_seconds{instance="a",address="x",worker="backup"}'
+        values: NaN+0x12
+      - series: 'shoal_worker_state{instance="a",address="x",worker="hung",state="silent"}'
+        values: 1x12
+      - series: 'shoal_worker_last_share_timestamp_seconds{instance="a",address="x",worker="hung"}'
+        values: 5x12
+    promql_expr_test:
+      - expr: count by (worker) (ALERTS{alertname="ShoalWorkerStopped",alertstate="firing"})
+        eval_time: 12m
+        exp_samples:
+          - {labels: '{worker="hung"}', value: 1}
