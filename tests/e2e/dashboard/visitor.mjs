@@ -414,7 +414,7 @@ async function judgeSilent(watched) {
     await watched.whileChanged(change, async () => {
         await watched.goTo('');
         await watched.unfold('health');
-        await watched.waitForText('#health', 'no shares arrive');
+        await watched.waitForText('#health', 'Silent');
         check('the overview lists miners that send no shares', true);
         await watched.goTo('miners');
         await watched.unfold('addresses');
