@@ -197,7 +197,12 @@ static void payments_below_the_minimum_are_larger_and_rarer(void **state)
         struct json_value payment = json_get(json_get(answer.root, "earnings"), "payment");
         double part = get_double(json_get(answer.root, "window"), "part");
         double blocks_part = is_drawn ? part / 0.9 : 1;
-        double wait_s = 2 / get_double(status.root, "pool_hashrate") / blocks_part;
+        // The forecast leaves out five minutes of the time since the last link.
+        struct link_view first;
+        assert_true(sharechain_link_at(fixture->node.sharechain, 1, &first));
+        double span_s = get_double(status.root, "now") - first.time;
+        double hashrate = get_double(status.root, "pool_hashrate") * span_s / (span_s - 300);
+        double wait_s = 2 / hashrate / blocks_part;
         assert_near(get_double(payment, "blocks_part"), blocks_part);
         assert_near(get_double(payment, "sats"), value * part / blocks_part);
         assert_near(get_double(payment, "wait_s"), wait_s);
