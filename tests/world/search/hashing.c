@@ -187,7 +187,7 @@ void hashing_add_newcomer(struct stage *stage)
     if (rig_has_job(rig)) {
         uint32_t link_bits = stage->pool.easiest_bits;
         const struct rig_share share = stage->newcomers_count % NEWCOMERS_PER_LINK == 0
-                                           ? rig_find_bits(rig, link_bits, bits_of(stage, COIN_OWN))
+                                           ? rig_find_bits(rig, link_bits, rig_job(rig)->bits)
                                            : rig_find_bits(rig, HEAVY_GRAIN_BITS, link_bits);
         (void)rig_send(rig, &share);
     }
