@@ -145,6 +145,17 @@ static void find_device_causes(const struct judge *judge, const struct site *sit
     causes[CAUSE_UNSERVED] = is_idle || (is_gone && may_be_listed(&problems->has_idle_device));
 }
 
+// A borrower needs some seconds to return to a lender that it has just left for the failed one.
+static bool has_lost_lender(const struct judge *judge, enum coin coin)
+{
+    for (size_t i = 0; i < PLAN_SITES_MAX; i++) {
+        const struct spell *works = &judge->sources.sites[i].coins[coin].is_current;
+        if (!works->is_on && works->since_ms > 0 && spell_is_recent(works, DELAY_LOOK))
+            return true;
+    }
+    return false;
+}
+
 static void update_causes(const struct judge *judge, const struct site *site,
                           struct problems_memory *memory)
 {
@@ -179,7 +190,8 @@ static void update_causes(const struct judge *judge, const struct site *site,
         causes[CAUSE_DAEMON] = !spell_has_lasted(&own->coins[coin].is_current, DELAY_LOOK);
         causes[CAUSE_ASTRAY] = site->settings.has_daemon[coin] && causes[CAUSE_DAEMON];
         causes[CAUSE_NO_LOAN] =
-            !own->coins[coin].is_good.is_on || (is_reconnecting && causes[CAUSE_DAEMON]);
+            !own->coins[coin].is_good.is_on ||
+            ((is_reconnecting || has_lost_lender(judge, coin)) && causes[CAUSE_DAEMON]);
         problems->astray_ms[coin] += own->coins[coin].is_astray.is_on ? STAGE_STEP_MS : 0;
         causes[CAUSE_LATENESS] = problems->astray_ms[coin] >= DELAY_WASTE_FAST;
         causes[CAUSE_WASTE] = judge->wasted_ms[site->number][coin] >= DELAY_WASTE_FAST / 2;
