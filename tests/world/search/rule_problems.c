@@ -394,8 +394,10 @@ static void check_red(struct judge *judge, const struct site *site, struct site_
         idle += judge->jobs[i] == JOB_NONE ? 1 : 0;
         wasted += judge->jobs[i] == JOB_WASTED ? 1 : 0;
     }
+    // Without peers, a node that borrows only Dogecoin loses that coin.
+    bool lacks_aux = stage->coins == 2 && !json_is_present(value_at(status, "job.aux.height"));
     bool denies_work = has_alert(status, "loss", "paused") || has_alert(status, "loss", "daemon") ||
-                       has_alert(status, "loss", "network") ||
+                       (has_alert(status, "loss", "network") && !lacks_aux) ||
                        has_alert(status, "loss", "no_lender");
     spell_set(&problems->lacks_red, idle > 0 && !has_alert(status, "loss", NULL), stage_now(stage));
     spell_set(&problems->has_false_red, denies_work && running > 0 && idle + wasted == 0,
