@@ -84,8 +84,10 @@ static void judge_miners(const struct view *view, struct view_verdict *verdict)
         else
             error_set(&verdict->title, "%zu of %zu workers %s not mining", own.stopped,
                       own.stopped + own.mining, own.stopped == 1 ? "is" : "are");
-        error_set(&verdict->text, "Check %s power and network.",
-                  own.stopped == 1 ? "its" : "their");
+        error_set(
+            &verdict->text,
+            "%s may mine at another node or a backup pool. If not, check %s power and network.",
+            own.stopped == 1 ? "It" : "They", own.stopped == 1 ? "its" : "their");
     } else if (own.slow > 0) {
         set(verdict, "workers_slow", "warning", "Warning");
         error_set(&verdict->title, "%zu %s slower than usual", own.slow, workers_are(own.slow));
