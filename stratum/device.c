@@ -39,6 +39,7 @@ struct stratum_refused_device device_describe(const struct channel *channel, con
 static void record(const struct channel *channel, const struct stratum_refused_device *device)
 {
     struct stratum *stratum = channel->session->engine;
+    owners_settle(channel, REBUFF_INVALID_SHARE); // this report explains them
     if (refused_ring_add(&session_entrance(channel->session)->refused, device, stratum->now.mono) ||
         (channel->session->kind->failover == MINER_FAILS_ON_ERROR && !device->is_diverted))
         stratum->events.device_refused(stratum->events.context, device);

@@ -440,13 +440,15 @@ struct note {
 #define OWNERS_HOSTS_MAX 1024
 
 // Why a miner was turned away.
-enum rebuff { REBUFF_LOGIN, REBUFF_NO_WORK, REBUFFS_COUNT };
+enum rebuff { REBUFF_LOGIN, REBUFF_NO_WORK, REBUFF_INVALID_SHARE, REBUFFS_COUNT };
 
 struct owners {
     stratum_recognizer *recognizer;
     uint64_t hosts[OWNERS_HOSTS_MAX]; // public ones with a valid share; one may displace another
     struct rebuffed {
         struct mono_time until; // the entry is unused from then on
+        struct mono_time since;
+        uint64_t count;
         uint64_t agent;
         struct ip ip;
         enum stratum_group group;

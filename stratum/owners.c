@@ -8,6 +8,10 @@
 #include <string.h>
 #include "stratum/engine.h"
 
+// A sound miner can begin with a burst of invalid shares, and a slow one with a few.
+#define INVALID_SHARES_MIN 10
+#define INVALID_MS_MIN     120000
+
 void stratum_set_recognizer(struct stratum *stratum, stratum_recognizer *recognizer)
 {
     stratum->owners.recognizer = recognizer;
@@ -53,6 +57,7 @@ void owners_note_share(struct channel *channel)
     if (channel->has_vouched || session->peer.is_guest)
         return;
     channel->has_vouched = true;
+    owners_settle(channel, REBUFF_INVALID_SHARE);
     session->engine->totals.has_seen_known_host = true;
     uint64_t key = host_key(session->engine, &session->peer.ip);
     if (ip_is_public(&session->peer.ip))
@@ -76,6 +81,17 @@ static bool is_entry_of(const struct rebuffed *entry, const struct channel *chan
            entry->agent == agent_key(session);
 }
 
+static bool is_known(const struct channel *channel, enum rebuff rebuff)
+{
+    const struct session *session = channel->session;
+    if (rebuff == REBUFF_LOGIN)
+        return owners_has_host(session->engine, &session->peer);
+    // A stranger can send one valid share, and then invalid ones.
+    if (rebuff == REBUFF_INVALID_SHARE && !owners_is_nearby(&session->peer))
+        return false;
+    return channel->user.size > 0 && owners_has_miner(channel);
+}
+
 void owners_note_rebuff(const struct channel *channel, enum rebuff rebuff)
 {
     const struct session *session = channel->session;
@@ -85,15 +101,16 @@ void owners_note_rebuff(const struct channel *channel, enum rebuff rebuff)
     for (struct rebuffed *entry = list; entry < list + STRATUM_REFUSED_MAX; entry++) {
         if (is_entry_of(entry, channel, rebuff)) {
             entry->until = until;
+            entry->count++;
             return;
         }
         if (unused == NULL && mono_is_due(entry->until, stratum->now))
             unused = entry;
     }
-    bool is_known = rebuff == REBUFF_LOGIN ? owners_has_host(stratum, &session->peer)
-                                           : channel->user.size > 0 && owners_has_miner(channel);
-    if (unused != NULL && is_known)
+    if (unused != NULL && is_known(channel, rebuff))
         *unused = (struct rebuffed){.until = until,
+                                    .since = stratum->now.mono,
+                                    .count = 1,
                                     .agent = agent_key(session),
                                     .ip = session->peer.ip,
                                     .group = stratum_group_of(&channel->payee),
@@ -135,6 +152,12 @@ struct stratum_turned_away stratum_turned_away(const struct stratum *stratum, st
     for (size_t i = 0; i < STRATUM_REFUSED_MAX; i++) {
         counts.refused += !mono_is_due(stratum->owners.rebuffed[REBUFF_LOGIN][i].until, now);
         counts.unserved += !mono_is_due(stratum->owners.rebuffed[REBUFF_NO_WORK][i].until, now);
+        const struct rebuffed *entry = &stratum->owners.rebuffed[REBUFF_INVALID_SHARE][i];
+        if (!mono_is_due(entry->until, now) && entry->count >= INVALID_SHARES_MIN &&
+            now.mono.ms - entry->since.ms >= INVALID_MS_MIN) {
+            counts.invalid++;
+            counts.invalid_worker = entry->user.text + entry->user.worker_at;
+        }
     }
     return counts;
 }

@@ -656,6 +656,8 @@ void stratum_each_refused(const struct stratum *stratum, stratum_refused_visitor
 struct stratum_turned_away {
     size_t refused;  // for their user name or password, without a valid login since
     size_t unserved; // sent away without work while others were admitted, and without a job since
+    size_t invalid;  // in the node's own network, with many invalid shares and no valid one
+    const char *invalid_worker; // the name of one of these, until the next call of the engine
 };
 struct stratum_turned_away stratum_turned_away(const struct stratum *stratum, struct now now);
 // The node has work for this group again, although its miners may not have returned yet.

@@ -230,6 +230,8 @@ static void answer_rejected(struct channel *channel, const struct answer *answer
     const struct verdict_row *row = &rows[verdict];
     channel->session->dialect->rejected(channel, &answer->id, verdict);
     report_answered(channel->session, answer->mark);
+    if (row->is_offence && channel->work_accepted <= 0)
+        owners_note_rebuff(channel, REBUFF_INVALID_SHARE);
     if (row->is_offence && !is_excused)
         session_offend(channel->session, row->offence, STRATUM_CLOSE_INVALID_SHARES);
     if (verdict != STRATUM_BUSY)

@@ -43,6 +43,7 @@ enum problem_kind {
     PROBLEM_DAEMON_WARNING, // any other that a daemon reports
     PROBLEM_MINERS_REFUSED, // a limit keeps out miners of the owner
     PROBLEM_LOGIN_REFUSED,  // for the user name or password of such a miner
+    PROBLEM_INVALID_SHARES, // such a miner sends no others
     PROBLEM_BOOK_FULL,
     PROBLEM_DEVICE_FAILS, // the node has seen a device fail on a long coinbase
     PROBLEM_DEVICE_LIMIT, // the coinbase is longer than the limit of a device's kind

@@ -718,6 +718,7 @@ static void find_all(struct problem_search *search)
     for_each_coin(search, problem_find_blocks_only);
     problem_find_limits(search);
     problem_find_refused_logins(search);
+    problem_find_invalid_shares(search);
     problem_find_lost_proxy(search);
     for_each_coin(search, problem_find_borrowing);
     problem_find_lending_off(search);

@@ -1,7 +1,8 @@
-// The problem of an owner whose miner has a wrong user name or password.
+// The problems of an owner whose miner cannot begin: its login is wrong, or all its shares are.
 #include "node/view/view_misfit.h"
 #include "node/view/view_own_miners.h"
 #include "node/view/view_problems_search.h"
+#include "node/view/view_state.h"
 #include "node/view/view_stratum.h"
 
 struct newest_refusal {
@@ -37,6 +38,21 @@ void problem_find_refused_logins(struct problem_search *search)
     problem_add(search, (struct view_problem){.kind = PROBLEM_LOGIN_REFUSED, .is_error = true});
 }
 
+void problem_find_invalid_shares(struct problem_search *search)
+{
+    struct stratum_turned_away miners =
+        stratum_turned_away(search->view->mining->miners.stratum, view_now(search->view));
+    if (miners.invalid == 0)
+        return;
+    write_text(&search->text, "A miner sends only invalid shares, and earns nothing.");
+    if (miners.invalid_worker[0] != '\0')
+        write_format(&search->text, " Its worker name is \"%s\".", miners.invalid_worker);
+    if (miners.invalid > 1)
+        write_text(&search->text, " Other miners are affected, too.");
+    write_text(&search->advice, "Check its mining algorithm, firmware and overclocking.");
+    problem_add(search, (struct view_problem){.kind = PROBLEM_INVALID_SHARES, .is_error = true});
+}
+
 bool problem_is_refusal_undecided(const struct view *view, enum problem_kind kind)
 {
     bool is_early =
@@ -46,6 +62,8 @@ bool problem_is_refusal_undecided(const struct view *view, enum problem_kind kin
         return is_early && totals.refusals[STRATUM_REFUSED_FULL] == 0 &&
                totals.refusals[STRATUM_REFUSED_ADDRESS] == 0;
     }
+    if (kind == PROBLEM_INVALID_SHARES)
+        return is_early;
     if (kind != PROBLEM_LOGIN_REFUSED)
         return false;
     struct newest_refusal newest = find_newest(view);

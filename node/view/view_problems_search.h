@@ -44,6 +44,7 @@ void problem_find_lending_off(struct problem_search *search);
 bool problem_is_loan_undecided(const struct view *view, enum problem_kind kind, enum coin coin);
 // view_problems_logins.c
 void problem_find_refused_logins(struct problem_search *search);
+void problem_find_invalid_shares(struct problem_search *search);
 // True until a refused miner has had the time to try again, also after a restart.
 bool problem_is_refusal_undecided(const struct view *view, enum problem_kind kind);
 // view_problems_miners.c

@@ -136,6 +136,51 @@ WORLD_TEST(logins_and_bad_shares_of_a_stranger_leave_the_verdict_alone)
     assert_verdict(scene.node, "working:ok");
 }
 
+// One every 20 seconds, beside the healthy miner of the scene.
+static void send_invalid_shares(const struct scene *scene, struct rig *rig, int count)
+{
+    struct world *world = shoal_world(scene->node);
+    for (int i = 0; i < count; i++) {
+        if (!rig_is_connected(rig))
+            assert_true(rig_connect(rig));
+        world_advance(world, 20 * SECOND);
+        struct rig_share share = rig_find(rig, SHARE_TOO_EASY);
+        assert_string_not_equal(rig_send(rig, &share), "accepted");
+        rig_submit(scene->rig, SHARE_PLAIN);
+    }
+}
+
+WORLD_TEST(miner_with_only_invalid_shares_is_one_loss_until_a_valid_one)
+{
+    struct inbox *hook = inbox_new(world, "hook");
+    struct scene scene = begin_mining(world, HOOK);
+    struct rig *rig = rig_at(scene.node, "attic", NULL);
+    send_invalid_shares(&scene, rig, 9);
+    assert_verdict(scene.node, "working:ok");
+    send_invalid_shares(&scene, rig, 8);
+    assert_verdict(scene.node, "invalid_shares:loss");
+    shoal_run(scene.node, "status --check");
+    assert_true(shoal_upgrade(scene.node));
+    send_invalid_shares(&scene, rig, 14);
+    assert_verdict(scene.node, "invalid_shares:loss");
+    assert_int_equal(inbox_count(hook, PROBLEM), 1);
+    assert_int_equal(inbox_count(hook, SOLVED), 0);
+    rig_disconnect(rig);
+    assert_true(rig_connect(rig));
+    world_until(world, rig_has_job(rig), SECOND);
+    rig_submit(rig, SHARE_PLAIN);
+    assert_verdict(scene.node, "working:ok");
+    world_until(world, inbox_count(hook, SOLVED) == 1, 17 * MINUTE);
+}
+
+WORLD_TEST(invalid_shares_of_a_stranger_are_no_loss_even_after_a_valid_one)
+{
+    struct scene scene = begin_mining(world, "");
+    rig_submit(rig_start(scene.node, "eve.good"), SHARE_PLAIN);
+    send_invalid_shares(&scene, rig_start(scene.node, "eve.bad"), 12);
+    shoal_run(scene.node, "status --strict");
+}
+
 WORLD_TEST(limit_is_a_loss_and_is_notified_again_once_it_keeps_out_the_owner)
 {
     struct inbox *hook = inbox_new(world, "hook");
@@ -191,6 +236,26 @@ WORLD_TEST_V1(unfit_device_is_a_loss_only_if_it_is_the_owners, "V2 has no user a
     device.name = device.host = "attic";
     rig_connect(rig_new(scene.node, &device));
     assert_verdict(scene.node, "device_limit:loss");
+}
+
+WORLD_TEST_V1(device_that_spoils_a_long_coinbase_has_one_alert, "one protocol is enough")
+{
+    static const struct device_model model = {.name = "odd", .agent = "odd", .coinbase_max = 600};
+    struct scene scene = begin_with_long_coinbase(world);
+    struct rig *rig =
+        rig_new(scene.node, &(struct rig_options){.name = "odd", .host = "attic", .model = &model});
+    assert_true(rig_connect(rig));
+    world_until(world, rig_has_job(rig), SECOND);
+    for (int i = 0; i < 100 && rig_is_connected(rig); i++) {
+        struct rig_share share =
+            rig_find(rig, rig_unusable(rig) != NULL ? SHARE_TOO_EASY : SHARE_PLAIN);
+        rig_send(rig, &share);
+        world_advance(world, 2 * SECOND);
+    }
+    world_advance(world, 3 * MINUTE);
+    assert_verdict(scene.node, "device_fails:loss");
+    assert_null(strstr(client_get(client_with_role(scene.node, "viewer"), "/metrics").text,
+                       "code=\"invalid_shares\""));
 }
 
 // The full node has failed, and the miner works for the pool "other".
