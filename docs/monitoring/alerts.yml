@@ -320,12 +320,16 @@ groups:
               unless on (instance, job) up == 1)
 
       # One series for each worker, with its best state at any node. At a dead node it is away.
+      # One that only logs in is silent.
       - record: shoal:worker_state:best
         expr: |
           group by (job, address, worker, state) (
-            shoal_worker_state{state="mining"}
-              or on (address, worker) shoal_worker_state{state="low"}
-              or on (address, worker) shoal_worker_state{state="silent"}
+            (shoal_worker_state{state="mining"} unless ignoring (state) shoal_worker_idle)
+              or on (address, worker) (
+                shoal_worker_state{state="low"} unless ignoring (state) shoal_worker_idle)
+              or on (address, worker) label_replace(
+                group by (job, address, worker) (shoal_worker_state{state=~"mining|low|silent"}),
+                "state", "silent", "", "")
               or on (address, worker) label_replace(
                 group by (job, address, worker) (shoal:worker_listed:timestamp{state!="inactive"}),
                 "state", "away", "", "")
@@ -341,7 +345,8 @@ groups:
       - record: shoal:worker_node:last
         expr: |
           topk by (address, worker) (1,
-            group without (state) (shoal_worker_state{state=~"mining|low"}) * time()
+            group without (state) (shoal_worker_state{state=~"mining|low"}
+              unless ignoring (state) shoal_worker_idle) * time()
               or on (address, worker) shoal:worker_node:last
               or on (address, worker) shoal_worker_last_share_timestamp_seconds > 0
               or on (address, worker) group without (state) (shoal:worker_listed:timestamp))

@@ -1015,3 +1015,25 @@ tests:
         eval_time: 12m
         exp_samples:
           - {labels: '{worker="hung"}', value: 1}
+
+  - name: a miner that only logs in, also at its backup node, has stopped until its next share
+    interval: 1m
+    input_series:
+      - series: 'shoal_worker_state{instance="a",address="x",worker="loops",state="mining"}'
+        values: 1x3 stale _x4 1 stale _x4 1x5
+      - series: 'shoal_worker_state{instance="a",address="x",worker="loops",state="away"}'
+        values: _x4 1x4 stale 1x4 stale
+      - series: 'shoal_worker_idle{instance="a",address="x",worker="loops"}'
+        values: _x4 1x13 stale
+      - series: 'shoal_worker_state{instance="b",address="x",worker="loops",state="mining"}'
+        values: 1x20
+      - series: 'shoal_worker_idle{instance="b",address="x",worker="loops"}'
+        values: 1x20
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ShoalWorkerStopped",alertstate="firing"})
+        eval_time: 16m
+        exp_samples:
+          - {labels: '{instance="a"}', value: 1}
+      - expr: count(ALERTS{alertname="ShoalWorkerStopped"})
+        eval_time: 19m
+        exp_samples: []

@@ -12,6 +12,12 @@ static const struct column_metric shares_metric = {
     .label = "result",
 };
 
+static const struct column_metric idle_metric = {
+    .name = "shoal_worker_idle",
+    .help = "1 if the worker sends no valid shares, even if it logs in. Absent for other and "
+            "inactive workers.",
+};
+
 // One pass over all workers: the format wants all series of a metric together.
 struct series {
     const struct report_sources *sources;
@@ -19,8 +25,8 @@ struct series {
     size_t metrics_count; // so far, also in earlier parts
     size_t workers_left;  // of this part
     const struct column_metric *metric;
-    const struct schema *schema; // of a worker, with only the metric's column; NULL for the shares
-    struct script payout;        // of the last worker
+    const struct schema *schema;    // of a worker, with only the metric's column, if it has one
+    struct script payout;           // of the last worker
     char address[ADDRESS_SIZE_MAX]; // its text; empty if it has none
     const char *worker;
     struct buffer *out;
@@ -95,6 +101,11 @@ static void write_worker(void *context, const struct view_worker *worker)
     if (series->address[0] == '\0')
         return;
     series->worker = worker->book.name;
+    if (series->metric == &idle_metric) {
+        if (!worker->is_mining && worker->book.state != WORKER_INACTIVE)
+            write_line(series, "", 1);
+        return;
+    }
     if (series->schema == NULL) {
         write_shares(series, worker->book.figures.shares);
         return;
@@ -150,6 +161,7 @@ void meter_write_workers(const struct report_sources *sources, struct meter_plac
         .sources = sources, .place = place, .workers_left = METER_WORKERS_AT_ONCE, .out = out};
     struct schema narrow = {.columns = NULL};
     write_columns(&series, &report_worker_schema, &narrow, &narrow);
+    write_metric(&series, &idle_metric, NULL, false);
     write_metric(&series, &shares_metric, NULL, false);
     place->is_done = place->metric == series.metrics_count;
 }

@@ -85,8 +85,9 @@ async function emptyOf(prometheus, expressions) {
 async function missingOf(prometheus, expressions) {
     const selectors = new Set(expressions.flatMap((expression) => expression.match(METRIC) ?? []));
     // This pool has no auxiliary chain, its nodes have no alert yet, and a worker has one state
-    // at a time.
-    const asked = [...selectors].filter((selector) => !/^shoal_(aux_|alert\b)/.test(selector))
+    // at a time and is not idle.
+    const asked = [...selectors]
+        .filter((selector) => !/^shoal_(aux_|worker_idle|alert\b)/.test(selector))
         .map((selector) => selector.replace(/(?<=_worker_state){.*/, ''));
     return { count: selectors.size, missing: await emptyOf(prometheus, asked) };
 }

@@ -64,8 +64,11 @@ WORLD_TEST(working_needs_shares)
     }
     assert_verdict(scene.node, "workers_stopped:warning");
     assert_contains(shoal_run(scene.node, "status"), "0 mining");
+    struct client *viewer = client_with_role(scene.node, "viewer");
+    assert_contains(client_get(viewer, "/metrics/workers").text, "shoal_worker_idle{");
     rig_submit(scene.rig, SHARE_PLAIN);
     assert_verdict(scene.node, "working:ok");
+    assert_null(strstr(client_get(viewer, "/metrics/workers").text, "shoal_worker_idle{"));
 }
 
 WORLD_TEST(first_miner_with_a_wrong_address_is_shown_wherever_it_is)
