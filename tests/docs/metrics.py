@@ -29,13 +29,16 @@ LABEL = re.compile(r'\b(?!le=)(\w+)="')
 
 
 def scrape(node: "subprocess.Popen[bytes]", url: str) -> str:
-    """Waits until the node listens."""
+    """Waits until the node listens, and has an alert that shows the labels of shoal_alert."""
     direct = urllib.request.build_opener(urllib.request.ProxyHandler({}))
     deadline = time.monotonic() + START_S_MAX
     while True:
         try:
             with direct.open(url, timeout=START_S_MAX) as answer:
-                return str(answer.read().decode())
+                text = str(answer.read().decode())
+            if "TYPE shoal_alert " in text and "\nshoal_alert{" not in text:
+                raise TimeoutError("the node has no alert")
+            return text
         except OSError:
             if node.poll() is not None or time.monotonic() > deadline:
                 raise
