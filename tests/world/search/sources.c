@@ -77,7 +77,13 @@ static void update_evidence(struct coin_sources *own, const struct stage *stage,
     own->has_been_ready |=
         own->is_current.is_on ||
         (spell_has_lasted(&own->is_astray, DELAY_LOOK) && !own->trails_own_headers.is_on);
-    spell_set(&own->trails_pool, is_stalled && is_above(stage, site, coin, heard, 2), now);
+    const struct block_entry *tip =
+        chain_find(coin_daemon_chain(stage->networks[coin]), stage_tip(site->daemons[coin]));
+    if (coin == COIN_OWN && own->is_down.is_on && tip != NULL && !tip->is_active)
+        own->dead_end_height = heard;
+    spell_set(&own->trails_pool,
+              is_stalled && heard > own->dead_end_height && is_above(stage, site, coin, heard, 2),
+              now);
     spell_set(&own->stands_still,
               is_stalled && hash_equal(&own->tip, stage_tip(site->daemons[coin])), now);
     own->tip = *stage_tip(site->daemons[coin]);

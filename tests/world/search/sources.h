@@ -27,6 +27,8 @@ struct coin_sources {
     // The evidence against a daemon that is astray.
     struct spell trails_own_headers, trails_pool, trails_peer, stands_still;
     struct hash256 tip;
+    // On a test chain, a daemon that returns on another branch is behind only newer blocks.
+    int64_t dead_end_height;
     struct spell is_behind; // the evidence has lasted, so the node must know
     int64_t known_late_ms;  // in which a daemon with a delay has lacked a block of the pool's links
     struct spell lags;      // that has added up, so the node must know
