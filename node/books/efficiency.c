@@ -153,13 +153,14 @@ static void record_fields(struct codec *codec, struct efficiency_tally *tally,
         codec_doubles(codec, "hour", tally->hours[i].of, COUNTERS_COUNT);
 }
 
-static void load(struct efficiency_book *book, uint8_t coin, struct now now)
+static void load(struct efficiency_book *book, enum coin coin, struct now now)
 {
+    const uint8_t key = (uint8_t)coin;
     struct efficiency_tally *tally = &book->coins[coin];
     struct wall_time saved_at = {0};
     struct buffer value;
     buffer_init(&value, SIZE_MAX);
-    if (record_get(book->store, RECORD_EFFICIENCY, (struct bytes_view){&coin, 1}, &value) ==
+    if (record_get(book->store, RECORD_EFFICIENCY, (struct bytes_view){&key, 1}, &value) ==
         FOUND_YES) {
         struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
         record_fields(&codec, tally, &saved_at);
@@ -176,21 +177,22 @@ void efficiency_open(struct efficiency_book *book, struct store *store, struct n
 {
     *book = (struct efficiency_book){
         .store = store, .followed_at = now.mono, .save_at = mono_after(now.mono, SAVE_MS)};
-    for (uint8_t coin = 0; coin < COINS_COUNT; coin++)
+    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
         load(book, coin, now);
 }
 
 void efficiency_save(struct efficiency_book *book, struct now now)
 {
     book->save_at = mono_after(now.mono, SAVE_MS);
-    for (uint8_t coin = 0; coin < COINS_COUNT && book->store != NULL; coin++) {
+    for (enum coin coin = COIN_OWN; coin < COINS_COUNT && book->store != NULL; coin++) {
         if (!book->coins[coin].is_changed)
             continue;
+        const uint8_t key = (uint8_t)coin;
         struct buffer value;
         buffer_init(&value, SIZE_MAX);
         struct codec codec = codec_writer(CODEC_PACKED, &value);
         record_fields(&codec, &book->coins[coin], &now.wall);
-        record_put(book->store, RECORD_EFFICIENCY, (struct bytes_view){&coin, 1},
+        record_put(book->store, RECORD_EFFICIENCY, (struct bytes_view){&key, 1},
                    (struct bytes_view){value.data, value.size});
         buffer_clear(&value);
         book->coins[coin].is_changed = false;

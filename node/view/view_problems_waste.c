@@ -37,8 +37,8 @@ static const char *loan_advice(const struct problem_search *search, enum coin co
     static const char *const of_source[] = {
         [BORROW_FROM_TRUSTED] = "While it lacks a block, miners get the templates of your lender.",
         [BORROW_EMPTY_BLOCKS] = "While it lacks a block, miners mine empty blocks.",
-        [BORROW_FROM_STRANGER] = "While it lacks a block, miners get the templates of a stranger, "
-                                 "who could spoil a block."};
+        [BORROW_FROM_STRANGER] =
+            "While it lacks a block, a stranger lends templates, and could spoil a block."};
     if (is_bridged(search, coin))
         return of_source[search->mining->coins[coin].borrowing.source];
     return search->mining->work.plan.coins[coin].seeks_peers
