@@ -97,6 +97,7 @@ static struct view_worker make_worker(const struct script *payout, const struct 
         .is_away = book->state == WORKER_AWAY,
         .is_sent_away = book->state == WORKER_AWAY && book->facts->is_sent_away,
         .is_mining = book->activity == ACTIVITY_MINING || book->activity == ACTIVITY_SLOW,
+        .is_slow = book->activity == ACTIVITY_SLOW,
         .hashrate_usual = book->pace->usual,
     };
 }

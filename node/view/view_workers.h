@@ -37,8 +37,9 @@ struct view_worker {
     struct worker_view book;
     const char *state; // "away"
     bool is_online, is_silent, is_away;
-    bool is_sent_away;     // away, because the node has disconnected it
-    bool is_mining;        // it sends shares, also at a low hashrate
+    bool is_sent_away; // away, because the node has disconnected it
+    bool is_mining;    // it sends shares, also at a low hashrate
+    bool is_slow;
     double hashrate_usual; // 0: not known yet
 };
 // False if the book does not have it. The answer points to `payout`.

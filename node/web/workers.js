@@ -39,7 +39,10 @@ export const STATES = {
 
 /** @param {Worker} worker @returns {{ word: string, tone: Tone, advice: string }} */
 export function stateOf({ state, is_sent_away: isSentAway, is_online: isOnline,
-                          last_share_at: last }) {
+                          is_slow: isSlow, last_share_at: last }) {
+    if (state === 'mining' && isSlow)
+        return { word: 'slow', tone: 'warn', advice: 'Below 80 % of its usual hashrate: look for ' +
+            'a failed hash board or overheating.' };
     if (isOnline && last === null)
         return { word: 'waiting', tone: 'idle', advice: 'Connected, no shares yet. That is ' +
             'normal while it warms up, or if this node is its backup pool.' };

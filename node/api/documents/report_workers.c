@@ -34,6 +34,8 @@ static const struct column worker_columns[] = {
     COLUMN("is_away", view_worker, is_away, BOOL, "True in the state away."),
     COLUMN("is_sent_away", view_worker, is_sent_away, BOOL,
            "True if it is away because the node has disconnected it, as in a drain or restart."),
+    COLUMN("is_slow", view_worker, is_slow, BOOL,
+           "True in the state low, and after 1,500 shares below 80 % of its usual hashrate."),
     COLUMN(
         "state", view_worker, state, TEXT,
         "away: not connected, last share within three days. silent: connected, but without a share "

@@ -1,6 +1,7 @@
 // Formats the documents "miners", "workers" and "addresses" for terminals.
 #include <inttypes.h>
 #include <stdio.h>
+#include <string.h>
 #include "node/base/text/units.h"
 #include "node/cli/show/show_parts.h"
 
@@ -150,14 +151,18 @@ static void add_worker_name(struct text_table *table, struct json_value row,
     text_table_add(table, name.value[0] == '\0' ? "(no name)" : name.value);
 }
 
-// A worker that has never sent a share neither mines nor has stopped.
+// The released states of the document have no words for these two cases.
 static void add_worker_state(struct text_table *table, struct json_value row,
                              const struct show_rows *rows)
 {
     (void)rows;
-    bool is_waiting =
-        show_get_bool(row, "is_online") && json_is_null(json_get(row, "last_share_at"));
-    text_table_add(table, is_waiting ? "waiting" : show_get_text(row, "state").value);
+    struct show_text state = show_get_text(row, "state");
+    if (show_get_bool(row, "is_online") && json_is_null(json_get(row, "last_share_at")))
+        text_table_add(table, "waiting");
+    else if (show_get_bool(row, "is_slow") && strcmp(state.value, "mining") == 0)
+        text_table_add(table, "slow");
+    else
+        text_table_add(table, state.value);
 }
 
 // The ten-minute average outlasts a connection.
