@@ -27,6 +27,7 @@
 // A listener passes so many connections beyond the limit to the engine, which counts and logs their
 // refusal.
 #define REFUSED_AT_ONCE 16
+#define ADDRESSES_MS    10000 // between two readings of the machine's addresses
 
 struct miner_socket {
     uint64_t session; // its key in the map; 0 after the engine has closed the session
@@ -139,8 +140,15 @@ static void fill_peer(const struct net_connection *connection, struct stratum_pe
         peer->ip = (struct ip){.family = IP_V6, .bytes = {[15] = 1}};
 }
 
-static bool is_neighbor(const struct node_miners *miners, const struct ip *ip)
+// The machine's addresses can change, for example with each new IPv6 prefix from the provider.
+static bool is_neighbor(struct node_miners *miners, const struct ip *ip)
 {
+    struct now now = net_loop_now(miners->core->loop);
+    if (mono_is_due(miners->addresses_until, now)) {
+        free(miners->addresses.items);
+        miners->addresses = net_interfaces_addresses(miners->core->loop);
+        miners->addresses_until = mono_after(now.mono, ADDRESSES_MS);
+    }
     for (size_t i = 0; i < miners->addresses.count; i++) {
         if (ip_is_same_host(ip, &miners->addresses.items[i]))
             return true;
@@ -266,8 +274,6 @@ static bool listen_on(struct node_miners *miners, const struct config_list *addr
 
 bool miners_listen(struct node_miners *miners, struct error *error)
 {
-    free(miners->addresses.items);
-    miners->addresses = net_interfaces_addresses(miners->core->loop);
     return listen_on(miners, &miners->core->config->stratum_listen, false, error) &&
            listen_on(miners, &miners->core->config->stratum_listen_proxied, true, error);
 }

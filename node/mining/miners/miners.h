@@ -41,7 +41,8 @@ struct node_miners {
     struct devices *devices; // NULL unless configured
     struct net_listener *listeners[2 * CONFIG_LIST_MAX];
     size_t listeners_count;
-    struct net_addresses addresses;             // of this machine, when it began to listen
+    struct net_addresses addresses; // of this machine
+    struct mono_time addresses_until;
     struct map *sockets;                        // session id -> struct miner_socket
     struct miner_socket *recent[MINERS_RECENT]; // read last, by session id; saves look-ups
     struct net_timer *timer;                    // next deadline of the engine

@@ -193,6 +193,20 @@ WORLD_TEST(outage_is_a_loss_for_a_miner_at_home_but_not_for_a_stranger)
     assert_int_equal(keep_dialing(&home, own, 2), 2);
 }
 
+WORLD_TEST(miner_beside_the_node_stays_known_at_a_new_address)
+{
+    struct home home = begin(world, "upstream-url = old:3333");
+    const struct rig_options options = {.name = "ana", .password = MINIMUM, .host = "node"};
+    struct rig *rig = rig_new(home.node, &options);
+    coin_daemon_stop(home.daemon);
+    world_advance(world, 3 * MINUTE);
+    assert_int_equal(keep_dialing(&home, rig, 2), 2);
+    host_change_address(shoal_host(home.node));
+    assert_int_equal(keep_dialing(&home, rig, 20), 20);
+    assert_true(has_loss(&home, "miner_unserved"));
+    assert_int_equal(inbox_count(home.hook, SOLVED), 0);
+}
+
 WORLD_TEST(hashrate_of_the_pool_falls_when_mining_stops)
 {
     struct scene scene = scene_begin(world);
