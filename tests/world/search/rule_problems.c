@@ -87,8 +87,9 @@ struct site_problems {
     size_t messages_count;            // that the judge has read
     bool is_notified[TROUBLES_COUNT]; // since the trouble was last over
     struct spell is_untold[TROUBLES_COUNT];
-    bool has_open_device_message; // it stays valid while a restarted node tests the device again
-    bool has_late_message;        // it may come before the judge is sure that the node must know
+    // A message about a device stays valid while a restarted node tests the device again.
+    bool has_open_limit, has_open_failure;
+    bool has_late_message; // it may come before the judge is sure that the node must know
     unsigned uncredited;
     int64_t astray_ms[COINS_COUNT];
     struct spell has_idle_device;
@@ -238,6 +239,12 @@ static void read_message(struct judge *judge, const struct site *site,
         reports_loss(code) || problems->is_shown[TROUBLE_LOSS].is_on;
 }
 
+static bool tells_of(struct json_value body, const char *code, const char *words)
+{
+    return json_text_equals(json_get(body, "code"), code) ||
+           strstr(text_at(body, "message"), words) != NULL;
+}
+
 static void read_inbox(struct judge *judge, const struct site *site, struct site_problems *problems)
 {
     if (inbox_attempts(site->inbox) == problems->messages_count)
@@ -249,9 +256,10 @@ static void read_inbox(struct judge *judge, const struct site *site, struct site
         if (i < problems->messages_count ||
             (!begins && !json_text_equals(json_get(body, "event"), "solved")))
             continue;
-        if (strstr(text_at(body, "message"), "coinbase") != NULL ||
-            strstr(text_at(body, "code"), "device_") != NULL)
-            problems->has_open_device_message = begins;
+        if (tells_of(body, "device_limit", "too long for a miner"))
+            problems->has_open_limit = begins;
+        if (tells_of(body, "device_fails", "long coinbase"))
+            problems->has_open_failure = begins;
         if (begins)
             read_message(judge, site, problems, body);
     }
@@ -356,7 +364,8 @@ static void read_health(struct judge *judge, const struct site *site,
     if (json_size(json_get(judge->statuses[site->number], "device_problems")) > 0 &&
         find_loss(judge, site, problems, true) == NULL) {
         shown[TROUBLE_LOSS] = true; // beside the banner
-        problems->is_notified[TROUBLE_LOSS] |= problems->has_open_device_message;
+        problems->is_notified[TROUBLE_LOSS] |=
+            problems->has_open_limit || problems->has_open_failure;
     }
     spell_set(&problems->lists_loss, shown[TROUBLE_LOSS], stage_now(stage));
     // A node whose devices hash on a dead tip must not pass for healthy.
