@@ -162,6 +162,11 @@ static void hash_steadily(struct stage *stage, struct device *device)
     device->hashes = is_hashing(stage, device) ? device->hashes + STEP_HASHES : 0;
     while (is_hashing(stage, device) && device->hashes >= share_hashes(device)) {
         device->hashes = fmin(device->hashes - share_hashes(device), STEP_HASHES);
+        // Each share takes time, in which the other devices stand still. Without any that arrives,
+        // the difficulty falls until there are a thousand in a step.
+        if (device->model.overflow == OVERFLOW_SILENT &&
+            rig_lack(device->rig) == RIG_LACKS_SHORT_COINBASE)
+            device->hashes = fmod(device->hashes, share_hashes(device));
         if (!has_room_below(device, link_bits)) {
             submit(stage, device, link_bits, bits_of(stage, COIN_OWN));
             continue;
