@@ -164,6 +164,7 @@ static void send_job(struct channel *channel, double wanted)
     struct sent_job *kept = sent_jobs_find(&channel->jobs, sent.id);
     if (kept != NULL)
         kept->time = sent.time;
+    job_time_note(&sent);
     channel->difficulty_sent = sent.difficulty;
     engine_release_job(stratum, job);
 }

@@ -59,6 +59,7 @@ struct workbase {
     uint32_t bits;
     uint32_t time;
     uint32_t min_time;
+    uint32_t undivided_time; // of its last job without fixed bytes (job_time.c); 0: none; not saved
     struct merkle_branch branch;
     struct u256 network_target; // zero: blocks are not reported
     struct u256 aux_target;     // zero: none

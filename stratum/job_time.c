@@ -38,6 +38,25 @@ static int64_t last_valid_time(const struct job *job, struct wall_time now)
     return earlier_of(job->commitment.time_max, job_time_fast_max(job->work->min_time, now));
 }
 
+static int64_t unused_after(uint32_t used, int64_t last_safe)
+{
+    int64_t next = (int64_t)used + 1;
+    return next + ROLLED_S <= last_safe ? next + ROLLED_S : next;
+}
+
+// A miner that rolls the whole extranonce of another pool has the same roots on each connection.
+static bool is_undivided(const struct sent_job *sent)
+{
+    return sent->extranonce.fixed == 0 && sent->job->work->received != NULL &&
+           !sent->job->is_complete;
+}
+
+void job_time_note(const struct sent_job *sent)
+{
+    if (is_undivided(sent))
+        sent->job->work->undivided_time = sent->time;
+}
+
 uint32_t job_time_choose(const struct sent_jobs *earlier, const struct sent_job *sent,
                          struct now now)
 {
@@ -45,10 +64,11 @@ uint32_t job_time_choose(const struct sent_jobs *earlier, const struct sent_job 
     int64_t last_valid = last_valid_time(sent->job, now.wall);
     int64_t last_safe = earlier_of(present + LEAD_MAX_S, last_valid - ROLLED_MAX_S);
     int64_t time = later_of(present, sent->time);
+    if (is_undivided(sent))
+        time = later_of(time, unused_after(sent->job->work->undivided_time, last_safe));
     for (size_t i = 0; i < earlier->count; i++) {
         const struct sent_job *other = &earlier->items[i];
-        int64_t next = (int64_t)other->time + 1;
-        int64_t unused = next + ROLLED_S <= last_safe ? next + ROLLED_S : next;
+        int64_t unused = unused_after(other->time, last_safe);
         if (time < unused && job_has_same_roots(sent, other))
             time = unused;
     }

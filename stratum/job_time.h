@@ -17,6 +17,8 @@
 // miner. Any later time keeps the invariant too.
 uint32_t job_time_choose(const struct sent_jobs *earlier, const struct sent_job *sent,
                          struct now now);
+// Call it with the time that the miner has got, which may also bind its next connection.
+void job_time_note(const struct sent_job *sent);
 // The latest time of a fast block at this clock. `allowed` is valid however far ahead it is.
 int64_t job_time_fast_max(uint32_t allowed, struct wall_time now);
 

@@ -124,6 +124,11 @@ foreach(seed
   shoal_label_test(world_search_devices_${seed} world_search)
 endforeach()
 
+# A device that rolls the whole extranonce of a fall-back pool reconnects, and repeats its work.
+add_test(NAME world_search_undivided
+  COMMAND world_search --devices real --seed 690146 --cuts 2183525bc2000003c)
+shoal_label_test(world_search_undivided world_search)
+
 # A node forgets that it has sent away a device, which then stays off.
 add_test(NAME world_search_failing
   COMMAND world_search --devices failing --seed 8 --cuts ${by_seed})
