@@ -126,8 +126,10 @@ static void init_coin(struct mining *mining, enum coin coin)
     struct coin_mining *of = &mining->coins[coin];
     of->daemons = (struct node_daemons){
         .core = mining->core, .coin = coin, .events = daemon_events(mining, coin)};
-    of->sources = (struct coin_sources){
-        .daemons = &of->daemons, .borrower = mining->borrower, .books = mining->books};
+    of->sources = (struct coin_sources){.daemons = &of->daemons,
+                                        .borrower = mining->borrower,
+                                        .books = mining->books,
+                                        .handed = &of->blocks.handed};
     of->blocks = (struct node_blocks){.core = mining->core,
                                       .stopwatch = &mining->stopwatch,
                                       .daemons = &of->daemons,
@@ -303,7 +305,9 @@ static void follow_tip(struct mining *mining, struct now now)
         return;
     const struct header_node *tip =
         header_chain_find(sharechain_headers(mining->core->sharechain), &newest->prev);
-    if (tip != NULL)
+    // A block that was found here has the time of this clock, and so says nothing about it.
+    const struct ledger_block *block = ledger_find(mining->books->ledger, COIN_OWN, &newest->prev);
+    if (tip != NULL && (block == NULL || !block_is_found_here(block)))
         tip_ages_follow(&mining->tip_ages, tip->height, tip->time, now);
 }
 

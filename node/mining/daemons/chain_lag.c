@@ -1,5 +1,6 @@
 #include "node/mining/daemons/chain_lag.h"
 #include "node/books/payments/ledger.h"
+#include "node/mining/daemons/blocks_handed.h"
 
 // Two levels in quick succession are normal. A daemon that lacks them for this long has lost its
 // peers, or follows other rules.
@@ -28,7 +29,8 @@ static bool follow_tip(struct chain_lag *lag, const struct lag_evidence *evidenc
     bool is_first = hash_is_zero(&lag->tip);
     lag->tip = newest->prev;
     lag->height = newest->height - 1;
-    return !is_first && ledger_find(evidence->ledger, evidence->coin, &lag->tip) == NULL;
+    return !is_first && ledger_find(evidence->ledger, evidence->coin, &lag->tip) == NULL &&
+           blocks_handed_find(evidence->handed, &lag->tip) == NULL;
 }
 
 static bool is_on_best_branch(const struct header_chain *headers, int64_t height,

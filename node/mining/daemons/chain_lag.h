@@ -9,7 +9,8 @@
 //   SUSPECTED  they lead by that work
 //   BEHIND     they have led for ten minutes             no new tip for 20 minutes
 //
-// A block of this pool is no new tip here, because it reaches the daemon without the coin's peers.
+// A block of this pool or of a borrower is no new tip here, because it reaches the daemon without
+// the coin's peers.
 // A lag outlasts a restart of the daemon and a live upgrade, because neither solves it.
 //
 // Two signs of the own coin are too weak to move miners, and only warn: `is_on_fork`, `is_still`.
@@ -23,6 +24,7 @@
 #include "node/io/daemon/backend.h"
 #include "node/mining/core.h"
 
+struct blocks_handed;
 struct ledger;
 
 enum lag_state { LAG_UNKNOWN, LAG_NONE, LAG_SUSPECTED, LAG_BEHIND };
@@ -48,6 +50,7 @@ struct lag_evidence {
     struct backend *backend;
     enum coin coin;
     const struct block_template *block_template; // the daemon's newest
+    const struct blocks_handed *handed;
 };
 
 // Call it at each turn of the loop in which the daemon has a template.

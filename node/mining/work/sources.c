@@ -64,7 +64,7 @@ static enum daemon_offer look_at_daemons(struct coin_sources *sources, struct no
     // A daemon that answers again may have another tip by now, so only a template ends the doubt.
     sources->is_doubted |= daemons_fail(daemons);
     const struct lag_evidence evidence = {daemons->core, sources->books->ledger, daemons->backend,
-                                          daemons->coin, sources->own};
+                                          daemons->coin, sources->own,           sources->handed};
     if (sources->agreement.state == AGREEMENT_DIFFERS)
         daemons->lag = (struct chain_lag){0}; // the pool's headers are no measure of its chain
     else if (!sources->is_doubted)

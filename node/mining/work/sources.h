@@ -15,6 +15,7 @@ struct coin_sources {
     struct node_daemons *daemons;
     struct node_borrower *borrower;
     const struct books *books;
+    const struct blocks_handed *handed;
     // State
     struct block_template *own; // the daemons' newest, or a provisional one; NULL: none
     bool is_new_block;          // the daemons have reported one since the last sources_follow

@@ -111,3 +111,17 @@ WORLD_TEST(daemon_that_relays_no_transactions_is_a_warning_once_it_has_synced)
     world_advance(world, MINUTE);
     assert_string_equal(severity_of(scene.node, "aux_blocks_only"), "warning");
 }
+
+WORLD_TEST(own_block_does_not_vouch_for_the_clock_that_has_dated_it)
+{
+    struct scene scene = scene_prepare(world);
+    struct scene network = {.world = world, .daemon = coin_daemon_new(world, "other", "devchain")};
+    coin_daemon_connect(network.daemon, scene.daemon);
+    scene_start(&scene);
+    host_set_clock(shoal_host(scene.node), 20 * MINUTE);
+    host_set_clock(world_host(world, "daemon"), 20 * MINUTE);
+    mine_each_minute(&network, 10);
+    assert_string_equal(severity_of(scene.node, "old_tips"), "warning");
+    assert_true(loans_find_block(&scene, scene.rig));
+    assert_string_equal(severity_of(scene.node, "old_tips"), "warning");
+}

@@ -12,6 +12,7 @@ struct look {
     enum coin coin;
     struct block_template newest;
     struct chain_lag lag;
+    struct blocks_handed handed;
 };
 
 // The pool claims to be on Litecoin's main chain.
@@ -22,9 +23,9 @@ static enum lag_state judge(struct node_fixture *fixture, struct look *look, int
     struct node_core core = node->core;
     pool.chain = chain_params_by_name("litecoin");
     core.pool = &pool;
-    const struct lag_evidence evidence = {&core, node->books.ledger,
-                                          node->mining.coins[COIN_OWN].daemons.backend, look->coin,
-                                          &look->newest};
+    const struct lag_evidence evidence = {
+        &core,      node->books.ledger, node->mining.coins[COIN_OWN].daemons.backend,
+        look->coin, &look->newest,      &look->handed};
     chain_lag_judge(&look->lag, &evidence, (struct now){.mono = {minute * MINUTE_MS}});
     return look->lag.state;
 }
@@ -62,6 +63,17 @@ static void old_auxiliary_tip_counts_from_before_the_start(void **state)
     assert_int_equal(judge(*state, &look, 0), LAG_BEHIND);
 }
 
+static void block_of_a_borrower_is_no_sign_of_life(void **state)
+{
+    struct look look = {.coin = COIN_AUX,
+                        .newest = {.prev = {{1}}, .time = 1360, .min_time = 1000},
+                        .handed = {.items = {{.id = {{2}}}}, .count = 1}};
+    judge(*state, &look, 0);
+    look.newest.prev = look.handed.items[0].id;
+    judge(*state, &look, 10);
+    assert_int_equal(judge(*state, &look, 20), LAG_BEHIND);
+}
+
 #define LAG_TEST(name)                                                                             \
     cmocka_unit_test_setup_teardown(name, node_fixture_set_up_merged, node_fixture_tear_down)
 
@@ -71,6 +83,7 @@ int main(void)
         LAG_TEST(headers_below_the_usual_difficulty_do_not_lead),
         LAG_TEST(auxiliary_daemon_is_behind_after_twenty_minutes_without_any_share),
         LAG_TEST(old_auxiliary_tip_counts_from_before_the_start),
+        LAG_TEST(block_of_a_borrower_is_no_sign_of_life),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
