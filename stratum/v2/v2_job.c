@@ -10,7 +10,8 @@
 #include "stratum/v2/v2_session.h"
 
 // Seconds by which a job's time may be raised. A larger step back corrects a wrong clock.
-#define TIME_RAISE_MAX 600
+// A raised time must leave job_time_choose room for two more jobs with the same content.
+#define TIME_RAISE_MAX 200
 
 // Bitaxe 2.14 and NerdQAxe compute the difficulty from the target in floating point and cut off its
 // fraction. Where rounding leaves it just below the whole number, they would send shares that are

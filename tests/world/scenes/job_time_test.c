@@ -74,3 +74,17 @@ WORLD_TEST(channels_mine_on_after_a_live_upgrade)
     world_advance(world, 8 * SECOND);
     assert_mine_after_a_link(&scene, rigs);
 }
+
+WORLD_TEST(channel_returns_to_the_time_of_the_daemon_after_an_empty_job_of_a_fast_clock)
+{
+    struct scene scene = scene_begin(world);
+    struct rig *rigs[RIGS];
+    start_rigs(&scene, NULL, rigs);
+    host_set_clock(shoal_host(scene.node), 5 * MINUTE);
+    rig_submit(scene.rig, SHARE_BLOCK);
+    world_advance(world, 40 * SECOND);
+    for (size_t i = 0; i < RIGS; i++) {
+        assert_true(rig_job(rigs[i])->time < world_start(world) + 120);
+        rig_submit(rigs[i], SHARE_PLAIN);
+    }
+}
