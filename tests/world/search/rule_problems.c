@@ -21,6 +21,7 @@ enum cause {
     CAUSE_BLOCK,      // a block that any site has found is lost by a fault, or in doubt
     CAUSE_ACTIVATION, // its daemon has another one
     CAUSE_UPGRADE,    // the same, or fast blocks are due and it has no template
+    CAUSE_UPDATE,     // that daemon has just got the right one, and refuses its own last template
     CAUSE_NO_WORK,
     CAUSE_AWAY,     // the devices may be at a fall-back pool
     CAUSE_SPLIT,    // a device cannot take part in it
@@ -48,6 +49,7 @@ static const struct {
     {"daemon_fork", CAUSE_ASTRAY, false},
     {"daemon_slow", CAUSE_SILENCE, false},
     {"daemon_disagrees", CAUSE_ACTIVATION, false},
+    {"work_refused", CAUSE_UPDATE, false},
     {"coin_upgrade", CAUSE_UPGRADE, true},
     {"borrowing", CAUSE_DAEMON, true},
     {"untrusted_lender", CAUSE_DAEMON, true},
@@ -173,6 +175,8 @@ static void update_causes(const struct judge *judge, const struct site *site,
     bool causes[CAUSES_COUNT] = {
         [CAUSE_ACTIVATION] = own->coins[COIN_OWN].disagrees.is_on,
         [CAUSE_UPGRADE] = own->coins[COIN_OWN].disagrees.is_on || (!own->has_work.is_on && is_due),
+        [CAUSE_UPDATE] = problems->causes[COIN_OWN][CAUSE_ACTIVATION].is_on &&
+                         !own->coins[COIN_OWN].disagrees.is_on,
         [CAUSE_NO_WORK] = !own->has_work.is_on,
         [CAUSE_AWAY] =
             !spell_has_lasted(&own->has_work, return_ms) ||

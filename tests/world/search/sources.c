@@ -56,6 +56,19 @@ static void update_lag(struct coin_sources *own, const struct stage *stage, cons
               own->known_late_ms > (is_fast ? DELAY_WASTE_FAST : DELAY_WASTE_SLOW) * 3 / 2, now);
 }
 
+// choice-of-work.md: such a daemon is not behind, whether or not it gets further blocks.
+static bool has_parked_network(const struct stage *stage, const struct site *site, enum coin coin)
+{
+    const struct chain *network = coin_daemon_chain(stage->networks[coin]);
+    for (int64_t height = coin_daemon_height(stage->networks[coin]); height > 0; height--) {
+        const struct block_entry *known = chain_find(coin_daemon_chain(site->daemons[coin]),
+                                                     &chain_at(network, height)->block.id);
+        if (known != NULL && (known->is_parked || known->is_active))
+            return !known->is_active;
+    }
+    return false;
+}
+
 // A pause is normal on a test chain, so there a Dogecoin daemon must also trail the pool.
 static void update_evidence(struct coin_sources *own, const struct stage *stage,
                             const struct site *site, enum coin coin, struct json_value status)
@@ -63,7 +76,8 @@ static void update_evidence(struct coin_sources *own, const struct stage *stage,
     const struct plan_event *stall = stage_find_event(stage, DAEMON_STALLS, site->number, coin);
     int64_t now = stage_now(stage), heard = 0;
     // A daemon that is astray without a stall has parked the network's branch.
-    bool is_stalled = own->is_astray.is_on && stall != NULL;
+    bool is_stalled =
+        own->is_astray.is_on && stall != NULL && !has_parked_network(stage, site, coin);
     if (coin == COIN_AUX && is_stalled)
         heard = aux_height_named(stage, site, own->is_astray.since_ms);
     else
@@ -172,7 +186,8 @@ static void update_poll(struct sources *sources, const struct stage *stage, cons
     spell_set(&own->trails_peer,
               has_witness && spell_has_lasted(&own->is_astray, DELAY_DAEMON_STILL) &&
                   stage_find_event(stage, DAEMON_STALLS, site->number, COIN_OWN) != NULL &&
-                  trails_network(stage, site, COIN_OWN, 2),
+                  trails_network(stage, site, COIN_OWN, 2) &&
+                  !has_parked_network(stage, site, COIN_OWN),
               stage_now(stage));
 }
 
