@@ -1,6 +1,5 @@
 #include "node/mining/daemons/chain_lag.h"
 #include "node/books/payments/ledger.h"
-#include "node/mining/daemons/blocks_handed.h"
 
 // Two levels in quick succession are normal. A daemon that lacks them for this long has lost its
 // peers, or follows other rules.
@@ -30,7 +29,7 @@ static bool follow_tip(struct chain_lag *lag, const struct lag_evidence *evidenc
     lag->tip = newest->prev;
     lag->height = newest->height - 1;
     return !is_first && ledger_find(evidence->ledger, evidence->coin, &lag->tip) == NULL &&
-           blocks_handed_find(evidence->handed, &lag->tip) == NULL;
+           !evidence->is_tip_handed;
 }
 
 static bool is_on_best_branch(const struct header_chain *headers, int64_t height,

@@ -24,7 +24,6 @@
 #include "node/io/daemon/backend.h"
 #include "node/mining/core.h"
 
-struct blocks_handed;
 struct ledger;
 
 enum lag_state { LAG_UNKNOWN, LAG_NONE, LAG_SUSPECTED, LAG_BEHIND };
@@ -50,7 +49,7 @@ struct lag_evidence {
     struct backend *backend;
     enum coin coin;
     const struct block_template *block_template; // the daemon's newest
-    const struct blocks_handed *handed;
+    bool is_tip_handed;                          // it builds on the block of a borrower
 };
 
 // Call it at each turn of the loop in which the daemon has a template.

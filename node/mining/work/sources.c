@@ -63,8 +63,13 @@ static enum daemon_offer look_at_daemons(struct coin_sources *sources, struct no
         return DAEMON_OFFER_EXPIRED;
     // A daemon that answers again may have another tip by now, so only a template ends the doubt.
     sources->is_doubted |= daemons_fail(daemons);
-    const struct lag_evidence evidence = {daemons->core, sources->books->ledger, daemons->backend,
-                                          daemons->coin, sources->own,           sources->handed};
+    const struct lag_evidence evidence = {
+        .core = daemons->core,
+        .ledger = sources->books->ledger,
+        .backend = daemons->backend,
+        .coin = daemons->coin,
+        .block_template = sources->own,
+        .is_tip_handed = blocks_handed_find(sources->handed, &sources->own->prev) != NULL};
     if (sources->agreement.state == AGREEMENT_DIFFERS)
         daemons->lag = (struct chain_lag){0}; // the pool's headers are no measure of its chain
     else if (!sources->is_doubted)

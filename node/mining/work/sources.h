@@ -4,6 +4,7 @@
 #define SHOAL_NODE_MINING_WORK_SOURCES_H
 
 #include "node/mining/daemons/agreement.h"
+#include "node/mining/daemons/blocks_handed.h"
 #include "node/mining/daemons/daemons.h"
 #include "node/mining/plan.h"
 

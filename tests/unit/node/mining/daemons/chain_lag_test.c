@@ -12,7 +12,7 @@ struct look {
     enum coin coin;
     struct block_template newest;
     struct chain_lag lag;
-    struct blocks_handed handed;
+    bool is_tip_handed;
 };
 
 // The pool claims to be on Litecoin's main chain.
@@ -25,7 +25,7 @@ static enum lag_state judge(struct node_fixture *fixture, struct look *look, int
     core.pool = &pool;
     const struct lag_evidence evidence = {
         &core,      node->books.ledger, node->mining.coins[COIN_OWN].daemons.backend,
-        look->coin, &look->newest,      &look->handed};
+        look->coin, &look->newest,      look->is_tip_handed};
     chain_lag_judge(&look->lag, &evidence, (struct now){.mono = {minute * MINUTE_MS}});
     return look->lag.state;
 }
@@ -67,9 +67,9 @@ static void block_of_a_borrower_is_no_sign_of_life(void **state)
 {
     struct look look = {.coin = COIN_AUX,
                         .newest = {.prev = {{1}}, .time = 1360, .min_time = 1000},
-                        .handed = {.items = {{.id = {{2}}}}, .count = 1}};
+                        .is_tip_handed = true};
     judge(*state, &look, 0);
-    look.newest.prev = look.handed.items[0].id;
+    look.newest.prev.bytes[0]++;
     judge(*state, &look, 10);
     assert_int_equal(judge(*state, &look, 20), LAG_BEHIND);
 }
