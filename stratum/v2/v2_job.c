@@ -9,7 +9,7 @@
 #include "stratum/submit.h"
 #include "stratum/v2/v2_session.h"
 
-// Seconds by which a job's time may be raised. A larger step back corrects a wrong clock.
+// Seconds by which a job's time may be raised. A larger step back gets a SetNewPrevHash.
 // A raised time must leave job_time_choose room for two more jobs with the same content.
 #define TIME_RAISE_MAX 200
 
