@@ -3,7 +3,7 @@
 // 1. The source of each coin's template. The peers count only if the owner allows borrowing.
 //
 //   daemons               peers         source  seeks peers  may lend
-//   lagging               AHEAD         peers   yes          as GOOD
+//   lagging               AHEAD         peers   yes          as GOOD while that lead is new
 //   lagging               other         daemon  yes          as GOOD
 //   GOOD                  any           daemon  no           yes, unless it refuses or is dubious
 //   TRAILING              AHEAD         peers   yes          no
@@ -17,8 +17,7 @@
 //   LATE, NONE, EXPIRED   other         none    yes          no
 //
 // A *lagging* daemon is GOOD or TRAILING, but steadily late. Its loan stays open, and bridges the
-// delay of each block. It goes on lending: a withdrawn offer costs borrowers seconds even if the
-// peers led for a moment only, and they leave a lender that is behind by themselves.
+// delay of each block. A withdrawn offer costs borrowers seconds, so a short lead withdraws none.
 //
 // A trailing daemon neither begins a loan nor ends one. A working daemon that refuses the node's
 // blocks begins none either: that fault may lie in the node's own coinbases. While the daemon
@@ -120,6 +119,7 @@ static struct coin_plan choose_coin(const struct coin_facts *facts)
 {
     enum work_source source = choose_source(facts);
     bool is_content = source == WORK_SOURCE_DAEMON && is_working(facts);
+    bool may_offer = is_content || (plan_is_lagging(facts) && facts->is_lead_new);
     bool is_starting = source == WORK_SOURCE_NONE && facts->daemon == DAEMON_OFFER_STARTING;
     return (struct coin_plan){.source = source,
                               .is_mined = source == WORK_SOURCE_PEERS ||
@@ -127,8 +127,7 @@ static struct coin_plan choose_coin(const struct coin_facts *facts)
                               .seeks_peers = facts->peers != PEERS_OFFER_FORBIDDEN &&
                                              (!is_content || plan_is_lagging(facts)) &&
                                              !is_starting,
-                              .may_lend = (is_content || plan_is_lagging(facts)) &&
-                                          !facts->is_refused && !facts->is_dubious};
+                              .may_lend = may_offer && !facts->is_refused && !facts->is_dubious};
 }
 
 static struct coin_plan choose_without_peers(struct coin_facts facts)

@@ -39,10 +39,11 @@ enum pools_offer {
 struct coin_facts {
     enum daemon_offer daemon;
     enum peers_offer peers;
-    bool is_dubious; // the daemon may have left the coin's chain, but no better work is known
-    bool lags;       // the daemon steadily gets new blocks late (node/books/efficiency.h)
-    bool is_refused; // the daemon refuses the node's blocks (self_check.h)
-    bool disagrees;  // the daemon has other rules for fast blocks than the pool (agreement.h)
+    bool is_dubious;  // the daemon may have left the coin's chain, but no better work is known
+    bool lags;        // the daemon steadily gets new blocks late (node/books/efficiency.h)
+    bool is_lead_new; // the peers have been ahead for a moment only
+    bool is_refused;  // the daemon refuses the node's blocks (self_check.h)
+    bool disagrees;   // the daemon has other rules for fast blocks than the pool (agreement.h)
 };
 
 struct work_facts {

@@ -4,6 +4,7 @@
 
 #define DAEMON_START_MS 5000 // for the first template of a daemon that has not failed
 #define FIRST_LOAN_MS   3000 // for a connected peer to lend a template
+#define NEW_LEAD_MS     3000 // a loan causes a turn each second, so at least two of these count
 
 void sources_open(struct coin_sources *sources)
 {
@@ -113,6 +114,9 @@ struct coin_facts sources_look(struct coin_sources *sources, struct now now)
     if (sources->daemons->coin == COIN_AUX && plan_is_lagging(&facts) &&
         !borrower_has_trusted_lenders(sources->borrower))
         facts.peers = PEERS_OFFER_FORBIDDEN;
+    if (facts.peers != PEERS_OFFER_AHEAD)
+        sources->level_at = now.mono;
+    facts.is_lead_new = !mono_is_due(mono_after(sources->level_at, NEW_LEAD_MS), now);
     return facts;
 }
 

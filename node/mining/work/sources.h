@@ -25,6 +25,7 @@ struct coin_sources {
     bool is_refused;            // the self-check has stopped the work on the daemons' templates
     struct agreement agreement;
     bool seeks_peers;
+    struct mono_time level_at;       // when the peers were last not ahead
     struct mono_time starting_until; // the daemons have until then for their first template
     struct mono_time untried_until;  // the peers have until then for theirs, while they are sought
 };

@@ -1,6 +1,7 @@
 // A full node gets each block late, while a peer mines on time.
 #include <math.h>
 #include "tests/world/command.h"
+#include "tests/world/scenes/loans.h"
 #include "tests/world/scenes/two_homes.h"
 
 #define OWN_PROTOCOL "each model has its own protocol"
@@ -183,4 +184,24 @@ WORLD_TEST_V1(late_dogecoind_yields_to_no_stranger_and_stays_unsolved_without_pe
     homes_run(&homes, 150 * MINUTE);
     assert_string_equal(homes_alert(&homes, "aux_daemon_late"), "");
     assert_int_equal(homes_told(&homes, "aux_daemon_late"), 1);
+}
+
+WORLD_TEST_V1(late_lender_withdraws_its_offer_only_for_a_real_delay, OWN_PROTOCOL)
+{
+    struct two_homes homes = homes_prepare(world, HOMES_FAST_CASH);
+    shoal_configure(homes.own.node, "borrow-templates = 1");
+    homes_start(&homes);
+    coin_daemon_set_delay(homes.own.daemon, 3 * MINUTE);
+    homes_run(&homes, 30 * MINUTE);
+    coin_daemon_set_delay(homes.own.daemon, 0);
+    struct shoal *friend = loans_add_borrower(&homes.own, "friend", homes.own.node);
+    struct rig *rig = loans_start(&homes.own, friend, "cem");
+    world_advance(world, MINUTE);
+    coin_daemon_set_delay(homes.own.daemon, SECOND);
+    coin_daemon_mine(homes.peer.daemon, 1);
+    world_advance(world, 3 * SECOND);
+    assert_string_equal(text_at(shoal_ask(friend, "status"), "borrowing.source"), "trusted");
+    coin_daemon_set_delay(homes.own.daemon, 40 * SECOND);
+    coin_daemon_mine(homes.peer.daemon, 1);
+    world_until(world, rig_works_on(rig, coin_daemon_tip(homes.peer.daemon).id), 10 * SECOND);
 }

@@ -115,7 +115,7 @@ static void lagging_daemon_yields_only_to_a_higher_template(void **state)
         const struct work_plan plan = plan_choose(&facts);
         const struct coin_plan *own = &plan.coins[COIN_OWN];
         assert_int_equal(own->source == WORK_SOURCE_PEERS, peers == PEERS_OFFER_AHEAD);
-        assert_true(own->may_lend);
+        assert_int_equal(own->may_lend, peers != PEERS_OFFER_AHEAD);
         assert_int_equal(own->seeks_peers, peers != PEERS_OFFER_FORBIDDEN);
         assert_int_equal(plan.reason, REASON_LAGGING);
         assert_int_equal(plan.supply[STRATUM_ONE_COIN], SUPPLY_OWN);
