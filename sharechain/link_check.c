@@ -53,6 +53,13 @@ static bool grain_branch_is_recent(const struct sharechain *chain, const struct 
     return link_common_ancestor(grain->anchor, anchor)->height >= lowest;
 }
 
+// In versions 1 and 2, rule 6 is policy.
+bool grain_is_wanted(const struct sharechain *chain, const struct entry *grain, struct link *anchor)
+{
+    return grain_is_includable(chain, grain, anchor) &&
+           grain_branch_is_recent(chain, grain, anchor);
+}
+
 // Section 7, tip(L): the header with more chain work; tip(A) on a tie.
 static const struct header_node *link_tip(const struct link *anchor, const struct header_node *prev)
 {
@@ -121,11 +128,16 @@ static void credit_grain(const struct pool *pool, struct credit_list *list,
 // It counts blocks, not levels, because each block has a draw.
 #define AUX_BLOCKS 5
 
+bool grain_is_late_for_aux(const struct entry *grain, const struct header_node *tip)
+{
+    return grain->prev->height < tip->height - AUX_BLOCKS;
+}
+
 // Section 7, credits of L: the link's own scripts receive its weight, unless detached.
 static void credits_make(const struct sharechain *chain, const struct entry *entry,
                          const struct body *body, struct credit_list *list)
 {
-    int64_t tip_height = link_tip(entry->anchor, entry->prev)->height;
+    const struct header_node *tip = link_tip(entry->anchor, entry->prev);
     list->count = 0;
     list->credits = memory_resize(NULL, 4 * body->count + 2, sizeof(*list->credits));
     struct u256 weight;
@@ -140,7 +152,7 @@ static void credits_make(const struct sharechain *chain, const struct entry *ent
         const struct entry *grain = map_find(chain->entries, &id);
         entry_weight(chain, grain, &weight);
         credit_grain(chain->pool, list, &weight, entry->script, grain->script);
-        if (grain->aux_script != SCRIPT_NONE && grain->prev->height >= tip_height - AUX_BLOCKS)
+        if (grain->aux_script != SCRIPT_NONE && !grain_is_late_for_aux(grain, tip))
             credit_grain(chain->pool, list, &weight, entry->aux_script, grain->aux_script);
     }
     credits_merge(list);
@@ -496,9 +508,7 @@ struct hash256 *loose_choose(struct sharechain *chain, struct link *anchor, size
     struct grain_choice *choices = memory_resize(NULL, chain->loose_count, sizeof(*choices));
     size_t candidates = 0;
     for (size_t i = 0; i < chain->loose_count; i++) {
-        // In versions 1 and 2, rule 6 is policy.
-        if (grain_is_includable(chain, chain->loose[i], anchor) &&
-            grain_branch_is_recent(chain, chain->loose[i], anchor))
+        if (grain_is_wanted(chain, chain->loose[i], anchor))
             choices[candidates++] = choice_of(chain->loose[i], anchor);
     }
     qsort(choices, candidates, sizeof(*choices), compare_choices);

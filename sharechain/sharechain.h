@@ -185,6 +185,16 @@ typedef void share_visitor(void *context, const struct share_view *view);
 // Returns false if no valid share with this id is present.
 bool sharechain_share(const struct sharechain *chain, const struct hash256 *id,
                       struct share_view *view);
+
+// What the best chain has made of a share. The values are stored.
+enum share_credit {
+    SHARE_CREDIT_PENDING, // the next link can still credit it
+    SHARE_CREDIT_FULL,
+    SHARE_CREDIT_NO_AUX, // it has an aux_script, and was included too late for auxiliary credit
+    SHARE_CREDIT_LOST,   // also of a share that is detached, or not present
+    SHARE_CREDITS_COUNT
+};
+enum share_credit sharechain_share_credit(const struct sharechain *chain, const struct hash256 *id);
 // Visits every valid share that the best chain has not credited and can still include, in no
 // particular order.
 void sharechain_each_loose(const struct sharechain *chain,

@@ -490,6 +490,12 @@ void prefixes_clear(struct sharechain *chain);
 // Takes those by removed links from the list.
 void inclusions_forget_dead(struct inclusion **inclusions);
 void links_append(struct sharechain *chain, struct link *link);
+// True if a link with this anchor may include the grain, provided that the grain's anchor is
+// credited.
+bool grain_is_wanted(const struct sharechain *chain, const struct entry *grain,
+                     struct link *anchor);
+// True if a link with this tip gives the grain no auxiliary credit.
+bool grain_is_late_for_aux(const struct entry *grain, const struct header_node *tip);
 // The part of a grain's weight that goes to the including link.
 struct u256 inclusion_fee(const struct pool *pool, const struct u256 *weight);
 void candidate_free(struct sharechain *chain, struct candidate *candidate);

@@ -141,6 +141,19 @@ bool sharechain_share(const struct sharechain *chain, const struct hash256 *id,
     return entry != NULL;
 }
 
+enum share_credit sharechain_share_credit(const struct sharechain *chain, const struct hash256 *id)
+{
+    const struct entry *entry = map_find(chain->entries, id);
+    if (entry == NULL || entry->is_detached)
+        return SHARE_CREDIT_LOST;
+    const struct link *link = crediting_link(chain, entry);
+    if (link == NULL)
+        return grain_is_wanted(chain, entry, chain->best) ? SHARE_CREDIT_PENDING
+                                                          : SHARE_CREDIT_LOST;
+    bool is_late = link != entry->link && grain_is_late_for_aux(entry, link->tip);
+    return is_late && entry->aux_script != SCRIPT_NONE ? SHARE_CREDIT_NO_AUX : SHARE_CREDIT_FULL;
+}
+
 void sharechain_each_loose(const struct sharechain *chain,
                            void (*visit)(void *context, const struct share_view *view),
                            void *context)

@@ -30,12 +30,15 @@
 //   the clock is wrong                      none          leave
 //   the daemon refuses the node's blocks    none          leave
 //   not synced, in a pool of a pool file    none          leave
+//   resting, and no peer for solo blocks    none          leave
 //   not synced, and no peer for solo blocks none          leave
 //   no source                               none          leave
 //   too much data waits for the disk        none          leave
 //   the template gives no jobs              none          leave
 //   the daemon disagrees about the upgrade  solo          prefer a fall-back pool
 //   the source is a daemon that is behind   pool or solo  prefer a fall-back pool
+//   resting, without a split                solo          prefer a fall-back pool
+//   resting, with a split                   solo          stay
 //   not synced, without a split             solo          prefer a fall-back pool
 //   not synced, with a split                solo          stay
 //   otherwise                               pool          stay
@@ -58,6 +61,7 @@ static const struct {
     [REASON_DRAINED] = {"drained", "drained by the operator"},
     [REASON_CLOCK] = {"clock", NULL},
     [REASON_REFUSED] = {"work_refused", "the full node refuses the blocks of this node"},
+    [REASON_NOT_CREDITED] = {"not_credited", "the pool has not credited the work of this node"},
     [REASON_NOT_SYNCED] = {"not_synced", NULL},
     [REASON_NO_DAEMON] = {"no_daemon", "no working full node"},
     [REASON_NO_LENDER] = {"no_lender", "no working full node, and no peer lends a template"},
@@ -165,6 +169,8 @@ static enum work_reason find_stop(const struct work_facts *facts, const struct w
         return REASON_CLOCK;
     if (facts->coins[COIN_OWN].is_refused && !own->is_mined)
         return REASON_REFUSED;
+    if (facts->is_resting && !plan->allows_solo)
+        return REASON_NOT_CREDITED;
     bool may_be_alone =
         facts->coins[COIN_OWN].disagrees || (facts->is_built_in && plan->allows_solo);
     if (facts->not_synced != NULL && !may_be_alone)
@@ -195,7 +201,8 @@ static enum work_supply choose_jobs(const struct work_facts *facts, struct work_
     const struct coin_plan *own = &plan->coins[COIN_OWN];
     plan->allows_solo = own->source != WORK_SOURCE_PEERS || !facts->lacks_solo_peer;
     plan->reason = find_stop(facts, plan);
-    plan->is_lasting = plan->reason == REASON_REFUSED || facts->is_sync_long;
+    plan->is_lasting = plan->reason == REASON_REFUSED || plan->reason == REASON_NOT_CREDITED ||
+                       facts->is_sync_long;
     if (plan->reason != REASONS_COUNT)
         return leave(facts);
     if (facts->coins[COIN_OWN].disagrees) {
@@ -203,14 +210,15 @@ static enum work_supply choose_jobs(const struct work_facts *facts, struct work_
         plan->reason = REASON_DISAGREES; // not lasting at once: another daemon may take over
         return prefer_pool(facts);
     }
-    plan->jobs = facts->not_synced != NULL ? WORK_JOBS_SOLO : WORK_JOBS_POOL;
+    plan->jobs = facts->is_resting || facts->not_synced != NULL ? WORK_JOBS_SOLO : WORK_JOBS_POOL;
     if (plan_is_behind(facts, plan, COIN_OWN)) {
         plan->reason = REASON_BEHIND;
         plan->is_lasting = !awaits_peers(&facts->coins[COIN_OWN]);
         return prefer_pool(facts);
     }
     if (plan->jobs == WORK_JOBS_SOLO) {
-        plan->reason = REASON_ALONE;
+        plan->reason = facts->is_resting ? REASON_NOT_CREDITED : REASON_ALONE;
+        plan->is_lasting |= facts->is_resting;
         return facts->has_split ? SUPPLY_OWN : prefer_pool(facts);
     }
     if (plan_is_lagging(&facts->coins[COIN_OWN]) && !facts->coins[COIN_OWN].is_dubious)

@@ -54,6 +54,7 @@ struct work_facts {
     bool lacks_solo_peer; // no peer accepts an empty block without a share
     bool is_drained;
     bool is_disk_full;
+    bool is_resting;   // from a pool that drops the node's shares (credit_watch.h)
     bool is_built_in;  // the pool is, so a node that is not synced may mine solo
     bool is_sync_long; // it will not end within the wait for a fall-back pool
     // Each of these is the cause in words, or NULL if it does not apply.
@@ -80,6 +81,7 @@ enum work_reason {
     REASON_DRAINED,
     REASON_CLOCK,
     REASON_REFUSED,
+    REASON_NOT_CREDITED,
     REASON_NOT_SYNCED,
     REASON_NO_DAEMON,
     REASON_NO_LENDER,
