@@ -24,7 +24,7 @@ struct stratum_refused_device device_describe(const struct channel *channel, con
     struct stratum_refused_device device = {.time = channel->session->engine->now.wall,
                                             .kind = channel->session->kind->name,
                                             .is_guest = channel->session->peer.is_guest,
-                                            .is_known = owners_has_miner(channel)};
+                                            .is_nearby = owners_is_nearby(&channel->session->peer)};
     _Static_assert(sizeof(device.aux_address) >= ADDRESS_SIZE_MAX, "has room for an address");
     if (aux != NULL)
         address_encode(&aux->params, &channel->payee.aux, device.aux_address);

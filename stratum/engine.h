@@ -21,7 +21,7 @@
 //   login/         user names, passwords and the options in them
 //   ban.c          offences and limits by address
 //   guests.c       limits for the miners of strangers
-//   owners.c       the owner's miners that were turned away
+//   owners.c       the miners that were turned away, and which of them are the owner's
 //   device.c       devices that cannot process the coinbase; miner_kind.c lists known firmware
 //   watch.c        finds further ones by their shares; suspects.c remembers them
 //   failover.c     closing so that a refused device changes to its next pool
@@ -61,6 +61,7 @@
 #include "stratum/job.h"
 #include "stratum/line.h"
 #include "stratum/miner_kind.h"
+#include "stratum/owners.h"
 #include "stratum/rate.h"
 #include "stratum/schedule.h"
 #include "stratum/sent_jobs.h"
@@ -193,7 +194,6 @@ struct channel {
     bool is_job_clean;   // the next job, or one that it replaced, is for a new block
     bool is_diverted;    // see stratum_diverter
     bool must_reconnect; // at switch_at, to get an extranonce that fits the split
-    bool has_vouched;    // for its host, by a share (owners.c); not saved
     uint8_t reject_tier;
     uint32_t answers_held;
     uint32_t feed_index; // in `list`
@@ -437,25 +437,6 @@ struct note {
     uint32_t value;
 };
 
-#define OWNERS_HOSTS_MAX 1024
-
-// Why a miner was turned away.
-enum rebuff { REBUFF_LOGIN, REBUFF_NO_WORK, REBUFF_INVALID_SHARE, REBUFFS_COUNT };
-
-struct owners {
-    stratum_recognizer *recognizer;
-    uint64_t hosts[OWNERS_HOSTS_MAX]; // public ones with a valid share; one may displace another
-    struct rebuffed {
-        struct mono_time until; // the entry is unused from then on
-        struct mono_time since;
-        uint64_t count;
-        uint64_t agent;
-        struct ip ip;
-        enum stratum_group group;
-        struct user_name user;
-    } rebuffed[REBUFFS_COUNT][STRATUM_REFUSED_MAX];
-};
-
 // The owner's miners have one of these, and the guests another.
 struct entrance {
     struct ban_table *bans;
@@ -541,7 +522,7 @@ struct stratum {
     struct entrance entrance; // of the owner's miners; its table also has the operator's bans
     struct guests guests;
     struct owners owners;
-    struct mono_time refusing_known_until;
+    struct mono_time refusing_nearby_until;
     struct mono_time refusing_until; // see `refusing` in struct stratum_totals
     struct refused_ring strangers;   // clients that are not miners
     struct mono_time offended_at;    // when any miner committed an offence last
@@ -864,17 +845,6 @@ void device_report_too_easy(struct channel *channel, double difficulty);
 // minutes ago. At most 20 at once and then one per minute.
 bool refused_ring_add(struct refused_ring *ring, const struct stratum_refused_device *device,
                       struct mono_time now);
-
-// owners.c
-bool owners_is_nearby(const struct stratum_peer *peer);
-// Whether the host or the miner is known to be the owner's.
-bool owners_has_host(const struct stratum *stratum, const struct stratum_peer *peer);
-bool owners_has_miner(const struct channel *channel);
-// Call it for each accepted share.
-void owners_note_share(struct channel *channel);
-// The miner is turned away for this reason, or has overcome it.
-void owners_note_rebuff(const struct channel *channel, enum rebuff rebuff);
-void owners_settle(const struct channel *channel, enum rebuff rebuff);
 
 // failover.c
 // The only miner of this session is refused: sets the time at which the session closes. Call it

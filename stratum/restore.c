@@ -290,7 +290,15 @@ struct stratum_restored stratum_find_restored(const struct stratum *stratum, uin
     bool has_accepted_share = session->channel.work_accepted > 0;
     for (size_t i = 0; i < session->channels_count && !has_accepted_share; i++)
         has_accepted_share = session->channels[i]->work_accepted > 0;
-    return (struct stratum_restored){.is_guest = session->peer.is_guest,
+    return (struct stratum_restored){.ip = session->peer.ip,
+                                     .is_guest = session->peer.is_guest,
                                      .has_accepted_share = has_accepted_share,
                                      .may_begin_tls = session->protocol == SESSION_UNKNOWN};
+}
+
+void stratum_restore_neighbor(struct stratum *stratum, uint64_t id)
+{
+    struct session *session = engine_session(stratum, id);
+    if (session != NULL)
+        session->peer.is_neighbor = true;
 }

@@ -33,10 +33,13 @@ bool stratum_restore(struct stratum *stratum, const struct stratum_restorer *res
 
 // What the transport must know to continue the connection of a restored session.
 struct stratum_restored {
+    struct ip ip;
     bool is_guest;
     bool has_accepted_share;
     bool may_begin_tls; // no protocol has begun; a frame of Stratum V2 can look like TLS
 };
 struct stratum_restored stratum_find_restored(const struct stratum *stratum, uint64_t id);
+// Sets is_neighbor of a restored session's peer, which is not saved.
+void stratum_restore_neighbor(struct stratum *stratum, uint64_t id);
 
 #endif

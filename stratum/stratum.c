@@ -165,15 +165,15 @@ void engine_count_refusal(struct stratum *stratum, const struct stratum_peer *pe
         return;
     stratum->totals.refusing = refusal;
     stratum->refusing_until = mono_after(stratum->now.mono, STRATUM_REFUSING_MS);
-    if (owners_has_host(stratum, peer))
-        stratum->refusing_known_until = stratum->refusing_until;
+    if (owners_is_nearby(peer))
+        stratum->refusing_nearby_until = stratum->refusing_until;
 }
 
 enum stratum_refusal stratum_connected(struct stratum *stratum, const struct stratum_peer *peer,
                                        struct now now, uint64_t *session_id)
 {
     engine_enter(stratum, now);
-    stratum->totals.has_seen_known_host |= owners_has_host(stratum, peer);
+    stratum->totals.has_seen_nearby |= owners_is_nearby(peer);
     enum stratum_refusal refusal = engine_admit(stratum, peer, true);
     if (refusal == STRATUM_CONNECTED)
         *session_id = session_open(stratum, peer)->id;
@@ -323,7 +323,7 @@ void stratum_totals(const struct stratum *stratum, struct now now, struct stratu
     totals->sessions_of_guests = stratum->guests.count;
     if (mono_is_due(stratum->refusing_until, now))
         totals->refusing = STRATUM_CONNECTED;
-    totals->is_refusing_known = !mono_is_due(stratum->refusing_known_until, now);
+    totals->is_refusing_nearby = !mono_is_due(stratum->refusing_nearby_until, now);
     totals->is_paused = service_lacks_work(stratum);
     totals->pause_reason = stratum->service.reason;
     totals->hashrate_1m = rate_get(&stratum->rate, RATE_1M, now.mono);

@@ -252,7 +252,7 @@ struct stratum_refused_device {
     bool is_presumed;             // only a presumed coinbase_max keeps it out
     bool is_diverted; // it gets the fall-back pool instead; `time` is then renewed with its jobs
     bool is_guest;
-    bool is_known;    // as the owner's (owners.c)
+    bool is_nearby;   // in the node's own network (owners.h)
     char reason[320]; // the message sent to the device
 };
 
@@ -651,21 +651,21 @@ typedef void stratum_refused_visitor(void *context, const struct stratum_refused
 void stratum_each_refused(const struct stratum *stratum, stratum_refused_visitor *visitor,
                           void *context);
 
-// The miners that are known to be the owner's (owners.c) and cannot mine, up to 32 of each kind.
+// The miners that are no guests and cannot mine, up to 32 of each kind and place (owners.h).
 #define STRATUM_UNSERVED_MS 900000 // a miner at its backup pool tries again within ten minutes
-struct stratum_turned_away {
+struct stratum_rebuffs {
     size_t refused;  // for their user name or password, without a valid login since
     size_t unserved; // sent away without work while others were admitted, and without a job since
-    size_t invalid;  // in the node's own network, with many invalid shares and no valid one
+    size_t invalid;  // with many invalid shares and no valid one
     const char *invalid_worker; // the name of one of these, until the next call of the engine
+};
+struct stratum_turned_away {
+    struct stratum_rebuffs nearby; // in the node's own network, and so the owner's
+    struct stratum_rebuffs all;    // with the remote ones, which may be strangers
 };
 struct stratum_turned_away stratum_turned_away(const struct stratum *stratum, struct now now);
 // The node has work for this group again, although its miners may not have returned yet.
 void stratum_forget_unserved(struct stratum *stratum, enum stratum_group group);
-// True if the owner has a worker of this name that has mined here, and does not now. It gets the
-// context of struct stratum_events, and must not call the engine.
-typedef bool stratum_recognizer(void *context, const struct script *payout, const char *worker);
-void stratum_set_recognizer(struct stratum *stratum, stratum_recognizer *recognizer);
 
 typedef void stratum_ban_visitor(void *context, const struct ip *address, struct wall_time until);
 // Visits all banned addresses in no particular order. The visitor must not call the engine.
@@ -698,8 +698,8 @@ struct stratum_totals {
     // The limit that has refused one of the owner's miners in the last STRATUM_REFUSING_MS;
     // STRATUM_CONNECTED if none has.
     enum stratum_refusal refusing;
-    bool is_refusing_known;   // a limit has refused a host that is known as the owner's (owners.c)
-    bool has_seen_known_host; // such a host has tried to connect since the start
+    bool is_refusing_nearby; // a limit has refused a host in the node's own network (owners.h)
+    bool has_seen_nearby;    // such a host has tried to connect since the start
     uint64_t closes[STRATUM_CLOSES_COUNT];
     uint64_t jobs_sent;
     uint64_t jobs_replaced;   // dropped for a newer one because the miner read too slowly

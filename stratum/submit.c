@@ -325,12 +325,13 @@ static void accept_work(struct stratum *stratum, struct channel *channel,
     if (channel == NULL)
         return;
     rate_add(&channel->rate, hashes, stratum->now.mono);
+    if (channel->work_accepted <= 0)
+        owners_settle(channel, REBUFF_INVALID_SHARE);
     channel->work_accepted += hashes;
     channel->share_at = stratum->now.wall;
     channel->rejects_since = MONO_NEVER;
     floor_note_share(channel, checked->hash_difficulty);
     guests_note_share(channel->session);
-    owners_note_share(channel);
     // Credited shares never count as a flood, also if another pool credits them.
     if (is_credited)
         session_return_token(channel->session);

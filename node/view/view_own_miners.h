@@ -5,14 +5,16 @@
 
 #include <stddef.h>
 #include "node/view/view.h"
+#include "stratum/stratum.h"
 
 struct view_own_miners {
     // Workers, by enum worker_activity. A stranger at an open Stratum port can be among them.
     size_t mining, waiting, stopped;
-    size_t slow; // of the mining ones
-    // Miners, as in struct stratum_turned_away. A stranger's logins do not count.
-    size_t refused, unserved;
+    size_t slow;     // of the mining ones
+    size_t rejected; // of the stopped ones: they never had a valid share
 };
 struct view_own_miners view_own_miners(const struct view *view);
+// The miners that cannot mine here.
+struct stratum_turned_away view_turned_away(const struct view *view);
 
 #endif

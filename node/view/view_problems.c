@@ -382,7 +382,7 @@ static bool find_refused_name(struct problem_search *search)
     write_text(&search->advice,
                "That miner earns nothing there. The log has the pool's reason. If "
                "it lasts, check the pool's URL and user name (upstream-url, upstream-user).");
-    bool is_owners = view_own_miners(search->view).unserved > 0;
+    bool is_owners = view_turned_away(search->view).nearby.unserved > 0;
     problem_add(search, (struct view_problem){.kind = PROBLEM_UPSTREAM_REJECTS,
                                               .may_be_stranger = !is_owners,
                                               .idles_miner = search->mining->work.plan.jobs ==
@@ -480,7 +480,7 @@ bool view_has_miners(const struct view *view)
     bool may_be_refused =
         totals.is_paused || view->mining->work.plan.supply[STRATUM_BOTH_COINS] == SUPPLY_NONE;
     return (totals.sessions_authorized > 0 || may_be_refused) &&
-           (totals.has_seen_known_host || own.mining + own.stopped > 0);
+           (totals.has_seen_nearby || own.mining > 0 || own.stopped > own.rejected);
 }
 
 bool view_leaves_miners_idle(const struct view *view)

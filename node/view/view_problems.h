@@ -18,7 +18,7 @@ struct view_problem {
     bool is_pause_cause; // its text is the reason to give while miners are not served
     bool is_about_seeds;
     bool idles_miner;     // a warning by which one miner earns nothing
-    bool may_be_stranger; // the affected miner is not known as the owner's, so it is no loss
+    bool may_be_stranger; // the affected miner is outside the node's network, so it is no loss
     bool is_step;         // of a new node, and no fault (view_checklist.h)
     const char *text;     // sentences; the first one names the problem
     const char *advice;   // what to do
@@ -51,7 +51,7 @@ struct view_readiness {
 };
 struct view_readiness view_readiness(const struct view *view);
 // True if the owner's miners are connected, or probably would be if the node did not turn them
-// away. A stranger's logins do not count.
+// away. A remote miner counts only after a valid share.
 bool view_has_miners(const struct view *view);
 // True if there are such miners, and neither the node nor a fall-back pool has work for them.
 bool view_leaves_miners_idle(const struct view *view);

@@ -10,7 +10,7 @@ struct misfits {
     const struct view *view;
     enum problem_kind kind;
     size_t count;
-    bool has_refused, has_refused_known, has_presumed;
+    bool has_refused, has_refused_nearby, has_presumed;
     struct stratum_refused_device newest;
 };
 
@@ -26,7 +26,7 @@ static void add_misfit(void *context, const struct stratum_refused_device *devic
     if (misfits->count++ == 0)
         misfits->newest = *device;
     misfits->has_refused |= !device->is_diverted;
-    misfits->has_refused_known |= !device->is_diverted && device->is_known;
+    misfits->has_refused_nearby |= !device->is_diverted && device->is_nearby;
     misfits->has_presumed |= device->is_presumed;
 }
 
@@ -86,7 +86,7 @@ static void find(struct problem_search *search, enum problem_kind kind)
     size_t affected = problem_is_device_undecided(search->view, kind) ? 0 : misfits.count;
     problem_add(search, (struct view_problem){.kind = kind,
                                               .is_error = misfits.has_refused,
-                                              .may_be_stranger = !misfits.has_refused_known,
+                                              .may_be_stranger = !misfits.has_refused_nearby,
                                               .affected = affected});
 }
 

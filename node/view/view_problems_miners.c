@@ -24,7 +24,7 @@ static bool find_refused(struct problem_search *search)
                 (struct view_problem){.kind = PROBLEM_MINERS_REFUSED,
                                       .is_error = true,
                                       .may_be_stranger =
-                                          !view_stratum_totals(search->view).is_refusing_known});
+                                          !view_stratum_totals(search->view).is_refusing_nearby});
     return true;
 }
 
@@ -35,10 +35,11 @@ static void find_full_logins(struct problem_search *search)
     write_text(&search->text,
                "The node refuses miners. It has reached its limit of logins at fall-back pools.");
     write_text(&search->advice, "Give the miners a backup pool, or connect some to a second node.");
-    problem_add(search, (struct view_problem){.kind = PROBLEM_MINERS_REFUSED,
-                                              .is_error = true,
-                                              .may_be_stranger =
-                                                  view_own_miners(search->view).unserved == 0});
+    problem_add(search,
+                (struct view_problem){.kind = PROBLEM_MINERS_REFUSED,
+                                      .is_error = true,
+                                      .may_be_stranger =
+                                          view_turned_away(search->view).nearby.unserved == 0});
 }
 
 static void find_full_book(struct problem_search *search)
@@ -62,7 +63,8 @@ void problem_find_limits(struct problem_search *search)
 void problem_find_unserved(struct problem_search *search)
 {
     const struct work_plan *plan = &search->mining->work.plan;
-    size_t count = view_own_miners(search->view).unserved;
+    struct stratum_turned_away miners = view_turned_away(search->view);
+    size_t count = miners.all.unserved;
     if (count == 0 || plan->supply[STRATUM_ONE_COIN] == SUPPLY_NONE ||
         plan->reason == REASON_DRAINED || search->view->core->is_stopping)
         return;
@@ -72,7 +74,9 @@ void problem_find_unserved(struct problem_search *search)
     write_text(&search->advice,
                "Solve the node's other problems, or add a fall-back pool that suits each miner "
                "(upstream-url). The Workers page (\"shoal miners\") or the log has the reason.");
-    problem_add(search, (struct view_problem){.kind = PROBLEM_MINER_UNSERVED, .is_error = true});
+    problem_add(search, (struct view_problem){.kind = PROBLEM_MINER_UNSERVED,
+                                              .is_error = true,
+                                              .may_be_stranger = miners.nearby.unserved == 0});
 }
 
 bool problem_is_service_undecided(const struct view *view, enum problem_kind kind)
@@ -82,7 +86,7 @@ bool problem_is_service_undecided(const struct view *view, enum problem_kind kin
     if (kind != PROBLEM_MINER_UNSERVED && kind != PROBLEM_PAUSED &&
         kind != PROBLEM_UPSTREAM_REJECTS)
         return false;
-    if (stratum_turned_away(view->mining->miners.stratum, view_now(view)).unserved > 0)
+    if (view_turned_away(view).all.unserved > 0)
         return true;
     feeds_view(view->mining->miners.feeds, &feeds);
     bool is_untried = supply[STRATUM_ONE_COIN] == SUPPLY_FALL_BACK && feeds.is_waiting;

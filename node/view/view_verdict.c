@@ -51,7 +51,7 @@ struct refusal_search {
     struct view_verdict *verdict;
 };
 
-// A known miner has an alert instead. This one may be a stranger's, or the owner's first.
+// A nearby miner has an alert instead. This one may be a stranger's, or the owner's first.
 static void see_refusal(void *context, const struct stratum_refused_device *device)
 {
     const struct refusal_search *search = context;

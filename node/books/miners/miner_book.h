@@ -109,8 +109,9 @@ enum worker_activity {
     ACTIVITY_NONE,    // inactive
     ACTIVITY_WAITING, // connected without a share yet: it starts, or has this node as a backup
     ACTIVITY_MINING,
-    ACTIVITY_SLOW,    // it mines, but is low or slow (worker_trend.h)
-    ACTIVITY_STOPPED, // its shares have ended within WORKER_INACTIVE_MS, or are all rejected
+    ACTIVITY_SLOW,     // it mines, but is low or slow (worker_trend.h)
+    ACTIVITY_STOPPED,  // its shares have ended within WORKER_INACTIVE_MS, or are all rejected
+    ACTIVITY_REJECTED, // only in struct activity_counts: stopped, and never had a valid share
     ACTIVITIES_COUNT
 };
 

@@ -29,7 +29,10 @@ void worker_leave_counts(struct miner_book *book, const struct worker *worker)
 static enum worker_activity own_activity(const struct worker *worker, enum worker_state state,
                                          struct now now)
 {
-    return worker->origin == ORIGIN_GUEST ? ACTIVITY_NONE : worker_activity_of(worker, state, now);
+    if (worker->origin == ORIGIN_GUEST)
+        return ACTIVITY_NONE;
+    enum worker_activity activity = worker_activity_of(worker, state, now);
+    return activity == ACTIVITY_STOPPED && !worker_has_mined(worker) ? ACTIVITY_REJECTED : activity;
 }
 
 void worker_recount(struct miner_book *book, struct worker *worker, struct now now)

@@ -224,6 +224,8 @@ void miner_book_clear_workers(struct miner_book *book);
 // Its own, or the one of its proxy.
 uint32_t worker_connections(const struct worker *worker, struct now now);
 enum worker_state worker_state_of(const struct worker *worker, struct now now);
+// True if it has ever sent a valid share.
+bool worker_has_mined(const struct worker *worker);
 enum worker_activity worker_activity_of(const struct worker *worker, enum worker_state state,
                                         struct now now);
 

@@ -118,13 +118,18 @@ enum worker_state worker_state_of(const struct worker *worker, struct now now)
     return find_state(worker, now, &since);
 }
 
+bool worker_has_mined(const struct worker *worker)
+{
+    return worker->has_worked || worker->tally.work_accepted > 0;
+}
+
 enum worker_activity worker_activity_of(const struct worker *worker, enum worker_state state,
                                         struct now now)
 {
     const struct worker_pace *pace = &worker->pace;
     if (state == WORKER_AWAY || state == WORKER_INACTIVE)
         return state == WORKER_AWAY ? ACTIVITY_STOPPED : ACTIVITY_NONE;
-    if (!worker->has_worked && worker->tally.work_accepted <= 0) {
+    if (!worker_has_mined(worker)) {
         bool is_rejected = pace->rejected > 0 || pace->has_rejects;
         return state == WORKER_SILENT && is_rejected ? ACTIVITY_STOPPED : ACTIVITY_WAITING;
     }

@@ -447,6 +447,8 @@ bool miners_take_over(struct node_miners *miners, const struct miners_connection
         .miners = miners, .connection = connection, .session = passed->session};
     add_socket(socket);
     struct stratum_restored session = stratum_find_restored(miners->stratum, passed->session);
+    if (is_neighbor(miners, &session.ip))
+        stratum_restore_neighbor(miners->stratum, passed->session);
     if (session.is_guest)
         (void)net_connection_demote(connection); // it has its descriptor already
     net_connection_begin(connection, session.may_begin_tls ? &first_events : &connection_events,
@@ -549,7 +551,6 @@ void miners_init(struct node_miners *miners)
     struct stratum_events events;
     miners_fill_events(miners, &events);
     miners->stratum = stratum_new(miners->core->env, &events, &stratum);
-    stratum_set_recognizer(miners->stratum, miners_recognize);
     miners->timer = net_timer_new(miners->core->loop, on_timer, miners);
     miners->hasher =
         hasher_new(miners->core->loop, miners->core->pool->chain->pow, miners_hashed, miners);

@@ -95,8 +95,6 @@ void miners_configure_devices(struct node_miners *miners);
 void miners_fill_events(struct node_miners *miners, struct stratum_events *events);
 // miners_reports.c: sets the events that only report what miners do.
 void miners_fill_reports(struct stratum_events *events);
-// The stratum_recognizer of the node.
-bool miners_recognize(void *context, const struct script *payout, const char *name);
 // Passes a result of the hasher to the Stratum engine.
 void miners_hashed(void *context, uint64_t token, const struct hash256 *pow, struct now now);
 

@@ -85,20 +85,6 @@ static void on_worker_rate_changed(void *context, struct channel_id channel, dou
     miner_book_set_speed(miners->books->miner_book, channel, hashrate);
 }
 
-bool miners_recognize(void *context, const struct script *payout, const char *name)
-{
-    const struct node_miners *miners = context;
-    struct worker_view worker;
-    struct now now = net_loop_now(miners->core->loop);
-    if (!miner_book_find_worker(miners->books->miner_book, payout, name, now, &worker) ||
-        worker.is_guest || now.wall.ms - worker.figures.share_at.ms >= WORKER_INACTIVE_MS)
-        return false;
-    // Names are public. One that has stopped by itself since the start is known by its host only.
-    return worker.activity != ACTIVITY_MINING && worker.activity != ACTIVITY_SLOW &&
-           (worker.facts->is_sent_away ||
-            worker.figures.share_at.ms <= miners->core->process_started.wall.ms);
-}
-
 void miners_fill_reports(struct stratum_events *events)
 {
     events->share_checked = on_share_checked;

@@ -20,6 +20,7 @@ struct home {
 static struct home begin(struct world *world, const char *configuration)
 {
     struct scene scene = scene_prepare(world);
+    world_home_host(world, "rigs"); // all other hosts are public
     struct home home = {world, scene.node, scene.daemon, .hook = inbox_new(world, "hook")};
     home.pool = foreign_pool_new(world, "old");
     shoal_configure(home.node, "notify = http://hook/\n%s", configuration);
@@ -54,7 +55,6 @@ static int keep_dialing(const struct home *home, struct rig *rig, int minutes)
     return losses;
 }
 
-// It has a public address, and is known as the owner's by its share.
 static struct rig *start_miner(const struct home *home, const char *name, const char *password)
 {
     struct rig *rig = rig_start_with(home->node, name, RIG_ANY, password);
@@ -182,10 +182,55 @@ WORLD_TEST(logins_of_a_stranger_at_the_open_port_are_no_loss)
     }
 }
 
+static struct rig *start_miner_at(const struct home *home, const char *host)
+{
+    const struct rig_options options = {.name = "ana.rig", .host = host, .password = MINIMUM};
+    struct rig *rig = rig_new(home->node, &options);
+    assert_true(rig_connect(rig));
+    world_until(home->world, rig_has_job(rig), SECOND);
+    rig_submit(rig, SHARE_LINK);
+    return rig;
+}
+
+WORLD_TEST(name_of_an_absent_worker_does_not_make_a_stranger_a_loss)
+{
+    struct home home = begin(world, "upstream-url = old:3333");
+    rig_disconnect(start_miner(&home, "ana.rig", NULL));
+    shoal_stop(home.node);
+    coin_daemon_stop(home.daemon);
+    shoal_start(home.node);
+    world_advance(world, MINUTE);
+    const struct rig_options options = {.name = "ana.rig", .host = "far", .password = MINIMUM};
+    assert_int_equal(keep_dialing(&home, rig_new(home.node, &options), 5), 0);
+}
+
+WORLD_TEST(miner_from_the_internet_without_work_is_a_notified_warning)
+{
+    struct home home = begin(world, "upstream-url = old:3333");
+    struct rig *other = start_miner(&home, "ben.rig", NULL);
+    struct rig *rig = start_miner_at(&home, "far");
+    rig_disconnect(rig);
+    coin_daemon_stop(home.daemon);
+    keep_dialing(&home, other, 5);
+    assert_int_equal(keep_dialing(&home, rig, 20), 0);
+    assert_int_equal(inbox_count(home.hook, "miner_unserved"), 1);
+    assert_int_equal(inbox_count(home.hook, SOLVED), 0);
+}
+
+WORLD_TEST(miner_beside_the_node_stays_known_after_an_upgrade)
+{
+    struct home home = begin(world, "upstream-url = old:3333");
+    start_miner_at(&home, "node");
+    assert_true(shoal_upgrade(home.node));
+    coin_daemon_stop(home.daemon);
+    world_until(world, has_loss(&home, "miner_unserved"), 5 * MINUTE);
+}
+
 WORLD_TEST(outage_is_a_loss_for_a_miner_at_home_but_not_for_a_stranger)
 {
     struct home home = begin(world, "");
-    struct rig *stranger = rig_start(home.node, "eve.rig");
+    struct rig *stranger = rig_new(home.node, &(struct rig_options){.name = "eve", .host = "far"});
+    assert_true(rig_connect(stranger));
     coin_daemon_stop(home.daemon);
     assert_int_equal(keep_dialing(&home, stranger, 5), 0);
     world_home_host(world, "cellar");

@@ -139,6 +139,36 @@ WORLD_TEST(logins_and_bad_shares_of_a_stranger_leave_the_verdict_alone)
     assert_verdict(scene.node, "working:ok");
 }
 
+WORLD_TEST(refused_login_from_the_internet_is_a_warning_even_after_a_share)
+{
+    struct inbox *hook = inbox_new(world, "hook");
+    struct scene scene = begin_mining(world, HOOK);
+    struct rig *typo = rig_at(scene.node, "rigs", "typo"); // the host of the scene's share
+    for (int i = 0; i < 3; i++) {
+        rig_disconnect(typo);
+        assert_false(rig_connect(typo));
+        world_advance(world, 90 * SECOND);
+        rig_submit(scene.rig, SHARE_PLAIN);
+        assert_verdict(scene.node, i == 0 ? "working:ok" : "login_refused:warning");
+    }
+    assert_int_equal(inbox_count(hook, "login_refused"), 1);
+    assert_true(rig_connect(rig_at(scene.node, "rigs", NULL)));
+    assert_verdict(scene.node, "working:ok");
+}
+
+WORLD_TEST_V1(many_refused_strangers_do_not_hide_the_owners_miner, "V2 has no user agent")
+{
+    struct scene scene = begin_mining(world, "");
+    for (int i = 0; i < 40; i++) {
+        const struct rig_options options = {
+            .name = "eve", .address = "typo", .agent = world_text(world, "agent%d", i)};
+        assert_false(rig_connect(rig_new(scene.node, &options)));
+    }
+    assert_verdict(scene.node, "working:ok");
+    assert_false(rig_connect(rig_at(scene.node, "attic", "typo")));
+    assert_verdict(scene.node, "login_refused:loss");
+}
+
 // One every 20 seconds, beside the healthy miner of the scene.
 static void send_invalid_shares(const struct scene *scene, struct rig *rig, int count)
 {
@@ -181,7 +211,24 @@ WORLD_TEST(invalid_shares_of_a_stranger_are_no_loss_even_after_a_valid_one)
     struct scene scene = begin_mining(world, "");
     rig_submit(rig_start(scene.node, "eve.good"), SHARE_PLAIN);
     send_invalid_shares(&scene, rig_start(scene.node, "eve.bad"), 12);
-    shoal_run(scene.node, "status --strict");
+    assert_verdict(scene.node, "invalid_shares:warning");
+}
+
+WORLD_TEST(invalid_shares_of_a_stranger_do_not_make_an_outage_a_loss)
+{
+    struct scene scene = scene_begin(world);
+    for (int i = 0; i < 12; i++) {
+        struct rig_share share = rig_find(scene.rig, SHARE_TOO_EASY);
+        assert_string_not_equal(rig_send(scene.rig, &share), "accepted");
+    }
+    world_advance(world, 20 * MINUTE);
+    assert_verdict(scene.node, "workers_stopped:warning");
+    coin_daemon_stop(scene.daemon);
+    for (int i = 0; i < 90; i++) {
+        world_advance(world, 2 * SECOND);
+        assert_string_equal(text_at(shoal_ask(scene.node, "status"), "verdict.severity"),
+                            "warning");
+    }
 }
 
 WORLD_TEST(limit_is_a_loss_and_is_notified_again_once_it_keeps_out_the_owner)
@@ -189,7 +236,7 @@ WORLD_TEST(limit_is_a_loss_and_is_notified_again_once_it_keeps_out_the_owner)
     struct inbox *hook = inbox_new(world, "hook");
     struct scene scene = begin_mining(world, HOOK "stratum-connections = 1");
     for (int i = 0; i < 3; i++) {
-        assert_false(rig_connect(rig_at(scene.node, "eve", NULL)));
+        assert_false(rig_connect(rig_at(scene.node, "rigs", NULL))); // it has sent a share
         assert_verdict(scene.node, "miners_refused:warning");
         world_advance(world, 30 * SECOND);
     }
@@ -222,7 +269,7 @@ static struct scene begin_with_long_coinbase(struct world *world)
 WORLD_TEST_V1(unfit_device_is_a_loss_only_if_it_is_the_owners, "V2 has no user agent")
 {
     struct scene scene = begin_with_long_coinbase(world);
-    struct rig_options device = {.name = "eve", .host = "eve", .agent = "NerdMinerV2/V1.6.3"};
+    struct rig_options device = {.name = "eve", .host = "rigs", .agent = "NerdMinerV2/V1.6.3"};
     rig_connect(rig_new(scene.node, &device));
     assert_verdict(scene.node, "device_limit:warning");
 
@@ -280,7 +327,7 @@ WORLD_TEST_V1(name_that_a_fall_back_pool_refuses_is_a_loss_only_if_it_is_the_own
     inbox_new(world, "hook");
     struct scene scene = begin_at_fall_back(world, other);
     for (int is_owner = 0; is_owner < 2; is_owner++) {
-        struct rig *rig = rig_at(scene.node, is_owner ? "attic" : "eve", NULL);
+        struct rig *rig = rig_at(scene.node, is_owner ? "attic" : "rigs", NULL);
         foreign_pool_settings(other)->refused_user = rig_address(rig);
         rig_connect(rig);
         world_until(world, !rig_is_connected(rig), 2 * MINUTE);

@@ -1,0 +1,42 @@
+// The miners that the engine has turned away, apart from guests. They are a reason for an alert.
+//
+// Anyone can log in at an open port, under any name, and send a cheap share. So only its place
+// shows that a miner is the owner's: it is *nearby*. A *remote* one may be a stranger's. Each place
+// has its own lists, so that strangers cannot displace a nearby miner. A list holds a few miners,
+// which is enough for an alert. Others enter it with their next attempt.
+#ifndef SHOAL_STRATUM_OWNERS_H
+#define SHOAL_STRATUM_OWNERS_H
+
+#include "stratum/stratum.h"
+#include "stratum/login/user_name.h"
+
+#define OWNERS_REBUFFED_MAX 32
+
+struct channel;
+
+// Why a miner was turned away.
+enum rebuff { REBUFF_LOGIN, REBUFF_NO_WORK, REBUFF_INVALID_SHARE, REBUFFS_COUNT };
+
+struct rebuffed {
+    struct mono_time until; // the entry is unused from then on
+    struct mono_time since;
+    uint64_t count;
+    uint64_t agent;
+    struct ip ip;
+    enum stratum_group group;
+    struct user_name user;
+};
+
+struct owners {
+    struct rebuffed_lists {
+        struct rebuffed of[REBUFFS_COUNT][OWNERS_REBUFFED_MAX];
+    } nearby, remote;
+};
+
+// True if the miner is in the node's own network, and is no guest.
+bool owners_is_nearby(const struct stratum_peer *peer);
+// The miner is turned away for this reason, or has overcome it.
+void owners_note_rebuff(const struct channel *channel, enum rebuff rebuff);
+void owners_settle(const struct channel *channel, enum rebuff rebuff);
+
+#endif
