@@ -145,8 +145,11 @@ static bool is_neighbor(struct node_miners *miners, const struct ip *ip)
 {
     struct now now = net_loop_now(miners->core->loop);
     if (mono_is_due(miners->addresses_until, now)) {
-        free(miners->addresses.items);
-        miners->addresses = net_interfaces_addresses(miners->core->loop);
+        struct net_addresses fresh = net_interfaces_addresses(miners->core->loop);
+        if (fresh.items != NULL) { // the reading fails without a free descriptor
+            free(miners->addresses.items);
+            miners->addresses = fresh;
+        }
         miners->addresses_until = mono_after(now.mono, ADDRESSES_MS);
     }
     for (size_t i = 0; i < miners->addresses.count; i++) {
