@@ -4,6 +4,8 @@
 #include "node/base/memory.h"
 #include "node/books/miners/miner_book_parts.h"
 
+#define REJECTS_MIN 3 // a backup connection can get a stray share when its miner changes pools
+
 static void view_tally(const struct tally *tally, struct miner_figures *figures)
 {
     *figures = (struct miner_figures){
@@ -130,7 +132,7 @@ enum worker_activity worker_activity_of(const struct worker *worker, enum worker
     if (state == WORKER_AWAY || state == WORKER_INACTIVE)
         return state == WORKER_AWAY ? ACTIVITY_STOPPED : ACTIVITY_NONE;
     if (!worker_has_mined(worker)) {
-        bool is_rejected = pace->rejected > 0 || pace->has_rejects;
+        bool is_rejected = pace->rejected >= REJECTS_MIN || pace->has_rejects;
         return state == WORKER_SILENT && is_rejected ? ACTIVITY_STOPPED : ACTIVITY_WAITING;
     }
     if (!worker_is_overdue(worker, now))

@@ -47,6 +47,9 @@ static void idle_backup_has_not_stopped_unlike_a_miner_with_only_bad_shares(void
     pass_s(fixture, 3600);
     expect(fixture, WORKER_SILENT, ACTIVITY_WAITING);
     judge(fixture, 1, STRATUM_LOW_DIFFICULTY, 1);
+    judge(fixture, 1, STRATUM_LOW_DIFFICULTY, 1);
+    expect(fixture, WORKER_SILENT, ACTIVITY_WAITING);
+    judge(fixture, 1, STRATUM_LOW_DIFFICULTY, 1);
     expect(fixture, WORKER_SILENT, ACTIVITY_STOPPED);
 }
 
