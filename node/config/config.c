@@ -676,6 +676,11 @@ bool config_is_name_public(const struct config *config)
     return !config->stratum_public && config->proxy[0] == '\0' && config->http_host.count == 0;
 }
 
+bool config_has_trusted_lenders(const struct config *config)
+{
+    return config->lender.count > 0 || config->secret[0] != '\0';
+}
+
 void config_copy_part(struct config *to, const struct config *from, enum config_reload part)
 {
     const struct config_row *row;

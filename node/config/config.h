@@ -151,6 +151,8 @@ bool config_is_complete(const struct config *config);
 // Whether visitors without a role, and owners of miners, may see the node's name. Operators often
 // choose a host name, so it is hidden if the node has guests or may hide its IP address.
 bool config_is_name_public(const struct config *config);
+// True if the owner has named lenders, or the pool is private. No stranger lends then.
+bool config_has_trusted_lenders(const struct config *config);
 // The reference of all keys, wrapped to `width` columns; docs/reference/configuration.md contains
 // it.
 void config_write_help(struct buffer *out, size_t width);

@@ -43,8 +43,7 @@ static void add_stranger(struct problem_search *search, enum coin coin)
 
 static bool lacks_trusted_lender(const struct view *view, enum coin coin)
 {
-    return (view->config->lender.count > 0 || view->config->secret[0] != '\0') &&
-           view_is_borrowing(view, coin) &&
+    return config_has_trusted_lenders(view->config) && view_is_borrowing(view, coin) &&
            view->mining->coins[coin].borrowing.source == BORROW_EMPTY_BLOCKS;
 }
 

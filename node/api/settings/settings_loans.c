@@ -14,14 +14,10 @@ bool settings_needs_lender(const struct pool *pool)
     return !chain_allows_empty_blocks(pool->chain) || pool->aux_chain != NULL;
 }
 
-static bool has_trust(const struct config *config)
-{
-    return config->lender.count > 0 || config->secret[0] != '\0';
-}
-
 static bool borrows_from_strangers(const struct config *config, const struct pool *pool)
 {
-    return config->borrow_templates && settings_needs_lender(pool) && !has_trust(config);
+    return config->borrow_templates && settings_needs_lender(pool) &&
+           !config_has_trusted_lenders(config);
 }
 
 // The pages always ask for this. A program that was written for an earlier release does not, and
@@ -118,7 +114,7 @@ const char *settings_loans_describe(const struct settings_change *change)
 {
     if (!change->fresh.borrow_templates)
         return "does not borrow";
-    if (has_trust(&change->fresh))
+    if (config_has_trusted_lenders(&change->fresh))
         return "borrows its templates from a trusted lender";
     return settings_needs_lender(&change->pool)
                ? "borrows its templates from strangers, which can spoil a found block"

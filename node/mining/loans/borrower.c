@@ -74,12 +74,6 @@ bool borrower_is_allowed(const struct node_borrower *borrower, enum coin coin)
     return core->config->borrow_templates && (coin == COIN_OWN || core->pool->aux_chain != NULL);
 }
 
-bool borrower_has_trusted_lenders(const struct node_borrower *borrower)
-{
-    const struct config *config = borrower->core->config;
-    return config->lender.count > 0 || config->secret[0] != '\0';
-}
-
 static bool is_in_demand(const struct node_borrower *borrower, enum coin coin)
 {
     enum borrow_state state = borrower->coins[coin].parts.status->state;

@@ -46,8 +46,6 @@ void borrower_free(struct node_borrower *borrower);
 
 // True if the owner allows borrowing, and the pool has this coin.
 bool borrower_is_allowed(const struct node_borrower *borrower, enum coin coin);
-// True if the owner has named lenders, or the pool is private. No stranger lends then.
-bool borrower_has_trusted_lenders(const struct node_borrower *borrower);
 // Begins or ends the search for templates. Call it at each turn of the loop.
 void borrower_want(struct node_borrower *borrower, enum coin coin, bool is_wanted);
 // The template to mine on, which the borrower owns; NULL if there is none.

@@ -112,7 +112,7 @@ struct coin_facts sources_look(struct coin_sources *sources, struct now now)
         .disagrees = sources->agreement.state == AGREEMENT_DIFFERS};
     // Nothing proves an auxiliary height, so a stranger could stay ahead of a working daemon.
     if (sources->daemons->coin == COIN_AUX && plan_is_lagging(&facts) &&
-        !borrower_has_trusted_lenders(sources->borrower))
+        !config_has_trusted_lenders(sources->daemons->core->config))
         facts.peers = PEERS_OFFER_FORBIDDEN;
     if (facts.peers != PEERS_OFFER_AHEAD)
         sources->level_at = now.mono;
