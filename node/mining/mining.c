@@ -182,6 +182,7 @@ void mining_init(struct mining *mining, struct node_core *core, struct books *bo
                                           .stopwatch = stopwatch,
                                           .swarm = swarm,
                                           .books = books,
+                                          .efficiency = &books->efficiency.coins[COIN_OWN],
                                           .work = &mining->work,
                                           .waste = &mining->waste,
                                           .own_shares = &mining->own_shares,

@@ -9,7 +9,6 @@
 #include "node/mining/miners/handshakes.h"
 #include "node/mining/hasher.h"
 #include "node/base/log_limit.h"
-#include "node/mining/waste.h"
 #include "node/mining/work/jobs.h"
 #include "node/mining/miners/miners_tls.h"
 #include "node/io/net/tls_stream.h"
@@ -519,8 +518,7 @@ static struct feeds *make_feeds(struct node_miners *miners)
                                               .config = miners->core->config,
                                               .stratum = miners->stratum,
                                               .store = miners->core->store,
-                                              .efficiency =
-                                                  &miners->waste->books->efficiency.coins[COIN_OWN],
+                                              .efficiency = miners->efficiency,
                                               .pow = miners->core->pool->chain->pow,
                                               .aux_chain = miners->core->pool->aux_chain,
                                               .find_node = find_other_node,

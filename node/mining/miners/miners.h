@@ -30,6 +30,7 @@ struct node_miners {
     struct stopwatch *stopwatch;
     struct swarm *swarm;
     const struct books *books;
+    struct efficiency_tally *efficiency; // of the own coin, for the rejects of fall-back pools
     struct node_work *work;
     struct node_waste *waste;
     struct node_own_shares *own_shares;
