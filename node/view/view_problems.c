@@ -705,7 +705,6 @@ static void find_all(struct problem_search *search)
     find_denied_solo(search);
     if (has_begun)
         find_pause(search);
-    problem_find_unserved(search);
     problem_find_unused_proxy(search);
     find_blocks_beside_work(search);
     for_each_coin(search, problem_find_late_daemon);
@@ -717,6 +716,7 @@ static void find_all(struct problem_search *search)
     find_daemon_warnings(search);
     for_each_coin(search, problem_find_blocks_only);
     problem_find_limits(search);
+    problem_find_unserved(search);
     problem_find_refused_logins(search);
     problem_find_invalid_shares(search);
     problem_find_lost_proxy(search);
