@@ -368,16 +368,22 @@ void candidate_check(struct sharechain *chain, struct candidate *candidate)
 // and 9). The list follows the best chain. What a new link may include is decided when it is
 // minted.
 
-// True if shares on this anchor are beyond the horizon of the best link and of links near it.
-static bool is_expired_on(const struct sharechain *chain, const struct link *anchor)
+// True if neither `best` nor a link within a horizon below it can get a descendant that includes
+// shares on this anchor. While the best chain only grows, an expired share stays expired.
+static bool is_expired_on(const struct sharechain *chain, struct link *anchor, struct link *best)
 {
-    return (int64_t)anchor->height + 1 + 2 * (int64_t)chain->pool->horizon <
-           (int64_t)chain->best->height;
+    int64_t horizon = chain->pool->horizon;
+    if (anchor->height + 1 + 2 * horizon < best->height)
+        return true;
+    // Rule 6, for the lowest link that rule 2 allows. An abandoned branch can be the higher one.
+    const struct link *fork = link_common_ancestor(anchor, best);
+    uint32_t height = anchor->height > best->height ? anchor->height : best->height;
+    return fork != best && fork->height + horizon + history_margin(chain->pool) < height;
 }
 
 static bool is_expired(const struct sharechain *chain, const struct entry *entry)
 {
-    return is_expired_on(chain, entry->anchor);
+    return is_expired_on(chain, entry->anchor, chain->best);
 }
 
 void loose_add(struct sharechain *chain, struct entry *entry)
@@ -403,39 +409,48 @@ void loose_remove(struct sharechain *chain, struct entry *entry)
     entry->loose_index = LOOSE_NONE;
 }
 
-static void add_credited_on(struct sharechain *chain, const struct link *anchor, uint32_t height)
+static bool is_credited_above(const struct entry *entry, uint32_t height)
 {
-    if (is_expired_on(chain, anchor))
+    // In a surge, the best link changes several times a second, and the lists are long.
+    if (entry->credited_within < UINT8_MAX &&
+        entry->anchor->height + entry->credited_within <= height)
+        return false;
+    const struct inclusion *at = entry->inclusions;
+    while (at != NULL && at->link->height <= height)
+        at = at->next;
+    return at != NULL;
+}
+
+static void restore_on(struct sharechain *chain, struct link *anchor, struct link *former,
+                       uint32_t fork_height)
+{
+    if (anchor->anchored == NULL || is_expired_on(chain, anchor, chain->best))
         return;
+    bool was_expired = former == NULL || is_expired_on(chain, anchor, former);
     for (struct entry *entry = anchor->anchored; entry != NULL; entry = entry->anchored_next) {
-        // In a surge, the best link changes several times a second, and the lists are long.
-        if (entry->credited_within < UINT8_MAX && anchor->height + entry->credited_within <= height)
-            continue;
-        const struct inclusion *at = entry->inclusions;
-        while (at != NULL && at->link->height <= height)
-            at = at->next;
-        if (at != NULL)
+        if (was_expired || is_credited_above(entry, fork_height))
             loose_add(chain, entry);
     }
 }
 
-void loose_add_credited(struct sharechain *chain, uint32_t height)
+void loose_restore(struct sharechain *chain, struct link *former)
 {
-    add_credited_on(chain, chain->genesis, height);
+    uint32_t fork_height = former == NULL ? 0 : link_common_ancestor(former, chain->best)->height;
+    restore_on(chain, chain->genesis, former, fork_height);
     for (size_t i = 0; i < chain->links_count; i++)
-        add_credited_on(chain, chain->links[i], height);
+        restore_on(chain, chain->links[i], former, fork_height);
 }
 
-// Updates the list after a change of the best link: grains of the abandoned links become loose
-// again, shares that the new links credit leave the list. After loading, the former are added at
-// once.
+// Updates the list after a change of the best link: shares that the abandoned links credited or let
+// expire become loose again, shares that the new links credit leave the list. After loading, the
+// former are added at once.
 void loose_move(struct sharechain *chain, struct link *from, struct link *to)
 {
     struct link *common = link_common_ancestor(from, to);
     for (struct link *link = from; link != common; link = link->parent)
         loose_add(chain, link->entry);
     if (from != common && !chain->is_loading)
-        loose_add_credited(chain, common->height);
+        loose_restore(chain, from);
     for (size_t i = 0; i < chain->loose_count;) {
         struct entry *entry = chain->loose[i];
         if (entry_is_settled(entry, chain->best) || is_expired(chain, entry))

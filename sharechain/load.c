@@ -334,7 +334,7 @@ static bool load_records(struct chain_load *load, bool is_first)
     }
     free(load->bodies);
     map_free(load->outdated);
-    loose_add_credited(chain, 0);
+    loose_restore(chain, NULL);
     return is_read;
 }
 

@@ -504,9 +504,9 @@ void candidate_check(struct sharechain *chain, struct candidate *candidate);
 void loose_add(struct sharechain *chain, struct entry *entry);
 void loose_remove(struct sharechain *chain, struct entry *entry);
 void loose_move(struct sharechain *chain, struct link *from, struct link *to);
-// Adds the shares that are credited above this height, but not on the best chain. Reads no bodies
-// of links, because a read may be late.
-void loose_add_credited(struct sharechain *chain, uint32_t height);
+// Adds the loose shares that were credited or expired while `former` was the best link; with NULL,
+// all loose shares. Reads no bodies of links, because a read may be late.
+void loose_restore(struct sharechain *chain, struct link *former);
 // The grains that a link with this anchor should include, by ascending id; their number in *count.
 // Free the result.
 struct hash256 *loose_choose(struct sharechain *chain, struct link *anchor, size_t *count);
