@@ -368,17 +368,22 @@ void candidate_check(struct sharechain *chain, struct candidate *candidate)
 // and 9). The list follows the best chain. What a new link may include is decided when it is
 // minted.
 
+// The links after a fork for which the shares of its other branch stay loose.
+static int64_t branch_reach(const struct pool *pool)
+{
+    return (int64_t)history_margin(pool) + pool->horizon;
+}
+
 // True if neither `best` nor a link within a horizon below it can get a descendant that includes
 // shares on this anchor. While the best chain only grows, an expired share stays expired.
 static bool is_expired_on(const struct sharechain *chain, struct link *anchor, struct link *best)
 {
-    int64_t horizon = chain->pool->horizon;
-    if (anchor->height + 1 + 2 * horizon < best->height)
+    if (anchor->height + 1 + 2 * (int64_t)chain->pool->horizon < best->height)
         return true;
     // Rule 6, for the lowest link that rule 2 allows. An abandoned branch can be the higher one.
     const struct link *fork = link_common_ancestor(anchor, best);
     uint32_t height = anchor->height > best->height ? anchor->height : best->height;
-    return fork != best && fork->height + horizon + history_margin(chain->pool) < height;
+    return fork != best && fork->height + branch_reach(chain->pool) < height;
 }
 
 static bool is_expired(const struct sharechain *chain, const struct entry *entry)
@@ -421,24 +426,39 @@ static bool is_credited_above(const struct entry *entry, uint32_t height)
     return at != NULL;
 }
 
-static void restore_on(struct sharechain *chain, struct link *anchor, struct link *former,
-                       uint32_t fork_height)
+struct link_stack {
+    struct link **links;
+    size_t count, capacity;
+};
+
+static void stack_push(struct link_stack *stack, struct link *link)
 {
-    if (anchor->anchored == NULL || is_expired_on(chain, anchor, chain->best))
-        return;
-    bool was_expired = former == NULL || is_expired_on(chain, anchor, former);
-    for (struct entry *entry = anchor->anchored; entry != NULL; entry = entry->anchored_next) {
-        if (was_expired || is_credited_above(entry, fork_height))
-            loose_add(chain, entry);
-    }
+    stack->links = memory_grow(stack->links, stack->count, &stack->capacity, sizeof(struct link *));
+    stack->links[stack->count++] = link;
 }
 
+// Walks only the branches that have not expired, so the cost does not grow with the history.
 void loose_restore(struct sharechain *chain, struct link *former)
 {
-    uint32_t fork_height = former == NULL ? 0 : link_common_ancestor(former, chain->best)->height;
-    restore_on(chain, chain->genesis, former, fork_height);
-    for (size_t i = 0; i < chain->links_count; i++)
-        restore_on(chain, chain->links[i], former, fork_height);
+    struct link *best = chain->best;
+    uint32_t fork_height = former == NULL ? 0 : link_common_ancestor(former, best)->height;
+    int64_t lowest = best->height - branch_reach(chain->pool);
+    struct link_stack stack = {0};
+    stack_push(&stack,
+               lowest > chain->root->height ? best_at(chain, (uint32_t)lowest) : chain->root);
+    while (stack.count > 0) {
+        struct link *anchor = stack.links[--stack.count];
+        if (anchor->height > best->height && is_expired_on(chain, anchor, best))
+            continue;
+        bool was_expired = former == NULL || is_expired_on(chain, anchor, former);
+        for (struct entry *entry = anchor->anchored; entry != NULL; entry = entry->anchored_next) {
+            if (entry->link != NULL)
+                stack_push(&stack, entry->link);
+            if (was_expired || is_credited_above(entry, fork_height))
+                loose_add(chain, entry);
+        }
+    }
+    free(stack.links);
 }
 
 // Updates the list after a change of the best link: shares that the abandoned links credited or let
