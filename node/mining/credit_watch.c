@@ -134,14 +134,14 @@ struct credit_figures credit_watch_present_loss(const struct credit_watch *watch
 
 // Strikes and rests
 
-// After all nodes have rested, the chain has no recent work, and a small miner can erase their
-// first hours. That must not renew the rest. After a rejoin, the first strike only warns, and so
-// need not wait.
+// After all nodes have rested, the chain has no recent work, and a miner with a quarter of all
+// hashrate can erase their first third of a window, or more with luck. That must not renew the
+// rest. After a rejoin, the first strike only warns, and so need not wait.
 static size_t lost_samples_needed(const struct credit_watch *watch)
 {
-    size_t third = (size_t)(window_of(watch) / CREDIT_SLOT_LEVELS / 3);
+    size_t slots = (size_t)(window_of(watch) / CREDIT_SLOT_LEVELS * 3 / 7);
     bool is_lenient = watch->phase == CREDIT_RETURNED && watch->count > 0;
-    return is_lenient && third > LOST_SAMPLES_MIN ? third : LOST_SAMPLES_MIN;
+    return is_lenient && slots > LOST_SAMPLES_MIN ? slots : LOST_SAMPLES_MIN;
 }
 
 static void count_strike(struct credit_watch *watch, struct level level)
