@@ -7,6 +7,8 @@ shoal_program(sim
     scenario_strangers.c scenario_sync.c scenario_years.c swarm.c toy_chain.c work_model.c sim.c
     scenario_search.c wire_tap.c search/alter.c search/branch.c search/checks.c search/costs.c
     search/faulty.c search/faulty_mining.c search/honest.c search/plan.c search/plan_print.c
+    income.c node_watch.c credit/majority.c credit/minority.c credit/mishaps.c credit/stranger.c
+    credit/trio.c credit/faults.c
     ${CMAKE_SOURCE_DIR}/tests/support/heap.c
   LINKS shoal_mining shoal_dht share_maker mainline_model crypto_model m)
 # Proof of work has a stand-in (work_model.h), memory is counted (tests/support/heap.h), and

@@ -6,12 +6,14 @@
 #include "sharechain/pool/pool_built_in.h"
 #include "sharechain/state.h"
 #include "tests/sim/miner.h"
+#include "tests/sim/node_watch.h"
 #include "tests/sim/work_model.h"
 #include "tests/support/raw_store.h"
 
 #define STARTS_MS     200
 #define DAEMON_US     2000000 // all daemons have a new block within this time
 #define SMALL_BLOCK_S 120
+#define TIDY_LINKS    256
 #define EASIEST_PART  10 // as in `shoal pool new`: the easiest target fits a tenth of the hashrate
 
 static void *or_abort(void *memory)
@@ -54,6 +56,7 @@ static void follow_daemon(void *context)
     header_id(coin_model_header(coin, coin->count), &id);
     chain_port_set_daemon_tip(node->port, &id);
     follow_topic(node);
+    node_watch_follow(node);
     miner_renew(node);
     host_wake(node->swarm_node->host);
 }
@@ -73,6 +76,7 @@ static void tick_port(struct swarm_node *swarm_node, struct now now)
     struct full_node *node = swarm_node->owner;
     chain_port_tick(node->port, now);
     follow_topic(node);
+    node_watch_follow(node);
 }
 
 static struct mono_time port_deadline(const struct swarm_node *swarm_node)
@@ -139,6 +143,7 @@ struct full_net *full_net_new(const struct scenario_run *run, const struct full_
     net->swarm.is_built_in = set.built_in != NULL;
     net->swarm.tick = tick_port;
     net->swarm.next_deadline = port_deadline;
+    net->tidy_links = TIDY_LINKS;
     net->made = or_abort(calloc(FULL_MADE_MAX, sizeof net->made[0]));
     return net;
 }
@@ -171,6 +176,7 @@ void full_net_free(struct full_net *net, const struct scenario_run *run)
     swarm_clear(&net->swarm);
     for (size_t i = 0; i < net->count; i++) {
         store_close(net->nodes[i]->store);
+        free(net->nodes[i]->watch);
         free(net->nodes[i]);
     }
     coin_model_clear(&net->coin);
@@ -231,6 +237,7 @@ void full_node_open(struct full_node *node)
     node->chain = or_abort(sharechain_new(env, node->pool, node->store, &events));
     if (!sharechain_load(node->chain, &error))
         abort();
+    node_watch_load(node);
     node->port = or_abort(chain_port_new(env, node->chain));
     chain_port_table(node->port, &node->honest);
     node->table = node->honest;
@@ -314,6 +321,11 @@ void full_net_skip_blocks(struct full_net *net, size_t blocks)
 bool full_node_is_synced(const struct full_node *node)
 {
     return node->swarm_node->network != NULL && network_is_synced(node->swarm_node->network);
+}
+
+bool full_node_is_current(const struct full_node *node)
+{
+    return node->net->is_skipping || full_node_is_synced(node);
 }
 
 struct network_stats full_node_stats(const struct full_node *node)

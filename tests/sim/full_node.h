@@ -27,6 +27,7 @@
 #define DAY_MS    (24 * HOUR_MS)
 
 struct full_net;
+struct node_watch;
 
 #define MINER_JOBS_MAX 8
 
@@ -39,6 +40,9 @@ struct miner_job {
 struct miner {
     double hashrate;                       // per second
     uint32_t script_first;                 // of its FULL_SCRIPTS
+    bool has_one_payee;                    // it uses only the first of them
+    bool has_aux_script;                   // in a pool with an auxiliary chain
+    bool finds_all_grains;                 // whatever the grain_shift of the net
     struct miner_job jobs[MINER_JOBS_MAX]; // the one in work, then those on their way
     size_t jobs_count;
     struct surge surge;
@@ -51,6 +55,13 @@ struct miner {
     double work_done, work_kept;
 };
 
+// See income.h.
+struct income {
+    double hashes;
+    double earned[COINS_COUNT]; // as the number of solo hashes that earn as much
+    int64_t booked_us;
+};
+
 struct full_node {
     struct full_net *net;
     const struct pool *pool; // that of the net, unless it is set before the first start
@@ -60,6 +71,8 @@ struct full_node {
     struct chain_port *port;
     struct network_chain table;
     struct miner miner;
+    struct income income;
+    struct node_watch *watch;   // NULL: it has no credit watch
     bool lacks_daemon;          // it gets headers only from peers, and has no miner
     size_t headers_count;       // that its daemon has given to the chain
     struct hash256 topic_block; // that its network has
@@ -85,10 +98,15 @@ struct full_net {
     struct made *made; // the first FULL_MADE_MAX outside full_net_skip
     size_t made_count;
     bool is_skipping;
+    uint32_t tidy_links; // between two full_node_tidy meanwhile, each of which visits all links
+    bool counts_income;
     uint8_t grain_shift; // of all miners; grains take most of the time of a long history
     // Sees each share that becomes valid in a node, and returns whether to relay it. May be NULL.
     bool (*watch_share)(void *context, struct full_node *node, const struct new_share *share);
-    void *watch_context;
+    // Passes a share to another node while time is skipped. NULL: each arrives at once.
+    void (*deliver)(void *context, struct full_node *finder, struct full_node *receiver,
+                    const struct made_share *made);
+    void *watch_context; // of both
 };
 
 // Differences from a new pool on Bitcoin. 0: none.
@@ -136,6 +154,8 @@ void full_net_skip(struct full_net *net, int64_t ms);
 void full_net_skip_blocks(struct full_net *net, size_t blocks);
 
 bool full_node_is_synced(const struct full_node *node);
+// The same, but always true while time is skipped.
+bool full_node_is_current(const struct full_node *node);
 struct network_stats full_node_stats(const struct full_node *node);
 // Bytes in the store, without the coin's headers.
 size_t full_node_stored(const struct full_node *node);

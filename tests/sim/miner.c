@@ -4,24 +4,36 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/coin/pow/target.h"
+#include "node/mining/plan.h"
+#include "tests/sim/income.h"
+#include "tests/sim/node_watch.h"
 #include "tests/sim/work_model.h"
 
 #define JOB_MS       30000
 #define DELAY_US     500000  // until devices work on a new job
 #define RETRY_US     1000000 // without a mint
 #define BRANCH_COUNT 12      // as in a full block
-#define TIDY_LINKS   256     // while time is skipped; a look at all links after each block is slow
 #define CONNECT_MS   30000
 #define WARM_UP_MS   (15 * MINUTE_MS)
+
+struct payee miner_payee(const struct full_node *node)
+{
+    struct payee payee = {.payout = full_net_script(node->net, node->miner.script_first)};
+    if (node->miner.has_aux_script)
+        payee.aux = maker_aux_script(node->miner.script_first);
+    return payee;
+}
 
 static struct maker_spec spec_of(struct full_node *node)
 {
     struct host *host = node->swarm_node->host;
-    uint32_t script = (uint32_t)random_below(&host->sim->random, FULL_SCRIPTS);
+    uint32_t script =
+        node->miner.has_one_payee ? 0 : (uint32_t)random_below(&host->sim->random, FULL_SCRIPTS);
     return (struct maker_spec){
         .prev = header_chain_best(sharechain_headers(node->chain))->id,
         .now = sim_now(host).wall,
         .script = full_net_script(node->net, node->miner.script_first + script),
+        .aux_script = miner_payee(node).aux,
         .salt = random_u64(&host->sim->random),
         .branch_count = BRANCH_COUNT,
     };
@@ -35,7 +47,7 @@ struct mint *miner_mint(struct full_node *node)
 
 static uint8_t shift_of(const struct full_node *node, const struct mint *mint)
 {
-    uint8_t shift = node->net->grain_shift;
+    uint8_t shift = node->miner.finds_all_grains ? 0 : node->net->grain_shift;
     return shift < mint->grain_shift_max ? shift : mint->grain_shift_max;
 }
 
@@ -66,9 +78,11 @@ static void hand_over(struct full_node *finder, const struct made_share *made)
         if (node->chain == NULL ||
             node->swarm_node->host->partition != finder->swarm_node->host->partition)
             continue;
-        if (node != finder)
+        if (node != finder && net->deliver != NULL)
+            net->deliver(net->watch_context, finder, node, made);
+        else if (node != finder)
             maker_add(node->chain, made, 1);
-        if (sharechain_tip_height(node->chain) % TIDY_LINKS == 0)
+        if (sharechain_tip_height(node->chain) % net->tidy_links == 0)
             full_node_tidy(node);
     }
 }
@@ -91,6 +105,8 @@ static bool find(struct full_node *node, const struct mint *mint, enum maker_wan
                                           .body_size = made.body_size};
     bool is_valid = sharechain_add_share(node->chain, &arrival) == VERDICT_VALID;
     node->miner.found += is_valid;
+    if (is_valid)
+        node_watch_add(node, &made.id);
     if (is_valid && net->is_skipping)
         hand_over(node, &made);
     else if (is_valid && net->made_count < FULL_MADE_MAX)
@@ -128,6 +144,7 @@ static void drop_oldest_job(struct miner *miner)
 
 void miner_drop_jobs(struct full_node *node)
 {
+    income_book(node);
     while (node->miner.jobs_count > 0)
         drop_oldest_job(&node->miner);
 }
@@ -142,7 +159,12 @@ static struct u256 job_target(const struct full_node *node, const struct mint *m
 
 static bool is_served(const struct full_node *node)
 {
-    return node->net->is_skipping || full_node_is_synced(node);
+    const struct work_facts facts = {.coins[COIN_OWN].daemon = DAEMON_OFFER_GOOD,
+                                     .is_built_in = node->net->swarm.is_built_in,
+                                     .is_resting = node_watch_is_resting(node),
+                                     .not_synced =
+                                         full_node_is_current(node) ? NULL : "not synced"};
+    return plan_choose(&facts).jobs == WORK_JOBS_POOL;
 }
 
 static void make_job(struct full_node *node)
@@ -152,7 +174,7 @@ static void make_job(struct full_node *node)
     struct mint *mint = is_served(node) ? miner_mint(node) : NULL;
     if (mint == NULL) {
         miner_drop_jobs(node);
-        miner->renew_us = now_us + RETRY_US;
+        miner->renew_us = now_us + (node_watch_is_resting(node) ? 1000 * JOB_MS : RETRY_US);
         return;
     }
     if (miner->jobs_count == MINER_JOBS_MAX)
@@ -234,6 +256,7 @@ static void work(void *context)
     miner->due_us = -1;
     if (node->chain == NULL || miner->hashrate <= 0)
         return;
+    income_book(node);
     if (miner->jobs_count > 0 && miner->share_us == now_us)
         find_by_chance(node);
     miner->share_us = -1;
@@ -263,6 +286,7 @@ void miner_link_changed(struct full_node *node)
 
 void miner_set_hashrate(struct full_node *node, double hashrate)
 {
+    income_book(node);
     node->miner.hashrate = hashrate;
     if (hashrate <= 0)
         miner_drop_jobs(node);

@@ -1,12 +1,14 @@
 // The miners of a full node. They find shares at random, as their hashrate and the targets of the
-// node's mint imply, while the node is synced. As in a real node, jobs change with each link and
-// block and after 30 s, and node/mining/work/surge.h limits the shares. Devices begin a job half a
-// second after the node has made it, except while time is skipped.
+// node's mint imply, while node/mining/plan.h chooses jobs of the pool. As in a real node, jobs
+// change with each link and block and after 30 s, and node/mining/work/surge.h limits the shares.
+// Devices begin a job half a second after the node has made it, except while time is skipped.
 #ifndef SHOAL_TESTS_SIM_MINER_H
 #define SHOAL_TESTS_SIM_MINER_H
 
 #include "tests/sim/full_node.h"
 
+// The first of its scripts on each chain.
+struct payee miner_payee(const struct full_node *node);
 void miner_set_hashrate(struct full_node *node, double hashrate);
 // The node has a new block, or a new best link. Both may be called from a callback of the
 // share-chain.

@@ -49,6 +49,15 @@ const struct scenario scenarios[] = {
     {"search-short", "the same for two seeds with short runs", 10, 10, scenario_search_short},
     {"search-seeds", "the same for the seeds that once found a fault, and for further ones", 10, 10,
      scenario_search_seeds},
+    {"majority", "income of a small miner while a majority drops its shares", 3, 3,
+     scenario_majority},
+    {"mishaps", "the credit watch with islands, a surge, an outage and a restore", 3, 0,
+     scenario_mishaps},
+    {"minority", "a quarter of the hashrate tries to cause a strike", 3, 0, scenario_minority},
+    {"search-credit", "the faulty peers of the search try the same", 10, 0, scenario_search_credit},
+    {"return", "a quarter of the hashrate erases the first work after all have rested", 3, 3,
+     scenario_return},
+    {"return-control", "two fifths do so, and renew the rest", 3, 0, scenario_return_control},
     {"replay", "the same seed gives the same run", 60, 40, scenario_replay},
 };
 const size_t scenarios_count = sizeof scenarios / sizeof scenarios[0];

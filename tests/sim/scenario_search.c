@@ -95,12 +95,10 @@ static bool is_admitted_surge(const struct scenario_run *run)
            run->except != NULL && strcmp(run->except, SURGE_EXCEPT) == 0;
 }
 
-void scenario_search(const struct scenario_run *run)
+void search_begin(struct search *search)
 {
-    struct search *search = memory_new(1, sizeof *search);
+    const struct scenario_run *run = search->run;
     const struct plan *plan = &search->plan;
-    search->run = run;
-    plan_draw(&search->plan, run->seed, run->pool, run->fast);
     leave_out_faults(&search->plan, run->except);
     run->report->nodes = plan->nodes_count;
     if (run->notes != NULL)
@@ -116,6 +114,14 @@ void scenario_search(const struct scenario_run *run)
                 (long long)(SIM_START_SECS + search->start_us / 1000000));
     faulty_begin(search);
     checks_begin(search);
+}
+
+void scenario_search(const struct scenario_run *run)
+{
+    struct search *search = memory_new(1, sizeof *search);
+    search->run = run;
+    plan_draw(&search->plan, run->seed, run->pool, run->fast);
+    search_begin(search);
     while (search->now_ms < 1000 * PLAN_END_S)
         step(search);
     checks_report(search);

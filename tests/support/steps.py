@@ -65,6 +65,9 @@ PROGRAMS = ["all", "testnet/all"]
 WORLD = "^world_"
 WITHOUT_THREADS = "^(dht|sharechain|standings|stratum)_"
 SLOW_SCENARIOS = "black-holes,nat,flood,eclipse,churn,catch-up-120,catch-up-v2,decade,replay"
+# The scenarios of the credit watch, with their numbers of seeds. Seeds take three coins in turn.
+CREDIT_SEEDS = {"majority": 3, "mishaps": 100, "minority": 100, "search-credit": 100, "return": 100,
+                "return-control": 3}
 CASES = "tests/vectors/cases"
 SECOND = "tests/vectors/second/run"
 FUZZ = "tests/fuzz/run"
@@ -116,7 +119,10 @@ FULL = [
 ]
 ALL = [
     Step("second-all", ["build"], [[SECOND]], count_again, is_patient=True),
-    Step("sim-all", ["build"], sim("--all", "--except", "search-short"), is_patient=True),
+    Step("sim-all", ["build"], sim("--all", "--except", ",".join(["search-short", *CREDIT_SEEDS])),
+         is_patient=True),
+    *(Step(f"sim-{name}", ["build"], sim("--scenario", name, "--last-seed", str(seeds)),
+           is_patient=True) for name, seeds in CREDIT_SEEDS.items()),
     Step("search-all", ["unit-build"], [[SEARCH, "--last-seed", "1000"]], is_patient=True),
     Step("search-fast", ["unit-build"], [[SEARCH, "--fast-blocks", "during", "--last-seed", "50"]],
          is_patient=True),

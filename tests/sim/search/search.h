@@ -144,6 +144,8 @@ static inline struct host *search_host(const struct search_node *node)
 }
 
 // scenario_search.c
+// Creates the pool of the plan, with its history. The caller has set `run` and `plan`.
+void search_begin(struct search *search);
 struct search_node *search_node_of(struct search *search, const struct full_node *full);
 // Prints a line with the time, if the run has notes.
 void search_note(const struct search *search, const char *format, ...)

@@ -1,0 +1,39 @@
+// The credit watch of a full node: the real engine, its stored record, and counts for scenarios.
+// All functions except node_watch_begin do nothing for a node without a watch.
+#ifndef SHOAL_TESTS_SIM_NODE_WATCH_H
+#define SHOAL_TESTS_SIM_NODE_WATCH_H
+
+#include "node/mining/credit_watch.h"
+#include "tests/sim/full_node.h"
+
+struct watch_record {
+    uint8_t bytes[sizeof(struct credit_watch)];
+    size_t size;
+};
+
+struct node_watch {
+    struct random random; // of its own, so that a watch without a rest does not change the run
+    struct env env;
+    struct credit_watch engine;
+    struct watch_record record; // all that a stop of the node leaves of the engine
+    unsigned strikes, rests;
+    int64_t first_strike_us;
+    size_t lost_most; // samples that were lost at one time, without a strike
+};
+
+// Gives the node a watch, which full_net_free frees.
+void node_watch_begin(struct full_node *node);
+// Reads the record, after the chain was opened.
+void node_watch_load(struct full_node *node);
+void node_watch_add(struct full_node *node, const struct hash256 *share);
+void node_watch_follow(struct full_node *node);
+bool node_watch_is_resting(const struct full_node *node);
+
+// Of all nodes: the most strikes and lost samples of one, and the sum of their rests.
+struct watch_totals {
+    unsigned strikes_most, rests;
+    size_t lost_most;
+};
+struct watch_totals node_watch_totals(const struct full_net *net);
+
+#endif
