@@ -189,9 +189,9 @@ bool sharechain_share(const struct sharechain *chain, const struct hash256 *id,
 // What the best chain has made of a share. The values are stored.
 enum share_credit {
     SHARE_CREDIT_PENDING, // the next link can still credit it
-    SHARE_CREDIT_FULL,
-    SHARE_CREDIT_NO_AUX, // it has an aux_script, and was included too late for auxiliary credit
-    SHARE_CREDIT_LOST,   // also of a share that is detached, or not present
+    SHARE_CREDIT_FULL,    // also if it was late only because a tiny pool found no link in time
+    SHARE_CREDIT_NO_AUX,  // it has an aux_script, and was included too late for auxiliary credit
+    SHARE_CREDIT_LOST,    // also of a share that is detached, or not present
     SHARE_CREDITS_COUNT
 };
 enum share_credit sharechain_share_credit(const struct sharechain *chain, const struct hash256 *id);

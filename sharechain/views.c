@@ -141,6 +141,17 @@ bool sharechain_share(const struct sharechain *chain, const struct hash256 *id,
     return entry != NULL;
 }
 
+// A pool far below its easiest target finds so few links that many grains are late, although no
+// miner leaves them out. The first link after a grain can come from an older job.
+static bool has_lacked_links(const struct pool *pool, const struct entry *grain,
+                             const struct link *crediting)
+{
+    const struct u256 target = link_target_of(grain->anchor->child_bits);
+    const struct u256 easiest = link_target_of(pool->easiest_bits);
+    return crediting->height <= grain->anchor->height + 2 &&
+           2 * u256_to_double(&target) > u256_to_double(&easiest);
+}
+
 enum share_credit sharechain_share_credit(const struct sharechain *chain, const struct hash256 *id)
 {
     const struct entry *entry = map_find(chain->entries, id);
@@ -150,7 +161,8 @@ enum share_credit sharechain_share_credit(const struct sharechain *chain, const 
     if (link == NULL)
         return grain_is_wanted(chain, entry, chain->best) ? SHARE_CREDIT_PENDING
                                                           : SHARE_CREDIT_LOST;
-    bool is_late = link != entry->link && grain_is_late_for_aux(entry, link->tip);
+    bool is_late = link != entry->link && grain_is_late_for_aux(entry, link->tip) &&
+                   !has_lacked_links(chain->pool, entry, link);
     return is_late && entry->aux_script != SCRIPT_NONE ? SHARE_CREDIT_NO_AUX : SHARE_CREDIT_FULL;
 }
 
