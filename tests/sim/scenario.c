@@ -53,6 +53,8 @@ const struct scenario scenarios[] = {
      scenario_majority},
     {"mishaps", "the credit watch with islands, a surge, an outage and a restore", 3, 0,
      scenario_mishaps},
+    {"tiny-pool", "the same in an honest pool far below its easiest target", 3, 0,
+     scenario_tiny_pool},
     {"minority", "a quarter of the hashrate tries to cause a strike", 3, 0, scenario_minority},
     {"search-credit", "the faulty peers of the search try the same", 10, 0, scenario_search_credit},
     {"return", "a quarter of the hashrate erases the first work after all have rested", 3, 3,

@@ -80,6 +80,7 @@ void scenario_search_short(const struct scenario_run *run);
 void scenario_search_seeds(const struct scenario_run *run);
 void scenario_majority(const struct scenario_run *run);
 void scenario_mishaps(const struct scenario_run *run);
+void scenario_tiny_pool(const struct scenario_run *run);
 void scenario_minority(const struct scenario_run *run);
 void scenario_search_credit(const struct scenario_run *run);
 void scenario_return(const struct scenario_run *run);

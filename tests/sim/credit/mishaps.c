@@ -1,6 +1,7 @@
 // Honest mishaps must move no miner. Islands meet first, which may warn the lighter one. A surge,
 // an outage and a restore follow in any order; one more strike would now be a rest.
 #include "tests/sim/credit/trio.h"
+#include "tests/sim/search/search.h"
 #include "tests/support/raw_store.h"
 
 #define MEETING_MS     (5 * MINUTE_MS)
@@ -147,5 +148,23 @@ void scenario_mishaps(const struct scenario_run *run)
     report_value(run->report, "most lost samples of a node", (double)totals.lost_most, each);
     report_at_most(run->report, "rests", totals.rests, each, 0);
     report_at_most(run->report, "meetings without agreement", trio->failed_meetings, each, 0);
+    trio_free(trio);
+}
+
+// Links are so rare here that many grains are too late for auxiliary credit.
+void scenario_tiny_pool(const struct scenario_run *run)
+{
+    struct trio *trio = trio_new(run, true);
+    const struct pool *pool = &trio->net->pool;
+    double fitting = faulty_work_of(pool->easiest_bits) / pool->link_spacing;
+    double hashrate = trio_draw(trio, 0.01, 0.3) * fitting;
+    trio->net->grain_shift = 0;
+    full_node_stop(trio->stranger);
+    miner_set_hashrate(trio->small, hashrate / 2);
+    miner_set_hashrate(trio->large, hashrate / 2);
+    full_net_skip(trio->net, trio->window_ms);
+    const struct watch_totals totals = node_watch_totals(trio->net);
+    report_value(run->report, "most lost samples of a node", (double)totals.lost_most, each);
+    report_at_most(run->report, "most strikes of a node", totals.strikes_most, each, 0);
     trio_free(trio);
 }
