@@ -118,14 +118,15 @@ static size_t report_control(const struct scenario_run *run, const struct attack
         play(trio, attack, 1);
     play(trio, attack, 1);
     const struct row_name name = name_row(attack, "income without the watch");
-    double income = income_percent(trio->small, COIN_OWN);
+    // In one window, the small miner may have only ten credited shares, so luck would decide.
+    double income = income_percent(trio->large, COIN_OWN);
     if (attack->conduct == CONDUCT_LATE)
         report_at_least(run->report, name.text, income, percent, attack->income_min);
     else
         report_at_most(run->report, name.text, income, percent, attack->control_max);
     if (trio->net->pool.aux_chain != NULL)
         report_at_most(run->report, name_row(attack, "auxiliary income without it").text,
-                       income_percent(trio->small, COIN_AUX), percent, attack->control_max);
+                       income_percent(trio->large, COIN_AUX), percent, attack->control_max);
     size_t faults = trio->failed_meetings + full_net_honest_banned(trio->net);
     trio_free(trio);
     return faults;
