@@ -468,8 +468,31 @@ void device_note_working(const struct channel *channel)
         entry->is_settled = true;
 }
 
+static struct refused_entry *from_newest(struct refused_ring *ring, size_t age)
+{
+    return &ring->entries[ring_from_newest(&ring->order, age, STRATUM_REFUSED_MAX)];
+}
+
+static bool is_open_nearby(const struct refused_entry *entry, struct mono_time now)
+{
+    return entry->device.is_nearby && !entry->is_settled &&
+           now.ms - entry->refused_at.ms < STRATUM_UNSERVED_MS;
+}
+
+// Strangers must not displace the reason for a loss, so a full ring drops another entry if it can.
+static void spare_nearby(struct refused_ring *ring, struct mono_time now)
+{
+    size_t age = ring->order.count;
+    while (age > 0 && is_open_nearby(from_newest(ring, age - 1), now))
+        age--;
+    for (; age > 0 && age < ring->order.count; age++)
+        *from_newest(ring, age - 1) = *from_newest(ring, age);
+}
+
 static struct refused_entry *add(struct refused_ring *ring, struct mono_time now)
 {
+    if (ring->order.count == STRATUM_REFUSED_MAX)
+        spare_nearby(ring, now);
     struct refused_entry *entry = &ring->entries[ring_push(&ring->order, STRATUM_REFUSED_MAX)];
     entry->logged_at.ms = now.ms - REPEAT_MS;
     return entry;

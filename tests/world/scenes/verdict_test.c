@@ -156,14 +156,20 @@ WORLD_TEST(refused_login_from_the_internet_is_a_warning_even_after_a_share)
     assert_verdict(scene.node, "working:ok");
 }
 
-WORLD_TEST_V1(many_refused_strangers_do_not_hide_the_owners_miner, "V2 has no user agent")
+static void refuse_many_strangers(struct shoal *node)
 {
-    struct scene scene = begin_mining(world, "");
+    struct world *world = shoal_world(node);
     for (int i = 0; i < 40; i++) {
         const struct rig_options options = {
             .name = "eve", .address = "typo", .agent = world_text(world, "agent%d", i)};
-        assert_false(rig_connect(rig_new(scene.node, &options)));
+        assert_false(rig_connect(rig_new(node, &options)));
     }
+}
+
+WORLD_TEST_V1(many_refused_strangers_do_not_hide_the_owners_miner, "V2 has no user agent")
+{
+    struct scene scene = begin_mining(world, "");
+    refuse_many_strangers(scene.node);
     assert_verdict(scene.node, "working:ok");
     assert_false(rig_connect(rig_at(scene.node, "attic", "typo")));
     assert_verdict(scene.node, "login_refused:loss");
@@ -285,6 +291,8 @@ WORLD_TEST_V1(unfit_device_is_a_loss_only_if_it_is_the_owners, "V2 has no user a
 
     device.name = device.host = "attic";
     rig_connect(rig_new(scene.node, &device));
+    assert_verdict(scene.node, "device_limit:loss");
+    refuse_many_strangers(scene.node);
     assert_verdict(scene.node, "device_limit:loss");
 }
 
