@@ -7,6 +7,8 @@
 #define INVALID_MS_MIN     120000
 // A miner repeats a refused login, while a port scanner moves on.
 #define REMOTE_LOGINS_MS_MIN 60000
+// One host must not fill the list of refused logins by changing its user agent.
+#define REMOTE_LOGINS_PER_HOST 4
 
 bool owners_is_nearby(const struct stratum_peer *peer)
 {
@@ -37,6 +39,16 @@ static bool is_entry_of(const struct rebuffed *entry, const struct channel *chan
            entry->agent == agent_key(session);
 }
 
+static bool has_room_for_login(const struct session *session)
+{
+    const struct rebuffed *list = list_of(session, REBUFF_LOGIN);
+    size_t count = 0;
+    for (const struct rebuffed *entry = list; entry < list + OWNERS_REBUFFED_MAX; entry++)
+        count += !mono_is_due(entry->until, session->engine->now) &&
+                 ip_equal(&entry->ip, &session->peer.ip);
+    return count < REMOTE_LOGINS_PER_HOST || owners_is_nearby(&session->peer);
+}
+
 void owners_note_rebuff(const struct channel *channel, enum rebuff rebuff)
 {
     const struct session *session = channel->session;
@@ -53,7 +65,7 @@ void owners_note_rebuff(const struct channel *channel, enum rebuff rebuff)
             unused = entry;
     }
     if (unused != NULL && !session->peer.is_guest &&
-        (rebuff == REBUFF_LOGIN || channel->user.size > 0))
+        (rebuff == REBUFF_LOGIN ? has_room_for_login(session) : channel->user.size > 0))
         *unused = (struct rebuffed){.until = until,
                                     .since = stratum->now.mono,
                                     .count = 1,

@@ -171,6 +171,10 @@ WORLD_TEST_V1(many_refused_strangers_do_not_hide_the_owners_miner, "V2 has no us
     struct scene scene = begin_mining(world, "");
     refuse_many_strangers(scene.node);
     assert_verdict(scene.node, "working:ok");
+    assert_false(rig_connect(rig_at(scene.node, "far", "typo")));
+    world_advance(world, 90 * SECOND);
+    assert_false(rig_connect(rig_at(scene.node, "far", "typo")));
+    assert_verdict(scene.node, "login_refused:warning");
     assert_false(rig_connect(rig_at(scene.node, "attic", "typo")));
     assert_verdict(scene.node, "login_refused:loss");
 }
