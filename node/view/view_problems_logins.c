@@ -50,8 +50,10 @@ void problem_find_invalid_shares(struct problem_search *search)
     if (miners.all.invalid == 0)
         return;
     write_text(&search->text, "A miner sends only invalid shares, and earns nothing.");
-    if (miners.all.invalid_worker[0] != '\0')
-        write_format(&search->text, " Its worker name is \"%s\".", miners.all.invalid_worker);
+    if (miners.nearby.invalid == 0) // its name can be the text of a stranger
+        write_text(&search->text, " It connects from the internet, and may not be yours.");
+    else if (miners.nearby.invalid_worker[0] != '\0')
+        write_format(&search->text, " Its worker name is \"%s\".", miners.nearby.invalid_worker);
     if (miners.all.invalid > 1)
         write_text(&search->text, " Other miners are affected, too.");
     write_text(&search->advice, "Check its mining algorithm, firmware and overclocking.");

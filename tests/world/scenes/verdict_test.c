@@ -220,8 +220,9 @@ WORLD_TEST(invalid_shares_of_a_stranger_are_no_loss_even_after_a_valid_one)
 {
     struct scene scene = begin_mining(world, "");
     rig_submit(rig_start(scene.node, "eve.good"), SHARE_PLAIN);
-    send_invalid_shares(&scene, rig_start(scene.node, "eve.bad"), 12);
+    send_invalid_shares(&scene, rig_start(scene.node, "eve.visit-me"), 12);
     assert_verdict(scene.node, "invalid_shares:warning");
+    assert_null(strstr(text_at(shoal_ask(scene.node, "status"), "alerts.0.text"), "visit-me"));
 }
 
 WORLD_TEST(invalid_shares_of_a_stranger_do_not_make_an_outage_a_loss)
