@@ -122,6 +122,27 @@ static void lagging_daemon_yields_only_to_a_higher_template(void **state)
     }
 }
 
+static void resting_node_makes_no_jobs_for_the_pool(void **state)
+{
+    (void)state;
+    struct work_facts facts = {.coins = {{.daemon = DAEMON_OFFER_GOOD}},
+                               .pools = POOLS_OFFER_USABLE,
+                               .is_built_in = true,
+                               .is_resting = true};
+    struct work_plan plan = plan_choose(&facts);
+    assert_true(plan.jobs == WORK_JOBS_SOLO && plan.is_lasting);
+    assert_int_equal(plan.supply[STRATUM_ONE_COIN], SUPPLY_RESERVE);
+    facts.has_split = true;
+    assert_int_equal(plan_choose(&facts).supply[STRATUM_ONE_COIN], SUPPLY_OWN);
+    facts.coins[COIN_OWN] =
+        (struct coin_facts){.daemon = DAEMON_OFFER_NONE, .peers = PEERS_OFFER_AHEAD};
+    facts.lacks_solo_peer = true;
+    plan = plan_choose(&facts);
+    assert_true(plan.jobs == WORK_JOBS_NONE && plan.reason == REASON_NOT_CREDITED &&
+                plan.is_lasting);
+    assert_int_equal(plan.supply[STRATUM_ONE_COIN], SUPPLY_FALL_BACK);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -129,6 +150,7 @@ int main(void)
         cmocka_unit_test(expired_template_serves_only_until_the_peers_have_had_their_chance),
         cmocka_unit_test(lender_that_is_as_far_behind_as_the_daemon_is_no_way_out),
         cmocka_unit_test(lagging_daemon_yields_only_to_a_higher_template),
+        cmocka_unit_test(resting_node_makes_no_jobs_for_the_pool),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,0 +1,211 @@
+// The rules of the credit watch, on real share-chains. A share is lost by adding it to a side chain
+// that the watch no longer follows when it judges.
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <cmocka.h>
+#include "node/mining/credit_watch.h"
+#include "tests/support/share_maker.h"
+
+#define WINDOW_SLOTS INT64_C(168)
+
+struct watch_test {
+    struct maker_random random;
+    struct env env;
+    struct pool pool;
+    struct sharechain *best, *side;
+    struct credit_watch watch;
+    struct header_node tip; // of the daemon
+    uint32_t shares;
+};
+
+static int set_up(void **state)
+{
+    struct watch_test *test = *state = test_calloc(1, sizeof(*test));
+    struct pool_error error;
+    maker_env_init(&test->env, &test->random, 1);
+    maker_pool(&test->pool, 30, 8);
+    test->pool.version = 3;
+    test->pool.easiest_bits = 0x2007ffff; // leaves room for grains
+    assert_true(pool_finish(&test->pool, &error));
+    test->best = sharechain_new(&test->env, &test->pool, NULL, NULL);
+    test->side = sharechain_new(&test->env, &test->pool, NULL, NULL);
+    test->watch = (struct credit_watch){.env = &test->env, .chain = test->best, .may_rest = true};
+    return 0;
+}
+
+static int tear_down(void **state)
+{
+    struct watch_test *test = *state;
+    sharechain_free(test->best);
+    sharechain_free(test->side);
+    maker_env_clear(&test->env);
+    test_free(test);
+    return 0;
+}
+
+static struct hash256 find(struct watch_test *test, struct sharechain *chain, enum maker_want want)
+{
+    struct made_share made;
+    test->shares++;
+    const struct maker_spec spec = {
+        .prev = header_chain_best(sharechain_headers(chain))->id,
+        .now = {INT64_C(1000) * (test->pool.genesis_time + 30 * test->shares)},
+        .script = maker_script(1),
+        .want = want,
+        .salt = test->shares};
+    assert_true(maker_share(chain, &spec, &made));
+    assert_int_equal(maker_add(chain, &made, SHARECHAIN_OWN), VERDICT_VALID);
+    const struct hash256 id = made.id;
+    made_share_clear(&made);
+    test->watch.chain = chain;
+    credit_watch_add(&test->watch, CREDIT_OWNER, &id);
+    test->watch.chain = test->best;
+    return id;
+}
+
+static void pass(struct watch_test *test, int64_t slots, bool is_synced)
+{
+    for (int64_t i = 0; i < slots; i++) {
+        test->tip.height += CREDIT_SLOT_LEVELS;
+        sharechain_set_daemon_tip(test->best, &test->tip);
+        sharechain_set_daemon_tip(test->side, &test->tip);
+        credit_watch_follow(&test->watch, is_synced, (struct wall_time){1});
+    }
+}
+
+// One link in each slot. All are ripe at the end.
+static void mine(struct watch_test *test, struct sharechain *chain, int slots)
+{
+    for (int i = 0; i < slots; i++) {
+        find(test, chain, MAKER_LINK);
+        pass(test, 1, true);
+    }
+    pass(test, 2, true);
+}
+
+static size_t ripe(const struct watch_test *test)
+{
+    return credit_watch_figures(&test->watch, CREDIT_OWNER).samples;
+}
+
+static void strike_needs_three_lost_samples_however_old(void **state)
+{
+    struct watch_test *test = *state;
+    mine(test, test->side, 2);
+    pass(test, 3 * WINDOW_SLOTS, true);
+    assert_int_equal(test->watch.count, 0);
+    mine(test, test->side, 1);
+    assert_int_equal(test->watch.count, 1);
+    assert_int_equal(ripe(test), 0);
+}
+
+static void strike_needs_a_twentieth_of_the_newest_samples(void **state)
+{
+    struct watch_test *test = *state;
+    mine(test, test->best, 300);
+    mine(test, test->side, 8);
+    assert_int_equal(test->watch.count, 0);
+    assert_int_equal(ripe(test), CREDIT_SAMPLES_MAX);
+    mine(test, test->side, 1);
+    assert_int_equal(test->watch.count, 1);
+}
+
+static void share_that_can_still_be_credited_is_not_ripe(void **state)
+{
+    struct watch_test *test = *state;
+    find(test, test->best, MAKER_GRAIN);
+    pass(test, 10, true);
+    assert_int_equal(ripe(test), 0);
+    mine(test, test->best, 1);
+    assert_int_equal(ripe(test), 2);
+}
+
+static void sample_that_was_not_judged_within_a_window_is_dropped(void **state)
+{
+    struct watch_test *test = *state;
+    find(test, test->side, MAKER_LINK);
+    assert_int_equal(credit_watch_present_loss(&test->watch).lost_samples, 1);
+    pass(test, WINDOW_SLOTS, false);
+    assert_int_equal(credit_watch_present_loss(&test->watch).samples, 0);
+    pass(test, 1, true);
+    assert_int_equal(test->watch.sets[CREDIT_OWNER].count, 0);
+}
+
+static void each_share_of_a_slot_is_drawn_alike(void **state)
+{
+    struct watch_test *test = *state;
+    struct credit_set *set = &test->watch.sets[CREDIT_OWNER];
+    struct hash256 ids[4];
+    size_t drawn[4] = {0};
+    for (size_t i = 0; i < 4; i++)
+        ids[i] = find(test, test->best, MAKER_GRAIN);
+    for (int round = 0; round < 4000; round++) {
+        set->count = 0;
+        for (size_t i = 0; i < 4; i++)
+            credit_watch_add(&test->watch, CREDIT_OWNER, &ids[i]);
+        for (size_t i = 0; i < 4; i++)
+            drawn[i] += hash_equal(&set->samples[0].id, &ids[i]);
+    }
+    for (size_t i = 0; i < 4; i++)
+        assert_in_range(drawn[i], 880, 1120);
+}
+
+static void rests_grow_and_strikes_are_forgiven(void **state)
+{
+    static const int64_t windows[] = {1, 4, 13, 13};
+    struct watch_test *test = *state;
+    mine(test, test->side, 3);
+    for (size_t i = 0; i < 4; i++) {
+        assert_false(credit_watch_is_resting(&test->watch));
+        mine(test, test->side, 3);
+        pass(test, windows[i] * WINDOW_SLOTS - 1, true);
+        assert_true(credit_watch_is_resting(&test->watch));
+        pass(test, 1, false);
+        mine(test, test->side, 10); // the first window after a rest excuses these
+        assert_int_equal(ripe(test), 10);
+        pass(test, WINDOW_SLOTS - 12, true);
+    }
+    pass(test, 12 * WINDOW_SLOTS - 1, true);
+    assert_int_equal(test->watch.count, 4);
+    pass(test, 1, true);
+    assert_int_equal(test->watch.count, 3);
+    pass(test, 39 * WINDOW_SLOTS, true);
+    assert_int_equal(test->watch.count, 0);
+}
+
+static void record_keeps_the_samples_and_a_cut_one_leaves_the_watch_empty(void **state)
+{
+    struct watch_test *test = *state;
+    struct buffer record;
+    mine(test, test->side, 3);
+    mine(test, test->side, 2);
+    buffer_init(&record, SIZE_MAX);
+    struct codec writer = codec_writer(CODEC_PACKED, &record);
+    assert_true(credit_watch_fields(&writer, &test->watch));
+    for (size_t size = 0; size <= record.size; size++) {
+        struct codec reader = codec_reader(CODEC_PACKED, record.data, size);
+        assert_int_equal(credit_watch_fields(&reader, &test->watch), size == record.size);
+        assert_int_equal(test->watch.count, size == record.size);
+    }
+    buffer_clear(&record);
+    mine(test, test->side, 1);
+    assert_true(credit_watch_is_resting(&test->watch));
+}
+
+#define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        TEST(strike_needs_three_lost_samples_however_old),
+        TEST(strike_needs_a_twentieth_of_the_newest_samples),
+        TEST(share_that_can_still_be_credited_is_not_ripe),
+        TEST(sample_that_was_not_judged_within_a_window_is_dropped),
+        TEST(each_share_of_a_slot_is_drawn_alike),
+        TEST(rests_grow_and_strikes_are_forgiven),
+        TEST(record_keeps_the_samples_and_a_cut_one_leaves_the_watch_empty),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
