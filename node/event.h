@@ -35,6 +35,12 @@ enum event_kind {
     EVENT_TRACE,          // a new or found block has passed its stages
 };
 
+struct fork_loss {
+    uint64_t links_left;
+    double lost_part; // of the owner's work in the last `levels`; NaN: not known
+    int64_t levels;
+};
+
 struct event {
     enum event_kind kind;
     union {
@@ -49,7 +55,7 @@ struct event {
             const struct hash256 *id;
             bool is_inbound;
         } peer;
-        uint64_t links_left; // of a replaced chain or a deep fork
+        struct fork_loss fork; // of a replaced chain or a deep fork
     };
     bool is_new_block; // of a template or job: it builds on another block than the last one
     bool is_sent_away; // of a miner that is down: the node has closed it, for no fault of the miner

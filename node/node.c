@@ -230,7 +230,7 @@ static bool open_swarm_and_take_in(struct node *node, struct error *error)
 
 static bool open_books(struct node *node, struct error *error)
 {
-    if (!books_open(&node->books, error))
+    if (!books_open(&node->books, error) || !own_credit_load(&node->mining.credit, error))
         return false;
     error_set(error, "the stored blocks cannot be read");
     return mining_load_blocks(&node->mining);

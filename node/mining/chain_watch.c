@@ -34,18 +34,27 @@ static void report_end(struct chain_watch *watch)
     watch->is_progress_logged = false;
 }
 
+static void report_change(const struct chain_watch *watch, enum event_kind kind,
+                          uint64_t links_left)
+{
+    const struct credit_figures loss = credit_watch_present_loss(watch->credit);
+    if (loss.lost_samples > 0)
+        log_event(watch->core->log, LOG_WARN, "credit", "own work has no credit on the new chain",
+                  LOG_NUMBER("lost_part", loss.lost_part), LOG_I64("levels", loss.levels));
+    core_publish(watch->core,
+                 &(struct event){.kind = kind, .fork = {links_left, loss.lost_part, loss.levels}});
+}
+
 static void report_changes(const struct chain_watch *watch, const struct swarm_progress *progress)
 {
     // node/mining/chain_port logs a replacement.
     if (progress->replacements > watch->seen.replacements)
-        core_publish(watch->core, &(struct event){.kind = EVENT_CHAIN_REPLACED,
-                                                  .links_left = progress->links_left});
+        report_change(watch, EVENT_CHAIN_REPLACED, progress->links_left);
     if (progress->deep_forks == watch->seen.deep_forks)
         return;
     log_event(watch->core->log, LOG_WARN, "sharechain", "switched to a branch after a deep fork",
               LOG_U64("links_left", progress->links_left));
-    core_publish(watch->core,
-                 &(struct event){.kind = EVENT_DEEP_FORK, .links_left = progress->links_left});
+    report_change(watch, EVENT_DEEP_FORK, progress->links_left);
 }
 
 void chain_watch_look(struct chain_watch *watch, const struct swarm_progress *progress,
@@ -59,13 +68,14 @@ void chain_watch_look(struct chain_watch *watch, const struct swarm_progress *pr
     watch->seen = *progress;
 }
 
-void chain_watch_turn_ended(struct chain_watch *watch, const struct swarm *swarm, struct now now)
+bool chain_watch_turn_ended(struct chain_watch *watch, const struct swarm *swarm, struct now now)
 {
     if (!mono_is_due(watch->look_at, now))
-        return;
+        return false;
     watch->look_at = mono_after(now.mono, LOOK_MS);
     struct swarm_progress progress = swarm_progress(swarm);
     watch->is_synced = progress.phase == SYNC_DONE ||
                        (progress.phase == SYNC_ALONE && swarm_refuses_work(swarm) == NULL);
     chain_watch_look(watch, &progress, now);
+    return true;
 }

@@ -167,7 +167,8 @@ void mining_init(struct mining *mining, struct node_core *core, struct books *bo
     borrower_connect(mining->borrower, swarm);
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
         init_coin(mining, coin);
-    mining->chain_watch = (struct chain_watch){.core = core};
+    own_credit_init(&mining->credit, core, &mining->work);
+    mining->chain_watch = (struct chain_watch){.core = core, .credit = &mining->credit.watch};
     mining->clock = (struct node_clock){.core = core, .swarm = swarm};
     mining->merged = (struct node_merged){
         .core = core, .swarm = swarm, .daemons = &mining->coins[COIN_AUX].daemons};
@@ -186,6 +187,7 @@ void mining_init(struct mining *mining, struct node_core *core, struct books *bo
                                           .work = &mining->work,
                                           .waste = &mining->waste,
                                           .own_shares = &mining->own_shares,
+                                          .credit = &mining->credit,
                                           .coins = mining->coins};
     miners_init(&mining->miners); // makes the engine that gets the work
     mining->work = (struct node_work){.core = core,
@@ -320,7 +322,9 @@ void mining_turn_ended(struct mining *mining, struct now now)
     stratum_defer_jobs(mining->miners.stratum, work_is_almost_replaced(&mining->work));
     if (!stratum_owes_clean_jobs(mining->miners.stratum))
         stopwatch_work_sent(&mining->stopwatch);
-    chain_watch_turn_ended(&mining->chain_watch, mining->swarm, now);
+    // The notice of a fork comes first, because it needs the samples that a strike deletes.
+    if (chain_watch_turn_ended(&mining->chain_watch, mining->swarm, now))
+        own_credit_follow(&mining->credit, now);
     miners_deadline(&mining->miners);
     follow_tip(mining, now);
     waste_turn_ended(&mining->waste, now);
@@ -365,6 +369,7 @@ void mining_close(struct mining *mining)
         sources_drop_own(&mining->coins[coin].sources);
     }
     miners_close(&mining->miners);
+    own_credit_save(&mining->credit);
     merged_close(&mining->merged);
     work_close(&mining->work);
     swarm_free(mining->swarm); // after the parts that use it

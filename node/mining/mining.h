@@ -18,6 +18,7 @@
 #include "node/mining/firsts.h"
 #include "node/mining/miners/miners.h"
 #include "node/mining/miners/own_shares.h"
+#include "node/mining/own_credit.h"
 #include "node/mining/self_check/self_check.h"
 #include "node/mining/stopwatch.h"
 #include "node/mining/swarm/swarm.h"
@@ -31,12 +32,13 @@ struct mining {
     struct coin_mining coins[COINS_COUNT];
     struct swarm *swarm;
     struct node_borrower *borrower;
-    struct chain_watch chain_watch;
     struct node_clock clock;
     struct tip_ages tip_ages;
     struct node_merged merged;
     struct node_work work;
     struct node_waste waste;
+    struct own_credit credit;
+    struct chain_watch chain_watch;
     struct node_own_shares own_shares;
     struct node_miners miners;
     struct firsts firsts;

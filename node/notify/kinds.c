@@ -500,22 +500,38 @@ static void write_summary(const struct draft *draft)
                           "the transactions of its blocks and confirms payments.");
 }
 
+static void write_fork_loss(const struct draft *draft)
+{
+    const struct notify_fact *fact = draft->facts[0];
+    char span[UNITS_TEXT_SIZE];
+    units_average((double)(draft->event->at.ms - fact->since.ms) / 1000, span);
+    if (isnan(fact->value))
+        draft_text(draft, " Work that only the old chain credits will not be paid.");
+    else if (fact->value > 0)
+        draft_text(draft,
+                   " About %.0f %% of your miners' work of the last %s has lost its credit, so "
+                   "coming blocks will not pay for it.",
+                   fmax(1, 100 * fact->value), span);
+    else
+        draft_text(draft, " The node has found no loss in your miners' work of the last %s.", span);
+    draft_text(draft,
+               " Past payments stay. Either your node was off or cut off for long, or a large "
+               "miner has built its own chain.");
+}
+
 static void write_chain_replaced(const struct draft *draft)
 {
     draft_title(draft, "Share-chain replaced");
-    draft_text(draft,
-               "The node has replaced its chain by that of its peers, which has more work. "
-               "This follows a long outage or a separation from the pool. Work that only the "
-               "old chain credits is not paid; past payments stay.");
+    draft_text(draft, "The node has replaced its chain by that of its peers, which has more work.");
+    write_fork_loss(draft);
 }
 
 static void write_deep_fork(const struct draft *draft)
 {
     draft_title(draft, "Deep fork of the share-chain");
-    draft_text(draft,
-               "The node has left %" PRIu64 " links for a branch with more work. Work that only "
-               "these links credit is not paid. Check the node's connection to its peers.",
+    draft_text(draft, "The node has left %" PRIu64 " links for a branch with more work.",
                draft->facts[0]->links_left);
+    write_fork_loss(draft);
 }
 
 static void write_test(const struct draft *draft)

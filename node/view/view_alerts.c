@@ -138,6 +138,8 @@ static struct alert *find_stop(struct alerts *alerts)
         return find(alerts, reason == REASON_CLOCK ? SUBJECT_CLOCK : SUBJECT_DISK, COIN_OWN);
     if (reason == REASON_NO_AUX || reason == REASON_AUX_BEHIND)
         return find(alerts, SUBJECT_SOURCE, COIN_AUX);
+    if (reason == REASON_NOT_CREDITED)
+        return find(alerts, SUBJECT_CREDIT, COIN_OWN);
     if (reason == REASON_NOT_SYNCED || reason == REASON_ALONE)
         return peers != NULL ? peers : source;
     return source == NULL && reason == REASON_NO_LENDER ? peers : source;

@@ -85,3 +85,11 @@ const char *view_choice_waste(const struct view *view)
     }
     return view_choice_is_still(view) ? plan_reason_text(REASON_DUBIOUS, &work->facts) : NULL;
 }
+
+const char *view_choice_solo_end(const struct view *view)
+{
+    if (view->mining->work.facts.is_resting)
+        return "this node's rest from the pool ends";
+    return work_disagrees(&view->mining->work) ? "the full node and this release agree"
+                                               : "this node has synced with a peer";
+}

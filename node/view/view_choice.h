@@ -22,5 +22,7 @@ bool view_choice_is_in_reserve(const struct view *view, enum coin coin);
 bool view_choice_is_still(const struct view *view);
 // Why a block that a served miner finds now would be lost; NULL if the node knows no such reason.
 const char *view_choice_waste(const struct view *view);
+// What ends the solo jobs of a node that may not mint, as a clause after "until".
+const char *view_choice_solo_end(const struct view *view);
 
 #endif

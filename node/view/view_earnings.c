@@ -130,11 +130,7 @@ static struct view_outlook make_outlook(const struct view *view, const struct sc
     struct view_outlook outlook = {.expected_sats = (uint64_t)(part * value)};
     if (mint->is_alone) {
         outlook.explanation =
-            work_disagrees(&view->mining->work)
-                ? "Miners mine solo until the full node and this release agree: a block "
-                  "pays only the miner that finds it."
-                : "Miners mine solo until this node has synced with a peer: a block "
-                  "pays only the miner that finds it.";
+            "Miners mine solo for now: a block found here pays only the miner that finds it.";
         return outlook;
     }
     if (mint->is_solo) {

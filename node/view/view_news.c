@@ -264,13 +264,16 @@ static bool is_undecided(const struct view *view, const struct ledger_block *blo
 }
 
 // No header proves the height of an auxiliary block or template, so the mark is the ledger's own
-// count of arrivals. It begins once the node mints, and so has the pool's earlier shares.
+// count of arrivals. It begins once the node is synced, and so has the pool's earlier shares.
 static int64_t walk_aux_claims(struct news_walk walk, int64_t after)
 {
     const struct view *view = walk.view;
     int64_t last = ledger_last_arrival(view->books->ledger, COIN_AUX);
     const struct mint *mint = view->mining->work.mint;
-    if (last < 0 || mint == NULL || mint->is_alone)
+    const struct work_facts *facts = &view->mining->work.facts;
+    bool follows_pool =
+        facts->is_resting ? facts->not_synced == NULL : mint != NULL && !mint->is_alone;
+    if (last < 0 || !follows_pool)
         return -1;
     if (after == INT64_MAX)
         return last;

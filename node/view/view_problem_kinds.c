@@ -8,6 +8,7 @@ static const struct problem_action add_daemon = {"Add a full node", "#/settings/
 static const struct problem_action add_aux_daemon = {"Add its full node", "#/settings/aux-daemon"};
 static const struct problem_action read_choice = {"Read what to do", "#/manual/choice-of-work"};
 static const struct problem_action read_efficiency = {"Read what to do", "#/manual/efficiency"};
+static const struct problem_action read_credit = {"Read what to do", "#/manual/large-miners"};
 static const struct problem_action read_authority = {"Read what to do", "#/manual/authority-key"};
 static const struct problem_action choose_lender = {"Choose a lender", "#/settings/lender"};
 static const struct problem_action lend = {"Turn on lending", "#/settings/templates"};
@@ -171,6 +172,13 @@ static const struct problem_kind_row kinds[PROBLEM_KINDS_COUNT] = {
                              "The full node receives transactions again", SUBJECT_OWN,
                              .cost = COST_NONE, .aux_code = "aux_blocks_only",
                              .is_alert_only = true},
+    [PROBLEM_NOT_CREDITED] = {"not_credited", "The pool is dropping your work",
+                              "The warning about dropped work has ended", SUBJECT_CREDIT,
+                              .cost = COST_NONE, .action = &read_credit, .is_alert_only = true},
+    [PROBLEM_GUESTS_NOT_CREDITED] = {"guests_not_credited", "The pool drops guests' work",
+                                     "The warning about the guests' work has ended", SUBJECT_OWN,
+                                     .cost = COST_NONE, .action = &read_credit,
+                                     .is_alert_only = true},
     [PROBLEM_RECEIVER] = {"notify", "Notifications do not arrive", "Notifications arrive again",
                           SUBJECT_OWN, .cost = COST_NONE, .action = &change_receivers},
 };

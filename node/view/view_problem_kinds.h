@@ -55,8 +55,10 @@ enum problem_kind {
     PROBLEM_WORK_WASTED,    // by measurement, whatever the cause
     PROBLEM_MINER_UNSERVED, // a miner of the owner was sent away without work
     PROBLEM_OLD_TIPS,
-    PROBLEM_BLOCKS_ONLY, // the daemon accepts no transactions from its peers
-    PROBLEM_RECEIVER,    // a receiver of notifications fails; only node/notify finds this one
+    PROBLEM_BLOCKS_ONLY,  // the daemon accepts no transactions from its peers
+    PROBLEM_NOT_CREDITED, // a strike or a rest of the credit watch
+    PROBLEM_GUESTS_NOT_CREDITED,
+    PROBLEM_RECEIVER, // a receiver of notifications fails; only node/notify finds this one
     PROBLEM_KINDS_COUNT,
 };
 
@@ -68,6 +70,7 @@ enum problem_subject {
     SUBJECT_CLOCK,
     SUBJECT_SOURCE, // of templates
     SUBJECT_PEERS,
+    SUBJECT_CREDIT,
     SUBJECT_FALL_BACK,
     SUBJECT_EFFECT, // where miners work because of another problem
 };
@@ -87,7 +90,7 @@ struct problem_action {
 struct problem_kind_row {
     const char *code;
     const char *title;  // one line on a phone, without a full stop
-    const char *solved; // the title of its end: it states what is true now
+    const char *solved; // the title of the notification when the problem ends
     enum problem_subject subject;
     enum problem_cost cost;
     const struct problem_action *action;     // NULL: the manual's list of messages

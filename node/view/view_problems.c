@@ -9,6 +9,7 @@
 #include "node/view/view_problems_search.h"
 #include "node/view/view_borrowing.h"
 #include "node/view/view_certificate.h"
+#include "node/view/view_choice.h"
 #include "node/view/view_daemons.h"
 #include "node/view/view_network.h"
 #include "node/view/view_own_miners.h"
@@ -412,8 +413,11 @@ static void find_upstream(struct problem_search *search)
     if (!view_upstream_host(search->view, host))
         return;
     write_format(&search->text, "Miners work for %s.", host);
-    write_text(&search->advice, "That pool pays for this work. Miners return by themselves when "
-                                "this node has had work of its own for some minutes.");
+    write_format(&search->advice,
+                 "That pool pays for this work. Miners return by themselves when %s.",
+                 search->mining->work.facts.is_resting
+                     ? view_choice_solo_end(search->view)
+                     : "this node has had work of its own for some minutes");
     problem_add(search, (struct view_problem){.kind = PROBLEM_UPSTREAM, .names_upstream = true});
 }
 
@@ -450,8 +454,10 @@ static void find_solo(struct problem_search *search)
     if (!is_mining_solo(search->view))
         return;
     write_text(&search->text, "Miners mine solo.");
-    write_text(&search->advice, "A block pays only the miner that finds it. Miners return to the "
-                                "pool by themselves when this node has synced with a peer.");
+    write_format(&search->advice,
+                 "A block pays only the miner that finds it. Miners return to the pool by "
+                 "themselves when %s.",
+                 view_choice_solo_end(search->view));
     problem_add(search, (struct view_problem){.kind = PROBLEM_SOLO});
 }
 
@@ -698,6 +704,7 @@ static void find_all(struct problem_search *search)
     if (!find_proxy(search) && !find_twin(search))
         find_network(search, clock.hint);
     for_each_coin(search, problem_find_no_lender);
+    problem_find_lost_credit(search);
     find_rejecting_upstream(search);
     find_upstream(search);
     find_failing_split(search);
@@ -709,6 +716,7 @@ static void find_all(struct problem_search *search)
     find_blocks_beside_work(search);
     for_each_coin(search, problem_find_late_daemon);
     for_each_coin(search, problem_find_waste);
+    problem_find_lost_guest_credit(search);
     find_v2_keys(search);
     find_rule_change(search);
     problem_find_coin_upgrade(search, &daemons);

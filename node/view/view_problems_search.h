@@ -32,6 +32,9 @@ void problem_find_all(const struct view *view, bool names_seeds, view_problem_vi
                       void *context);
 // view_problems_blocks.c
 void problem_find_failed_blocks(struct problem_search *search, enum coin coin);
+// view_problems_credit.c
+void problem_find_lost_credit(struct problem_search *search);
+void problem_find_lost_guest_credit(struct problem_search *search);
 // view_problems_devices.c
 void problem_find_devices(struct problem_search *search);
 // True until refused devices have had the time to return: a restart forgets them.

@@ -38,7 +38,7 @@ static const char *explain_branch(const struct view_next_block *block,
                                   const struct payout_plan *plan)
 {
     if (block->mint->is_alone)
-        return "until this node has synced with a peer, a block pays only the miner that finds it";
+        return "while this node mines solo, a block pays only the miner that finds it";
     if (plan == NULL)
         return "the pool records no work at the moment: a block pays only the miner that finds it";
     if (block->is_solo && block->coin == COIN_AUX)
@@ -141,8 +141,7 @@ static void explain_job(const struct view *view, const struct mint *mint, char *
         snprintf(out, size,
                  "Miners mine solo until %s. A block pays only the miner that finds it, and the "
                  "pool does not record this work.",
-                 work_disagrees(&view->mining->work) ? "the full node and this release agree"
-                                                     : "this node has synced with a peer");
+                 view_choice_solo_end(view));
     else if (mint->is_detached)
         explain_detached(view, mint, out, size);
     else if (mint->is_solo && left < 0)

@@ -1,4 +1,5 @@
-// The useful part of the last day's work. The card unfolds to the losses by cause.
+// The useful part of the last day's work. The card unfolds to the losses by cause, and to the part
+// that the pool has credited.
 import { make, setText } from './dom.js';
 import { fillFacts, makeFacts, makeFold } from './parts.js';
 import { AUX_MONEY, counted, OWN_MONEY, percent } from './units.js';
@@ -29,6 +30,26 @@ function rowsOf({ chain, day }) {
     ];
 }
 
+/** @param {Api['Status']} status @returns {Fact[]} */
+function creditRows({ credit }) {
+    if (credit === undefined)
+        return [];
+    const { credited_part: part, strike_lost_part: lost } = credit;
+    const href = '#/manual/large-miners';
+    return [
+        { label: 'Credited by the pool', words: part === null ? 'not measured yet' : percent(part),
+          note: part === null ? undefined : `by ${counted(credit.samples, 'sample')}` },
+        ...(lost === null ? [] :
+            [{ label: 'Not credited', words: percent(lost), note: 'before the last warning', href }]),
+    ];
+}
+
+/** @param {Api['Status']} status @returns {string[]} For the folded card. */
+function creditWords({ credit }) {
+    const part = credit?.credited_part ?? 1 - (credit?.strike_lost_part ?? 0);
+    return part < 1 && !credit?.is_resting ? [`${percent(1 - part)} not credited`] : [];
+}
+
 export function makeEfficiency() {
     const fold = makeFold('efficiency', 'Useful work',
                           'What became of the work of this node\'s miners in the last 24 hours.');
@@ -40,8 +61,9 @@ export function makeEfficiency() {
         const coins = coinsOf(status);
         fold.card.hidden = coins.length === 0;
         setText(fold.note, coins.map(({ chain, day }, i) =>
-            `${i > 0 ? `${chain} ` : ''}${percent(day.useful_part ?? 0)}`).join(', '));
-        fillFacts(facts, coins.flatMap(rowsOf));
+            `${i > 0 ? `${chain} ` : ''}${percent(day.useful_part ?? 0)}`)
+            .concat(creditWords(status)).join(', '));
+        fillFacts(facts, [...coins.flatMap(rowsOf), ...creditRows(status)]);
     };
     return { card: fold.card, show };
 }

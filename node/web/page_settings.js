@@ -141,11 +141,20 @@ function makeServing({ csrf, renew }, isDrained) {
 }
 
 /** @param {Context} context */
+function makeRejoin({ csrf, renew }) {
+    return makeDeed({ label: 'Rejoin the pool', path: 'rejoin', csrf,
+                      question: 'End any rest from the pool, and clear all strikes? If a large ' +
+                          'miner drops your shares, your miners work for it again.',
+                      done: 'The strikes are cleared.', onDone: () => renew() });
+}
+
+/** @param {Context} context */
 function* deeds(context) {
     const { csrf } = context;
     yield makeDeed({ label: 'Reload configuration', path: 'config/reload', csrf,
                      done: reloadWords, onDone: () => context.renew() });
     yield make('span', { id: 'serving' });
+    yield make('span', { id: 'rejoin' });
     yield make('h3', {}, 'Log');
     yield makeForm({ label: 'Set log level', path: () => 'log-level', csrf,
                      fields: [{ name: 'level', label: 'Log level', options: LEVELS }],
@@ -272,6 +281,8 @@ export const settings = {
             rebuild(operator.body, role, () => deeds(context));
             rebuild(partOf(operator.body, '#serving'), Boolean(status?.stratum.is_drained),
                     (isDrained) => [makeServing(context, isDrained)]);
+            rebuild(partOf(operator.body, '#rejoin'), Boolean(status?.credit?.can_rejoin),
+                    (canRejoin) => (canRejoin ? [makeRejoin(context)] : []));
             for (const [part, { card, show }] of Object.entries(parts)) {
                 const last = documents[/** @type {keyof Shown} */ (part)];
                 card.hidden = last === undefined;

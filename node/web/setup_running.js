@@ -37,7 +37,7 @@ function stepsOf(status, isLate) {
     /** @type {[Tone, string][]} */
     const next = status.checklist.filter(({ code, state }) => code === 'install' && state !== 'done')
         .map(({ title }) => ['idle', `Next, in the dashboard: ${title}`]);
-    if (status.job?.is_alone)
+    if (status.job?.is_alone && !status.credit?.is_resting)
         next.push(['idle', 'They mine solo until the node has synced with another one']);
     /** @type {[Tone, string][]} */
     const awaited = status.checklist

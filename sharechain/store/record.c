@@ -77,6 +77,7 @@ static const struct record_row kinds[RECORD_KINDS_COUNT] = {
     [RECORD_RESTORED] = KIND(STORE_META, "restored"),
     [RECORD_FORGOTTEN] = CARRIED(STORE_META, "forgotten", CARRY_ADD),
     [RECORD_EFFICIENCY] = KIND(STORE_META, "efficiency"),
+    [RECORD_CREDIT_WATCH] = KIND(STORE_META, "own-credit"),
 };
 
 enum record_carry record_carry(enum record_kind kind)

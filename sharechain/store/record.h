@@ -67,6 +67,7 @@ enum record_kind {
     RECORD_RESTORED,        // io/data_store.c
     RECORD_FORGOTTEN,       // books/payments/forgotten.c
     RECORD_EFFICIENCY,      // books/efficiency.c
+    RECORD_CREDIT_WATCH,    // mining/own_credit.c
     RECORD_KINDS_COUNT
 };
 

@@ -17,6 +17,7 @@ static const struct operate_action *const actions[] = {
     &operate_new_block,
     &operate_drain,
     &operate_undrain,
+    &operate_rejoin,
     &operate_upgrade,
     &operate_settings,
     &operate_settings_daemon,

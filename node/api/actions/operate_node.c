@@ -1,8 +1,9 @@
-// The actions on the node as a whole: log level, notice of a new block, drain and upgrade.
+// The actions on the node as a whole: log level, notice of a new block, drain, rejoin and upgrade.
 #include "node/api/actions/operate_actions.h"
 #include "node/api/documents/report_parts.h"
 #include "node/io/daemon/backend.h"
 #include "node/mining/upgrade/upgrade.h"
+#include "node/view/view_credit.h"
 #include "node/view/view_node.h"
 
 static const struct api_parameter level_parameters[] = {
@@ -145,6 +146,24 @@ const struct operate_action operate_undrain = {
               .problems = {409}},
     .check = check_undrain,
     .apply = undrain,
+};
+
+static void rejoin(struct operation *operation, struct sink *answer)
+{
+    own_credit_rejoin(&operation->operate->mining->credit);
+    struct view_credit row = view_credit(operation->operate->sources->view);
+    SINK_PUT(answer, &row);
+}
+
+const struct operate_action operate_rejoin = {
+    .route = {.name = "rejoin",
+              .method = HTTP_POST,
+              .path = "rejoin",
+              .role = API_OPERATOR,
+              .summary = "End a rest from a pool that has dropped this node's shares.",
+              .doc = "This also clears all strikes and their warnings.",
+              .schema = &report_credit_watch_schema},
+    .apply = rejoin,
 };
 
 static bool check_upgrade(struct operation *operation)

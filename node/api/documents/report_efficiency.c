@@ -1,5 +1,6 @@
-// The members "efficiency" and "aux_efficiency" of the document "status".
+// The members "efficiency", "aux_efficiency" and "credit" of the document "status".
 #include "node/api/documents/report_parts.h"
+#include "node/view/view_credit.h"
 #include "node/view/view_efficiency.h"
 
 // The metrics of the two coins differ in the beginning of their names.
@@ -38,3 +39,33 @@ const struct schema report_efficiency_schema =
                   "from 0 to 1, and null without work. The first four add up to 1.");
 const struct schema report_aux_efficiency_schema =
     SCHEMA(view_efficiency, aux_columns, .name = "Efficiency");
+
+static const struct column credit_columns[] = {
+    COLUMN("credited_part", view_credit, credited_part, ESTIMATE,
+           "Credited part of the work of the owner's miners since the last strike; null: no sample "
+           "is old enough.",
+           .unit = UNIT_PART, .null = IF_UNSET,
+           .metric =
+               METRIC("shoal_work_credited_ratio",
+                      "Part of the sampled work of the owner's miners that the pool credits.")),
+    COLUMN("samples", view_credit, samples, COUNT, "Sampled shares behind that figure."),
+    COLUMN("lost_samples", view_credit, lost_samples, COUNT,
+           "Those that lack the credit of either coin."),
+    COLUMN("guests_credited_part", view_credit, guests_credited_part, ESTIMATE,
+           "As `credited_part`, for guests.", .unit = UNIT_PART, .null = IF_UNSET),
+    COLUMN("strikes", view_credit, strikes, COUNT,
+           "Strikes that count towards a rest; always 0 outside the built-in pools.", .max = 4),
+    COLUMN("strike_lost_part", view_credit, strike_lost_part, ESTIMATE,
+           "The part without credit at the last strike; null: no problem `not_credited`.",
+           .unit = UNIT_PART, .null = IF_UNSET),
+    COLUMN("is_resting", view_credit, is_resting, BOOL,
+           "True while the node makes no jobs for the pool because of strikes."),
+    COLUMN("rest_until", view_credit, rest_until, TIME,
+           "Estimated end of the rest, which is counted in blocks; null: no rest.",
+           .null = IF_ZERO),
+    COLUMN("can_rejoin", view_credit, can_rejoin, BOOL,
+           "True if `rejoin` has a rest, a strike or a warning to end."),
+};
+const struct schema report_credit_watch_schema =
+    SCHEMA(view_credit, credit_columns, .name = "CreditWatch",
+           .doc = "Whether the pool credits this node's shares. Parts are from 0 to 1.");

@@ -139,7 +139,8 @@ void report_put_aux_earnings(struct sink *sink, const struct miner_view *miner,
 extern const struct schema report_job_schema, report_income_schema, report_borrowing_schema,
     report_aux_borrowing_schema, report_lending_schema, report_daemons_summary_schema,
     report_network_schema, report_stratum_schema, report_choice_schema, report_upstream_schema,
-    report_self_check_schema, report_efficiency_schema, report_aux_efficiency_schema;
+    report_self_check_schema, report_efficiency_schema, report_aux_efficiency_schema,
+    report_credit_watch_schema;
 
 // The columns of a struct view_upgrade.
 extern const struct schema report_upgrade_schema;

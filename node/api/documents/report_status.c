@@ -6,6 +6,7 @@
 #include "node/view/view_borrowing.h"
 #include "node/view/view_connect.h"
 #include "node/view/view_choice.h"
+#include "node/view/view_credit.h"
 #include "node/view/view_efficiency.h"
 #include "node/view/view_daemons.h"
 #include "node/view/view_earnings.h"
@@ -265,6 +266,7 @@ struct status_page {
     struct view_lending lending;
     struct view_choice choice;
     struct view_efficiency efficiency, aux_efficiency;
+    struct view_credit credit;
     struct view_job job;
     struct view_income income;
     struct view_prices prices;
@@ -335,6 +337,9 @@ static const struct column status_columns[] = {
     NESTED("aux_efficiency", status_page, aux_efficiency, report_aux_efficiency_schema,
            "The same for the auxiliary chain; only in pools that have one.",
            .omit = UNLESS(status_page, pool.has_aux)),
+    NESTED("credit", status_page, credit, report_credit_watch_schema,
+           "The credit watch; only in pools of version 3.",
+           .omit = UNLESS(status_page, credit.is_watched)),
     NESTED("job", status_page, job, report_job_schema, "What miners work on; null: no work yet.",
            .null = UNLESS(status_page, has_job)),
     COLUMN("network_difficulty", status_page, network_difficulty, NUMBER,
@@ -417,6 +422,7 @@ static void put_status(const struct report_sources *sources, struct report_call 
         .choice = view_choice(view),
         .efficiency = view_efficiency(view, COIN_OWN),
         .aux_efficiency = view_efficiency(view, COIN_AUX),
+        .credit = view_credit(view),
         .lending = view_lending(view),
         .income = view_income(view),
         .prices = view_prices(view),

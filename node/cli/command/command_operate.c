@@ -28,6 +28,7 @@ static const struct operator_command rows[] = {
     {"reload", false, "config/reload", NULL, NULL},
     {"drain", false, "drain", NULL, NULL},
     {"undrain", false, "undrain", NULL, "accepting miners again"},
+    {"rejoin", false, "rejoin", NULL, "strikes cleared; the node does not rest from the pool"},
     {"new-block", false, "new-block", "hash", ""},
 };
 

@@ -333,6 +333,10 @@ const struct command command_table[] = {
     {"undrain", COMMAND_GROUP_OPERATE, "", "accept miners again",
      .description = "Reverts \"shoal drain\", as a restart does.", .keys = COMMAND_KEYS_DATA,
      .run = command_operate},
+    {"rejoin", COMMAND_GROUP_OPERATE, "", "end a rest from a pool that dropped your shares",
+     .description = "Also clears all strikes and their warnings. Use it only if you have removed "
+                    "the cause: if a large miner drops your shares, your miners work for it again.",
+     .keys = COMMAND_KEYS_DATA, .run = command_operate},
     {"new-block", COMMAND_GROUP_OPERATE, "HASH",
      "report a new block, for a full node's blocknotify",
      .description =

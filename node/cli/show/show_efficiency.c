@@ -19,6 +19,18 @@ static void show_coin(struct json_value efficiency, const char *coin, struct sho
     show_loss(show_get_double(efficiency, "late_part"), "was done on old blocks", out);
 }
 
+static void show_credit(struct json_value credit, struct show_out *out)
+{
+    bool has_samples = json_is_present(json_get(credit, "credited_part"));
+    if (has_samples)
+        show_line(out, "credit", "%s of recent work is credited, by %s",
+                  show_get_part(credit, "credited_part").value,
+                  show_get_count(credit, "samples", "sample").value);
+    if (json_is_present(json_get(credit, "strike_lost_part")))
+        show_line(out, has_samples ? "" : "credit", "%s was not credited before the last warning",
+                  show_get_part(credit, "strike_lost_part").value);
+}
+
 void show_efficiency(struct json_value status, struct show_out *out)
 {
     struct json_value own = json_get(status, "efficiency"),
@@ -28,4 +40,5 @@ void show_efficiency(struct json_value status, struct show_out *out)
         show_text_of(out, "", SHOW_PLAIN, own, "note");
     show_coin(aux, out->aux_name, out);
     show_text_of(out, "", SHOW_PLAIN, aux, "note");
+    show_credit(json_get(status, "credit"), out);
 }

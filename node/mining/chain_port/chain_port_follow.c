@@ -85,8 +85,9 @@ static void log_deep_fork(struct chain_port *port)
               "deep reorganisation: switching to a share-chain with more work",
               LOG_U64("links_left", changes.links_left), LOG_TEXT("link", id),
               LOG_U64("height", tip.height),
-              LOG_TEXT("what_to_do", "none needed; credits since the fork are those of the new "
-                                     "chain. If this repeats, look for a network split"));
+              LOG_TEXT("what_to_do",
+                       "work that only the old links credit will not be paid. If this repeats, "
+                       "look for a network split, or a large miner with its own chain"));
 }
 
 static void plan_beside(struct chain_proof *proof, uint32_t here, struct chain_plan *plan,

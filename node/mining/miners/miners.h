@@ -20,6 +20,7 @@ struct miners_tls;
 struct node_own_shares;
 struct node_work;
 struct coin_mining;
+struct own_credit;
 struct stopwatch;
 struct swarm;
 struct tls_identity;
@@ -34,6 +35,7 @@ struct node_miners {
     struct node_work *work;
     struct node_waste *waste;
     struct node_own_shares *own_shares;
+    struct own_credit *credit;
     const struct coin_mining *coins; // COINS_COUNT of them
     // Created by miners_init
     struct stratum *stratum;

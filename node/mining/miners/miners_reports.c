@@ -5,6 +5,7 @@
 #include "node/mining/miners/miners.h"
 #include "node/io/net/tls_stream.h"
 #include "node/mining/work/coin_mining.h"
+#include "node/mining/own_credit.h"
 #include "node/mining/self_check/self_check.h"
 #include "node/mining/upstream/feeds.h"
 #include "node/mining/waste.h"
@@ -18,6 +19,7 @@ static void on_share_checked(void *context, const struct stratum_checked_share *
     for (size_t i = 0; i < COINS_COUNT && checked->is_own && checked->share != NULL; i++)
         self_check_offer(miners->coins[i].check, checked->share, checked->is_guest);
     waste_share_checked(miners->waste, checked);
+    own_credit_share_checked(miners->credit, checked);
     core_publish(miners->core, &(struct event){.kind = EVENT_SHARE, .share = checked});
     if (log_wants(miners->core->log, LOG_DEBUG))
         log_event(miners->core->log, LOG_DEBUG, "stratum", "share judged",

@@ -240,6 +240,7 @@ static void switch_over(struct node_upgrade *upgrade)
     // The new process does not announce the shares of this one, so they are sent now.
     swarm_flush(upgrade->mining->swarm);
     books_save(upgrade->mining->books);
+    own_credit_save(&upgrade->mining->credit);
     // The store is held before the last answers are sent to miners. Sending can close a connection,
     // which changes records, and the file must not change while the new process reads it.
     if (!settle_and_hold(core->store)) {

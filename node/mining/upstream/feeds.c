@@ -325,7 +325,8 @@ static void read_config(struct feeds *feeds, const struct config *config)
         feeds->groups[group].after_ms = INT64_C(1000) * config->upstream_after_s;
         feeds->groups[group].back_ms = INT64_C(1000) * config->upstream_back_s;
     }
-    feeds->split_configured = config->upstream_share;
+    feeds->split_configured =
+        upstreams_is_configured(feeds->upstreams) ? config->upstream_share : 0;
 }
 
 static void begin_waits(struct feeds *feeds)
@@ -365,11 +366,17 @@ void feeds_free(struct feeds *feeds)
 
 void feeds_configure(struct feeds *feeds, const struct config *config)
 {
-    read_config(feeds, config);
     if (upstreams_configure(feeds->upstreams, config))
         feeds->have_pools_failed = false; // New pools get their chance.
+    read_config(feeds, config);
     feeds_follow(feeds, &feeds->plan);
     wake(feeds);
+}
+
+void feeds_skip_own_pool(struct feeds *feeds, bool is_skipped)
+{
+    upstreams_skip_own_pool(feeds->upstreams, is_skipped);
+    feeds_configure(feeds, feeds->options.config);
 }
 
 struct upstreams *feeds_upstreams(const struct feeds *feeds)

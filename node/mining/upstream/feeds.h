@@ -20,6 +20,8 @@ void feeds_start(struct feeds *feeds);
 // Ends all connections to pools. Call it just before stratum_free. Accepts NULL.
 void feeds_free(struct feeds *feeds);
 void feeds_configure(struct feeds *feeds, const struct config *config);
+// Other nodes of the own pool are no way out while that pool drops the shares.
+void feeds_skip_own_pool(struct feeds *feeds, bool is_skipped);
 
 // The fact that the plan needs.
 enum pools_offer feeds_offer(const struct feeds *feeds);

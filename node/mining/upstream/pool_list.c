@@ -10,14 +10,26 @@
 #define ROOM_KNOWN_MS 120000
 #define MASK_KNOWN_MS 600000
 
+// Returns false for an entry that the list leaves out.
+static bool read_url(const struct pool_list *list, const char *text, struct pool_url *url)
+{
+    struct error wrong;
+    bool is_valid = pool_url_parse(text, url, &wrong);
+    assert(is_valid); // The configuration has been checked.
+    return !(url->is_own_pool && list->skips_own_pool);
+}
+
 bool pool_list_matches(const struct pool_list *list, const struct config *config)
 {
-    bool is_same = config->upstream_url.count == list->count &&
-                   strcmp(config->upstream_user, list->patterns.user) == 0 &&
-                   strcmp(config->upstream_password, list->patterns.password) == 0;
-    for (size_t i = 0; i < list->count && is_same; i++)
-        is_same = strcmp(config->upstream_url.items[i], list->items[i].text) == 0;
-    return is_same;
+    size_t count = 0;
+    for (size_t i = 0; i < config->upstream_url.count; i++) {
+        struct pool_url url;
+        const char *text = config->upstream_url.items[i];
+        if (read_url(list, text, &url) && strcmp(text, list->items[count++].text) != 0)
+            return false;
+    }
+    return count == list->count && strcmp(config->upstream_user, list->patterns.user) == 0 &&
+           strcmp(config->upstream_password, list->patterns.password) == 0;
 }
 
 void pool_list_clear(struct pool_list *list)
@@ -33,10 +45,11 @@ void pool_list_read(struct pool_list *list, const struct config *config, struct 
 {
     pool_list_clear(list);
     for (size_t i = 0; i < config->upstream_url.count; i++) {
+        struct pool_url url;
+        if (!read_url(list, config->upstream_url.items[i], &url))
+            continue;
         struct listed_pool *pool = &list->items[list->count++];
-        struct error wrong;
-        bool is_valid = pool_url_parse(config->upstream_url.items[i], &pool->url, &wrong);
-        assert(is_valid); // The configuration has been checked.
+        pool->url = url;
         snprintf(pool->text, sizeof(pool->text), "%s", config->upstream_url.items[i]);
         pool->warnings = (struct pool_warnings){.all = &list->warnings, .url = pool->text};
         list->has_own_pool = list->has_own_pool || pool->url.is_own_pool;

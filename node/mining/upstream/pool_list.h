@@ -42,6 +42,7 @@ struct pool_list {
     struct listed_pool items[CONFIG_LIST_MAX]; // in the order of the configuration
     size_t count;
     bool has_own_pool;           // one of them is the node's own
+    bool skips_own_pool;         // the caller sets it: that entry of the configuration is left out
     struct credentials patterns; // as configured
     struct pool_choice choice;   // valid if there are pools
     struct warnings warnings;

@@ -79,6 +79,11 @@ bool upstreams_configure(struct upstreams *upstreams, const struct config *confi
     return true;
 }
 
+void upstreams_skip_own_pool(struct upstreams *upstreams, bool is_skipped)
+{
+    upstreams->pools.skips_own_pool = is_skipped;
+}
+
 void upstreams_set_use(struct upstreams *upstreams, enum stratum_group group,
                        enum upstreams_use use)
 {

@@ -50,6 +50,8 @@ void upstreams_free(struct upstreams *upstreams);
 bool upstreams_is_configured(const struct upstreams *upstreams);
 // Returns true if pools or credentials have changed. All miners are then back on the own feed.
 bool upstreams_configure(struct upstreams *upstreams, const struct config *config);
+// From the next upstreams_configure on, the entry "pool" is left out.
+void upstreams_skip_own_pool(struct upstreams *upstreams, bool is_skipped);
 
 // A search for miners that must move, which takes several turns at a large site. It begins zeroed.
 struct upstreams_search {

@@ -137,6 +137,16 @@ void work_undrain(struct node_work *work)
     work_want(work);
 }
 
+void work_set_resting(struct node_work *work, bool is_resting)
+{
+    if (is_resting == work->facts.is_resting)
+        return;
+    work->facts.is_resting = is_resting;
+    feeds_skip_own_pool(work->feeds, is_resting);
+    work_want(work);
+    net_timer_start(work->facts_timer, net_loop_now(work->core->loop).mono);
+}
+
 void work_stay_drained(struct node_work *work)
 {
     work->facts.is_drained = true;
@@ -283,9 +293,10 @@ struct node_workbase *work_draft(struct node_work *work, enum coin coin)
                                               plan_is_lagging(&work->facts.coins[coin]));
     if (work->block_template == NULL || work->block_template->is_provisional || !uses_daemon)
         return NULL;
+    bool is_alone = work->facts.is_resting ||
+                    (work->core->is_built_in && swarm_refuses_work(work->swarm) != NULL);
     struct mint *mint =
-        make_mint(work, work->core->is_built_in && swarm_refuses_work(work->swarm) != NULL,
-                  coin == COIN_AUX || work->plan.coins[COIN_AUX].is_mined);
+        make_mint(work, is_alone, coin == COIN_AUX || work->plan.coins[COIN_AUX].is_mined);
     bool is_usable = mint != NULL && template_agrees(work, mint) &&
                      (coin != COIN_AUX || mint->aux_work.height > 0);
     struct node_workbase *base = is_usable ? work_new(work, mint) : NULL;
@@ -433,12 +444,17 @@ static void log_plan(struct node_work *work)
                       ? "miners mine solo until the node has synced with a peer"
                       : "own work is solo until the node has synced with a peer",
                   LOG_TEXT("reason", plan->text));
+    if (plan->reason == REASON_NOT_CREDITED && is_news)
+        log_event(log, LOG_WARN, "work", "resting from the pool", LOG_TEXT("reason", plan->text));
     if (plan->reason == REASON_DISAGREES && is_news)
         log_event(log, LOG_ERROR, "work", "no work for the pool", LOG_TEXT("reason", plan->text));
     if (logged->reason == REASON_DISAGREES && !work_disagrees(work))
         log_plain(log, LOG_INFO, "work", "the daemon in use has the pool's rules again");
     else if (logged->jobs == WORK_JOBS_SOLO && plan->jobs == WORK_JOBS_POOL)
-        log_plain(log, LOG_INFO, "work", "synced with a peer, miners work for the pool");
+        log_plain(log, LOG_INFO, "work",
+                  logged->reason == REASON_NOT_CREDITED
+                      ? "miners work for the pool again"
+                      : "synced with a peer, miners work for the pool");
     work->logged = *plan;
 }
 
@@ -465,6 +481,6 @@ void work_make(struct node_work *work)
     serve(work, base);
     work->renew_at =
         mono_after(now.mono, surge_job_ms(&work->surge, work->mint, now, WORK_AGE_MAX_MS));
-    if (work->plan.jobs == WORK_JOBS_POOL || work_disagrees(work))
+    if (work->plan.jobs == WORK_JOBS_POOL || work_disagrees(work) || work->facts.is_resting)
         net_timer_start(work->timer, work->renew_at);
 }

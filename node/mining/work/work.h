@@ -131,6 +131,8 @@ bool work_refuses_both_coins(const struct node_work *work);
 // Asks miners to reconnect elsewhere (client.reconnect), and serves none until work_undrain.
 void work_drain(struct node_work *work);
 void work_undrain(struct node_work *work);
+// While the node rests from the pool, it makes solo jobs (credit_watch.h).
+void work_set_resting(struct node_work *work, bool is_resting);
 // A drain that began in the process that this one continues.
 void work_stay_drained(struct node_work *work);
 // The drain as the reason why no miner is served; NULL if the node is not drained.

@@ -68,7 +68,7 @@ WORLD_TEST(node_of_a_built_in_pool_mines_solo_until_it_has_a_peer)
     assert_mines_solo(&scene);
     assert_true(shoal_logged(scene.node, "miners mine solo") > 0);
     assert_contains(json_as_text(world, shoal_ask(scene.node, "payouts")),
-                    "until this node has synced with a peer");
+                    "while this node mines solo");
     assert_contains(text_at(shoal_ask(scene.node, "status"), "banner.text"), "Miners mine solo.");
     assert_contains(shoal_run(scene.node, "status --check"), "Miners mine solo");
     assert_int_equal(client_get(client_new(scene.node, "monitor"), "/readyz").status, 200);

@@ -54,14 +54,14 @@ static void each_deep_fork_is_reported_once(void **state)
     struct told told = {.events_count = 0};
     struct node_core core = {
         .log = test_log_new(&told.lines, LOG_INFO), .publish = note_event, .context = &told};
-    struct chain_watch watch = {.core = &core};
+    struct chain_watch watch = {.core = &core, .credit = &(struct credit_watch){0}};
     struct swarm_progress progress = {.deep_forks = 1, .links_left = 500};
     look(&watch, progress, 1);
     look(&watch, progress, 2);
     assert_int_equal(test_log_count(&told.lines, ""), 1);
     assert_non_null(strstr(told.lines.last, "deep fork links_left=500"));
     assert_int_equal(told.events_count, 1);
-    assert_true(told.event.kind == EVENT_DEEP_FORK && told.event.links_left == 500);
+    assert_true(told.event.kind == EVENT_DEEP_FORK && told.event.fork.links_left == 500);
     progress.deep_forks = 2;
     look(&watch, progress, 3);
     assert_int_equal(test_log_count(&told.lines, ""), 2);

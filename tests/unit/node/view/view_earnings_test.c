@@ -58,7 +58,7 @@ static void address_without_work_in_the_window_learns_the_cause(void **state)
         miner_book_checked(node->books.miner_book, &share, now);
     assert_true(explains(fixture, 9, "All miners of this address mine solo"));
     node->mining.work.mint->is_alone = true;
-    assert_true(explains(fixture, 9, "until this node has synced with a peer"));
+    assert_true(explains(fixture, 9, "mine solo for now"));
 }
 
 static void large_parts_are_paid_exactly_and_listed_by_their_work(void **state)
