@@ -148,6 +148,11 @@ const struct operate_action operate_undrain = {
     .apply = undrain,
 };
 
+static const struct column rejoin_columns[] = {
+    COLUMN("is_resting", view_credit, is_resting, BOOL, NULL),
+};
+static const struct schema rejoin_schema = SCHEMA(view_credit, rejoin_columns);
+
 static void rejoin(struct operation *operation, struct sink *answer)
 {
     own_credit_rejoin(&operation->operate->mining->credit);
@@ -162,7 +167,7 @@ const struct operate_action operate_rejoin = {
               .role = API_OPERATOR,
               .summary = "End a rest from a pool that has dropped this node's shares.",
               .doc = "This also clears all strikes and their warnings.",
-              .schema = &report_credit_watch_schema},
+              .schema = &rejoin_schema},
     .apply = rejoin,
 };
 
