@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/books/payments/payments.h"
+#include "node/mining/credit_watch.h"
 #include "sharechain/store/record.h"
 #include "tests/world/actors/inbox.h"
 #include "tests/world/client.h"
@@ -152,12 +153,30 @@ static struct store *open_store(struct story *story, struct shoal *node, int loc
     return store;
 }
 
+// Which share stands for a slot is drawn, and the two runs use their random numbers differently.
+static bool note_credit_watch(void *context, struct bytes_view key, struct bytes_view value)
+{
+    struct credit_watch watch = {0};
+    struct buffer out;
+    struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
+    assert_true(credit_watch_fields(&codec, &watch));
+    for (size_t i = 0; i < CREDIT_SAMPLES_MAX; i++)
+        watch.sets[CREDIT_OWNER].samples[i].id = (struct hash256){{0}};
+    buffer_init(&out, SIZE_MAX);
+    codec = codec_writer(CODEC_PACKED, &out);
+    credit_watch_fields(&codec, &watch);
+    bool goes_on = note_record(context, key, (struct bytes_view){out.data, out.size});
+    buffer_clear(&out);
+    return goes_on;
+}
+
 static void note_records(struct story *story, struct shoal *node)
 {
     struct store *store = open_store(story, node, STORE_READ_ONLY);
     for (unsigned kind = 0; kind < RECORD_KINDS_COUNT; kind++) {
         struct listing listing = {story->outcome, kind};
-        const struct record_walk walk = {.kind = kind, .visitor = note_record, .context = &listing};
+        record_visitor *note = kind == RECORD_CREDIT_WATCH ? note_credit_watch : note_record;
+        const struct record_walk walk = {.kind = kind, .visitor = note, .context = &listing};
         assert_int_not_equal(record_each(store, &walk), FOUND_LATER);
     }
     store_close(store);
