@@ -91,19 +91,21 @@ static void advise(struct view_borrowing *borrowing, enum coin coin)
     }
 }
 
-static void explain_source(enum borrow_source source, const char *title, struct error *text)
+static void explain_source(enum borrow_source source, const char *title, bool is_resting,
+                           struct error *text)
 {
     if (source == BORROW_EMPTY_BLOCKS)
-        error_set(text,
-                  "This node mines empty %s blocks. Miners earn credit as usual. But the pool "
-                  "gives up the fees of these blocks, and payments stay unconfirmed.",
-                  title);
+        error_set(
+            text, "This node mines empty %s blocks. %s, and payments stay unconfirmed.", title,
+            is_resting
+                ? "Their finder gives up the fees"
+                : "Miners earn credit as usual. But the pool gives up the fees of these blocks");
     else
         error_set(text,
-                  "This node borrows its %s templates. Miners earn credit as usual. But %s chooses "
-                  "the transactions and can spoil or withhold a block, and payments stay "
-                  "unconfirmed.",
-                  title, source == BORROW_FROM_TRUSTED ? "the trusted lender" : "a stranger");
+                  "This node borrows its %s templates%s %s chooses the transactions and can spoil "
+                  "or withhold a block, and payments stay unconfirmed.",
+                  title, is_resting ? ":" : ". Miners earn credit as usual. But",
+                  source == BORROW_FROM_TRUSTED ? "the trusted lender" : "a stranger");
 }
 
 static void explain_lack(enum borrow_lack lack, const char *title, struct error *text)
@@ -167,7 +169,8 @@ static void explain(const struct view *view, enum coin coin, struct view_borrowi
     int64_t barred_ms = status->barred_until.ms - view_now(view).mono.ms;
     bool is_active = status->state == BORROW_ACTIVE;
     if (is_active)
-        explain_source(status->source, chain_title(chain), &borrowing->text);
+        explain_source(status->source, chain_title(chain), view->mining->work.facts.is_resting,
+                       &borrowing->text);
     else
         explain_lack(status->lack, chain_title(chain), &borrowing->text);
     advise(borrowing, coin);

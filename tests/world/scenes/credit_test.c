@@ -182,3 +182,20 @@ WORLD_TEST(loss_of_a_guest_warns_owner_and_visitors_and_is_not_counted)
     assert_string_equal(text_at(seen, "alerts.0.code"), "guests_not_credited");
     assert_int_equal(integer_at(seen, "credit.strikes"), 0);
 }
+
+WORLD_TEST(resting_borrower_mines_solo_and_promises_no_credit)
+{
+    struct credit_stage stage = begin(world, true, "");
+    erase_work(&stage);
+    erase_work(&stage);
+    shoal_stop(stage.own.node);
+    shoal_configure(stage.own.node, "daemon =\nborrow-templates = 1");
+    shoal_start(stage.own.node);
+    world_advance(world, 3 * MINUTE);
+    assert_true(rig_connect(stage.own.rig));
+    world_advance(world, MINUTE);
+    assert_rests_solo(&stage);
+    const char *status = json_as_text(world, status_of(&stage));
+    assert_null(strstr(status, "earn credit"));
+    assert_contains(status, "Their finder gives up the fees");
+}
