@@ -63,7 +63,7 @@ static void log_strike(const struct own_credit *credit, enum credit_group group)
               LOG_TEXT("what_to_do", "see \"shoal status\""));
 }
 
-// A crash must not undo what the owner is told now.
+// The record goes to disk at once, if the disk has room, so that a crash does not undo this news.
 static void apply(struct own_credit *credit)
 {
     own_credit_save(credit);

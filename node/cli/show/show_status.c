@@ -48,15 +48,17 @@ static void show_fall_back_pools(struct json_value upstream, struct show_out *ou
     }
 }
 
-static void show_fall_back(struct json_value upstream, struct show_out *out)
+static void show_fall_back(struct json_value document, struct show_out *out)
 {
+    struct json_value upstream = json_get(document, "upstream");
+    bool is_alone = show_get_bool(json_get(document, "job"), "is_alone");
     int64_t percent = show_get_number(upstream, "split_percent");
     if (percent > 0 && show_get_bool(upstream, "is_away"))
         show_line(out, "split", "suspended until the miners return from the fall-back pool");
     else if (percent > 0)
-        show_line(out, "split",
-                  "%" PRId64 " %% for a fall-back pool (1 h: %s), %" PRId64 " %% for this pool",
-                  percent, show_get_hashrate(upstream, "hashrate_1h").value, 100 - percent);
+        show_line(out, "split", "%" PRId64 " %% for a fall-back pool (1 h: %s), %" PRId64 " %% %s",
+                  percent, show_get_hashrate(upstream, "hashrate_1h").value, 100 - percent,
+                  is_alone ? "solo" : "for this pool");
     show_problem_of(out, "fall-back", "no work from ", upstream, "problem");
     show_fall_back_pools(upstream, out);
     show_problem_of(out, "fall-back", "", upstream, "warning");
@@ -97,7 +99,7 @@ static void show_miners_summary(struct json_value document, struct show_out *out
                         show_get_bool(json_get(document, "banner"), "is_pause_cause");
     if (show_get_bool(stratum, "is_paused") && !is_explained)
         show_problem_of(out, "miners", "not served: ", stratum, "pause_reason");
-    show_fall_back(json_get(document, "upstream"), out);
+    show_fall_back(document, out);
     int64_t connected = show_get_number(stratum, "sessions");
     bool has_logins = show_get_number(stratum, "sessions_authorized") > 0;
     if (has_logins)
@@ -223,7 +225,8 @@ static void show_blocks_summary(struct json_value document, struct show_out *out
         show_line(out, "", "%s", show_get_text(job, "explanation").value);
         show_aux_job(document, out);
     } else {
-        show_line(out, "mining", "no work yet");
+        bool is_away = show_get_bool(json_get(document, "upstream"), "is_away");
+        show_line(out, "mining", "%s", is_away ? "no jobs of this node" : "no work yet");
     }
     show_aux_tips(json_get(document, "aux_tips"), out);
     show_line(out, "found", "%s for the pool%s; %s and %s since the start",

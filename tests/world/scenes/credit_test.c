@@ -147,6 +147,7 @@ WORLD_TEST(rest_uses_a_foreign_pool_but_no_public_node_and_ends_after_a_window)
     shoal_reload(own->node);
     world_until(world, rig_works_on(own->rig, foreign_pool_tip(foreign)), MINUTE);
     assert_int_equal(count_at(status_of(&stage), "upstream.pools"), 1);
+    assert_null(strstr(shoal_try(own->node, "status").out, "no work yet"));
 
     coin_daemon_mine(own->daemon, own->pool.window_blocks - 20);
     world_advance(world, MINUTE);
@@ -156,6 +157,18 @@ WORLD_TEST(rest_uses_a_foreign_pool_but_no_public_node_and_ends_after_a_window)
     assert_int_equal(count_at(status_of(&stage), "upstream.pools"), 2);
     assert_int_equal(integer_at(status_of(&stage), "credit.strikes"), 2);
     world_until(world, rig_works_on(own->rig, coin_daemon_tip(own->daemon).id), 10 * MINUTE);
+}
+
+WORLD_TEST(resting_split_shows_its_own_part_as_solo)
+{
+    struct credit_stage stage = begin(world, true, "");
+    erase_work(&stage);
+    erase_work(&stage);
+    shoal_configure(stage.own.node, "upstream-url = %s\nupstream-share = 50",
+                    foreign_pool_url(foreign_pool_new(world, "foreign")));
+    shoal_reload(stage.own.node);
+    world_advance(world, MINUTE);
+    assert_contains(shoal_try(stage.own.node, "status").out, "50 % solo");
 }
 
 WORLD_TEST(club_warns_once_a_window_and_moves_no_miner)
