@@ -134,6 +134,7 @@ ALL = [
          is_patient=True),
     Step("search-failing", ["unit-build"], [[SEARCH, "--devices", "failing", "--last-seed", "40"]],
          is_patient=True),
+    Step("search-rest", ["unit-build"], [[SEARCH, "--rest", "--last-seed", "50"]], is_patient=True),
     Step("tidy-all", ["build"], [[TIDY]], is_patient=True, packages=["lint"]),
     ctest("unit-long", "tools-build", "dev", "-L", "long"),
     ctest("world-v2", "tools-build", "dev", "-C", "all", "-L", "v2"),

@@ -129,6 +129,10 @@ add_test(NAME world_search_undivided
   COMMAND world_search --devices real --seed 690146 --cuts 2183525bc2000003c)
 shoal_label_test(world_search_undivided world_search)
 
+# A rest outlasts a stop and two restores.
+add_test(NAME world_search_rest COMMAND world_search --rest --seed 1)
+shoal_label_test(world_search_rest world_search)
+
 # A node forgets that it has sent away a device, which then stays off.
 add_test(NAME world_search_failing
   COMMAND world_search --devices failing --seed 8 --cuts ${by_seed})

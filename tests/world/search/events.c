@@ -6,6 +6,7 @@
 #include "tests/world/search/delays.h"
 #include "tests/world/search/hashing.h"
 #include "tests/world/search/holdings.h"
+#include "tests/world/search/rest.h"
 
 enum { OFF_KILLED, OFF_STOPPED };
 enum {
@@ -100,14 +101,6 @@ static void upgrade(struct stage *stage, struct site *site, const struct plan_ev
         shoal_ask(site->node, "upgrade");
 }
 
-static void apply_settings(struct stage *stage, struct site *site)
-{
-    site->changed_ms = stage_now(stage);
-    stage_configure(stage, site);
-    if (shoal_is_running(site->node))
-        shoal_reload(site->node);
-}
-
 static void reload(struct stage *stage, struct site *site, const struct plan_event *event)
 {
     struct plan_settings *settings = &site->settings;
@@ -123,7 +116,7 @@ static void reload(struct stage *stage, struct site *site, const struct plan_eve
         settings->lenders = settings->lenders == 0 ? ~(1u << site->number) : 0;
     if (settings->fall_backs == 0)
         settings->split_percent = 0;
-    apply_settings(stage, site);
+    stage_apply_settings(stage, site);
 }
 
 static void set_split(struct stage *stage, struct site *site, const struct plan_event *event)
@@ -131,7 +124,7 @@ static void set_split(struct stage *stage, struct site *site, const struct plan_
     site->settings.split_percent = event->way == 0 ? 50 : 90;
     if (site->settings.fall_backs == 0)
         site->settings.fall_backs = 1;
-    apply_settings(stage, site);
+    stage_apply_settings(stage, site);
 }
 
 static void back_up(struct stage *stage, struct site *site, const struct plan_event *event)
@@ -554,6 +547,11 @@ static const struct event_type types[PLAN_EVENT_KINDS] = {
                                  "has a clock 5 minutes ahead", "has a clock 5 minutes behind",
                                  "has a clock 20 minutes ahead",
                                  "and its coin daemon have a clock 20 minutes ahead"}},
+    [NODE_RESTS] = {.part = PART_DEVICE,
+                    .begin = rest_begin,
+                    .each_step = rest_step,
+                    .end = rest_end,
+                    .ways = {"loses its credit twice, and its node rests"}},
 };
 
 const struct event_type *event_type(enum plan_event_kind kind)

@@ -14,6 +14,7 @@
 #define LINK_STEPS      (45 * SECOND / STAGE_STEP_MS)
 // On a regtest every link is a block, and the pool must not outgrow the coin's network.
 #define REGTEST_LINK_STEPS (2 * BLOCK_STEPS)
+#define BURST_LINK_BITS    0x2007ffffu
 #define DIAL_STEPS         2
 #define STEP_HASHES        (STAGE_SHARE_HASHES * STAGE_STEP_MS / (4.0 * SECOND)) // of a real device
 // Targets of a pool with real devices.
@@ -199,10 +200,17 @@ void hashing_add_newcomer(struct stage *stage)
     rig_disconnect(rig);
 }
 
+// The bursts that lead to a rest make the pool's target harder.
+static uint32_t link_bits_of(const struct stage *stage)
+{
+    return stage->plan->events[PLAN_SLOT_REST].kind == NODE_RESTS ? BURST_LINK_BITS
+                                                                  : stage->pool.easiest_bits;
+}
+
 // The smaller of two canonical bits is the harder target.
 void hashing_find_block(struct stage *stage, struct device *device)
 {
-    uint32_t bits = stage->pool.easiest_bits;
+    uint32_t bits = link_bits_of(stage);
     for (enum coin coin = 0; coin < stage->coins; coin++)
         bits = bits_of(stage, coin) < bits ? bits_of(stage, coin) : bits;
     submit(stage, device, bits, 0);
@@ -259,7 +267,7 @@ void hashing_step(struct stage *stage, uint64_t step)
         if (device->kind != NULL)
             hash_steadily(stage, device);
         if (step % steps == 0 && step / steps % stage->devices_count == i)
-            submit(stage, device, stage->pool.easiest_bits, bits_of(stage, stage->coins - 1));
+            submit(stage, device, link_bits_of(stage), bits_of(stage, stage->coins - 1));
     }
     for (enum coin coin = 0; coin < stage->coins; coin++) {
         if (is_block_due(stage, coin, step) || is_outgrown(stage, coin))

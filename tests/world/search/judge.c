@@ -7,8 +7,9 @@
 #define DOUBLINGS_MAX 4
 
 static const struct judge_rule *const rules[] = {
-    &rule_needs,  &rule_work, &rule_blocks,  &rule_problems, &rule_figures, &rule_tax,
-    &rule_backup, &rule_news, &rule_absence, &rule_waste,    &rule_payouts, &rule_verdict};
+    &rule_needs,   &rule_work,    &rule_blocks, &rule_problems, &rule_figures,
+    &rule_tax,     &rule_backup,  &rule_news,   &rule_absence,  &rule_waste,
+    &rule_payouts, &rule_verdict, &rule_rest};
 #define RULES_COUNT (sizeof(rules) / sizeof(rules[0]))
 
 struct judge *judge_new(const struct stage *stage, struct judge_verdict *verdict)
@@ -37,7 +38,7 @@ static void read_statuses(struct judge *judge)
 static unsigned supports_of(const struct judge *judge, size_t site)
 {
     const struct site_sources *own = &judge->sources.sites[site];
-    unsigned bits = own->has_peer.is_on && judge->stage->plan->pool == PLAN_PUBLIC;
+    unsigned bits = own->may_pool.is_on && judge->stage->plan->pool == PLAN_PUBLIC;
     for (const struct coin_sources *coin = own->coins; coin < own->coins + COINS_COUNT; coin++)
         bits =
             bits << 1 | (coin->is_current.is_on || coin->has_loan.is_on || coin->is_deceived.is_on);
@@ -145,6 +146,17 @@ const char *judge_banner(const struct judge *judge, const struct site *site, con
 {
     struct json_value banner = json_get(judge->statuses[site->number], "banner");
     return json_is_present(banner) ? text_at(banner, member) : "";
+}
+
+bool judge_has_alert(struct json_value status, const char *severity, const char *code)
+{
+    for (struct json_value alert = json_first(json_get(status, "alerts")); json_exists(alert);
+         alert = json_next(alert)) {
+        if ((severity == NULL || json_text_equals(json_get(alert, "severity"), severity)) &&
+            (code == NULL || json_text_equals(json_get(alert, "code"), code)))
+            return true;
+    }
+    return false;
 }
 
 // fall-back.md, "Switching": each further failure doubles `upstream-back`.

@@ -43,7 +43,8 @@ struct judge_rule {
 };
 
 extern const struct judge_rule rule_needs, rule_work, rule_blocks, rule_problems, rule_figures,
-    rule_tax, rule_backup, rule_news, rule_absence, rule_waste, rule_payouts, rule_verdict;
+    rule_tax, rule_backup, rule_news, rule_absence, rule_waste, rule_payouts, rule_verdict,
+    rule_rest;
 
 // The judge lasts as long as the world.
 struct judge *judge_new(const struct stage *stage, struct judge_verdict *verdict);
@@ -62,6 +63,8 @@ __attribute__((format(printf, 3, 4))) void judge_fail(struct judge *judge, const
                                                       const char *format, ...);
 // A member of the banner in the node's last status, such as "text"; "" if there is no banner.
 const char *judge_banner(const struct judge *judge, const struct site *site, const char *member);
+// NULL stands for any severity or code.
+bool judge_has_alert(struct json_value status, const char *severity, const char *code);
 // The longest time for which the site's devices may stay at a fall-back pool when own work is back.
 int64_t judge_return_ms(const struct judge *judge, const struct site *site);
 // True if the device earns nothing now, although an allowed source has work for it.

@@ -16,7 +16,7 @@
 struct wishes {
     uint64_t seed, last_seed, jobs;
     const char *cuts, *activation, *devices;
-    bool shrinks;
+    bool has_rest, shrinks;
 };
 
 static const struct option options[] = {
@@ -31,6 +31,8 @@ static const struct option options[] = {
      "plain|real|failing", NULL,
      "Real devices have needs, and mine in a growing pool on Bitcoin. A failing one is switched "
      "off around an outage of its node."},
+    {"rest", OPTION_FLAG, offsetof(struct wishes, has_rest), 0, 0, NULL, NULL, NULL,
+     "Stories in a public pool, which drops the shares of a node until that rests."},
     {"jobs", OPTION_COUNT, offsetof(struct wishes, jobs), 0, JOBS_MAX, "0", NULL, "N",
      "Seeds that run at once; 0: one for each core."},
     {"shrink", OPTION_FLAG, offsetof(struct wishes, shrinks), 0, 0, NULL, NULL, NULL,
@@ -47,7 +49,7 @@ static const struct option_set option_set = {
 static struct plan_origin origin_of(const struct wishes *wishes, uint64_t seed)
 {
     struct plan_origin origin = {seed, ACTIVATION_NEVER, strcmp(wishes->devices, "real") == 0,
-                                 strcmp(wishes->devices, "failing") == 0};
+                                 strcmp(wishes->devices, "failing") == 0, wishes->has_rest};
     if (strcmp(wishes->activation, "during") == 0)
         origin.activation = ACTIVATION_DURING;
     if (strcmp(wishes->activation, "before") == 0)
@@ -69,9 +71,10 @@ static void report(const struct wishes *wishes, uint64_t seed, u128 cuts,
     if (!wishes->shrinks)
         return;
     const struct plan plan = shrink_apply(origin_of(wishes, seed), cuts);
-    printf("  world_search --fast-blocks %s --devices %s --seed %" PRIu64 " --cuts %x%016" PRIx64
+    printf("  world_search --fast-blocks %s --devices %s%s --seed %" PRIu64 " --cuts %x%016" PRIx64
            "\n",
-           wishes->activation, wishes->devices, seed, (unsigned)(cuts >> 64), (uint64_t)cuts);
+           wishes->activation, wishes->devices, wishes->has_rest ? " --rest" : "", seed,
+           (unsigned)(cuts >> 64), (uint64_t)cuts);
     story_print(&plan);
 }
 
@@ -114,10 +117,11 @@ int main(int argc, char **argv)
     if (result != OPTIONS_OK)
         return options_end(&option_set, result, error.text);
     const struct plan_origin origin = origin_of(&wishes, wishes.seed);
-    if ((origin.has_real_devices || origin.has_failing_device) &&
-        origin.activation != ACTIVATION_NEVER)
+    if (origin.has_real_devices + origin.has_failing_device + origin.has_rest +
+            (origin.activation != ACTIVATION_NEVER) >
+        1)
         return options_end(&option_set, OPTIONS_BAD,
-                           "--fast-blocks needs plain devices: leave out --devices");
+                           "choose one of --fast-blocks, --devices and --rest");
     uint64_t cores = (uint64_t)sysconf(_SC_NPROCESSORS_ONLN);
     if (wishes.jobs == 0)
         wishes.jobs = cores < JOBS_MAX ? cores : JOBS_MAX;

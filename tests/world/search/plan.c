@@ -4,6 +4,7 @@
 #include "tests/world/search/plan.h"
 #include "tests/support/seeded.h"
 #include "tests/world/search/events.h"
+#include "tests/world/search/rest.h"
 
 #define EVENTS_MIN 10
 #define EVENTS_MAX PLAN_SLOT_MOVE
@@ -278,6 +279,21 @@ static void draw_failing_device(struct seeded *rng, struct plan *plan, unsigned 
     plan->events[EVENTS_MAX - 1] = off;
 }
 
+// It takes the place of the last event before the move.
+static void draw_rest(struct seeded *rng, struct plan *plan, unsigned sites)
+{
+    struct plan_event rest = {.is_present = true, .kind = NODE_RESTS, .site = below(rng, sites)};
+    plan->pool = PLAN_PUBLIC;
+    plan->age_ms = 25 * MINUTE;
+    rest.at_ms = -REST_DUE_MS - 5 * MINUTE;
+    rest.lasts_ms = -rest.at_ms + STARTS_MS / 3 + below(rng, STARTS_MS);
+    struct plan_device *small = plan->sites[rest.site].devices,
+                       *large = plan->sites[rest_rival(&rest)].devices;
+    small->is_present = large->is_present = true;
+    small->is_solo = large->is_solo = false;
+    plan->events[PLAN_SLOT_REST] = rest;
+}
+
 // Open firmware has the habits of its model. Only a known ASIC gets a mask or fails below
 // difficulty 1, because a story runs on a test chain.
 static void draw_habits(struct seeded *rng, struct plan_device *device)
@@ -354,6 +370,8 @@ struct plan plan_draw(struct plan_origin origin)
     if (chance(&rng, 50))
         plan.age_ms = chance(&rng, 96) ? 25 * MINUTE : 9 * HOUR;
     unsigned sites = PICK(&rng, counts);
+    if (origin.has_rest && sites == 1)
+        sites = 2;
     for (unsigned i = 0; i < sites; i++)
         draw_site(&rng, &plan, i, sites);
     draw_events(&rng, &plan, sites);
@@ -373,6 +391,8 @@ struct plan plan_draw(struct plan_origin origin)
         draw_rendezvous(&rng, &plan, sites);
     plan.events[PLAN_SLOT_DELAY] = draw_condition(&rng, &plan, DAEMON_IS_LATE, sites);
     plan.events[PLAN_SLOT_CLOCK] = draw_condition(&rng, &plan, CLOCK_IS_WRONG, sites);
+    if (origin.has_rest)
+        draw_rest(&rng, &plan, sites);
     draw_retarget(&rng, &plan);
     return plan;
 }

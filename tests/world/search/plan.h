@@ -15,7 +15,8 @@
 
 // The events that have a draw of their own come last in a plan.
 enum plan_slot {
-    PLAN_SLOT_MOVE = 28,
+    PLAN_SLOT_REST = 27, // in a plan that has one
+    PLAN_SLOT_MOVE,
     PLAN_SLOT_ADDRESS = PLAN_SLOT_MOVE + PLAN_MOVE_EVENTS,
     PLAN_SLOT_DELAY,
     PLAN_SLOT_CLOCK,
@@ -36,6 +37,7 @@ struct plan_origin {
     enum plan_activation activation;
     bool has_real_devices;
     bool has_failing_device;
+    bool has_rest; // in a public pool
 };
 
 // The part of a node's configuration that a reload can change.
@@ -104,6 +106,7 @@ enum plan_event_kind {
     NODE_CHANGES_ADDRESS,
     DAEMON_IS_LATE,
     CLOCK_IS_WRONG,
+    NODE_RESTS,
     PLAN_EVENT_KINDS
 };
 
@@ -114,7 +117,7 @@ struct plan_event {
     // Its subject. A member that the kind does not use is 0.
     unsigned site;
     unsigned part; // a coin, a device or a fall-back pool
-    int64_t at_ms; // after the pool has reached its age; growth can begin before
+    int64_t at_ms; // after the pool has reached its age; growth and a rest begin before
     int64_t lasts_ms;
 };
 

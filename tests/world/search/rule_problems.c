@@ -7,6 +7,7 @@
 #include "tests/world/client.h"
 #include "tests/world/search/delays.h"
 #include "tests/world/search/judge.h"
+#include "tests/world/search/rest.h"
 
 // For a node to notice a failure or its end, and to say so.
 #define NOTICE_MS                                                                                  \
@@ -28,6 +29,8 @@ enum cause {
     CAUSE_REFUSAL,  // by a fall-back pool
     CAUSE_COINBASE, // it is too long for a device
     CAUSE_PEER,
+    CAUSE_REST,
+    CAUSE_SOLO, // either of these two
     CAUSE_DISK,
     CAUSE_DRAIN,
     CAUSE_NO_LENDING,
@@ -67,7 +70,8 @@ static const struct {
     {"device_limit", CAUSE_COINBASE, false},
     {"device_fails", CAUSE_COINBASE, false},
     {"network", CAUSE_PEER, false},
-    {"solo", CAUSE_PEER, false},
+    {"solo", CAUSE_SOLO, false},
+    {"not_credited", CAUSE_REST, false},
     {"disk", CAUSE_DISK, false},
     {"drained", CAUSE_DRAIN, false},
     {"work_wasted", CAUSE_WASTE, true},
@@ -180,7 +184,7 @@ static void update_causes(const struct judge *judge, const struct site *site,
         [CAUSE_NO_WORK] = !own->has_work.is_on,
         [CAUSE_AWAY] =
             !spell_has_lasted(&own->has_work, return_ms) ||
-            (stage->plan->pool == PLAN_PUBLIC && !spell_has_lasted(&own->has_peer, return_ms)),
+            (stage->plan->pool == PLAN_PUBLIC && !spell_has_lasted(&own->may_pool, return_ms)),
         [CAUSE_SILENCE] = own->coins[COIN_OWN].is_down.is_on ||
                           own->coins[COIN_AUX].is_down.is_on ||
                           stage_has_new_address(stage, site, DELAY_DAEMON_SILENT),
@@ -189,7 +193,9 @@ static void update_causes(const struct judge *judge, const struct site *site,
         [CAUSE_DISK] = stage_find_event(stage, DISK_IS_FULL, site->number, 0) != NULL,
         [CAUSE_NO_LENDING] = !site->settings.lends && stage->plan->pool != PLAN_PUBLIC,
         [CAUSE_CLOCK] = llabs(site->clock_ahead_ms) > DELAY_CLOCK,
-        [CAUSE_DRAIN] = site->is_drained};
+        [CAUSE_DRAIN] = site->is_drained,
+        [CAUSE_REST] = rest_is_allowed(site)};
+    causes[CAUSE_SOLO] = causes[CAUSE_PEER] || causes[CAUSE_REST];
     find_device_causes(judge, site, problems, causes);
     for (enum coin coin = 0; coin < stage->coins; coin++) {
         causes[CAUSE_DAEMON] = !spell_has_lasted(&own->coins[coin].is_current, DELAY_LOOK);
@@ -382,18 +388,6 @@ static void read_health(struct judge *judge, const struct site *site,
         spell_set(&problems->is_shown[i], shown[i], stage_now(stage));
 }
 
-// With `code` NULL, any alert of that severity counts.
-static bool has_alert(struct json_value status, const char *severity, const char *code)
-{
-    for (struct json_value alert = json_first(json_get(status, "alerts")); json_exists(alert);
-         alert = json_next(alert)) {
-        if (json_text_equals(json_get(alert, "severity"), severity) &&
-            (code == NULL || json_text_equals(json_get(alert, "code"), code)))
-            return true;
-    }
-    return false;
-}
-
 static void check_red(struct judge *judge, const struct site *site, struct site_problems *problems,
                       bool serves)
 {
@@ -409,10 +403,12 @@ static void check_red(struct judge *judge, const struct site *site, struct site_
     }
     // Without peers, a node that borrows only Dogecoin loses that coin.
     bool lacks_aux = stage->coins == 2 && !json_is_present(value_at(status, "job.aux.height"));
-    bool denies_work = has_alert(status, "loss", "paused") || has_alert(status, "loss", "daemon") ||
-                       (has_alert(status, "loss", "network") && !lacks_aux) ||
-                       has_alert(status, "loss", "no_lender");
-    spell_set(&problems->lacks_red, idle > 0 && !has_alert(status, "loss", NULL), stage_now(stage));
+    bool denies_work = judge_has_alert(status, "loss", "paused") ||
+                       judge_has_alert(status, "loss", "daemon") ||
+                       (judge_has_alert(status, "loss", "network") && !lacks_aux) ||
+                       judge_has_alert(status, "loss", "no_lender");
+    spell_set(&problems->lacks_red, idle > 0 && !judge_has_alert(status, "loss", NULL),
+              stage_now(stage));
     spell_set(&problems->has_false_red, denies_work && running > 0 && idle + wasted == 0,
               stage_now(stage));
     if (spell_has_lasted(&problems->lacks_red, NOTICE_MS))
@@ -439,7 +435,8 @@ static void check_site(struct judge *judge, const struct site *site, struct site
     const char *text = judge_banner(judge, site, "text");
     bool serves = spell_has_lasted(runs, DELAY_LOOK) && !site->is_drained;
     struct json_value status = judge->statuses[site->number];
-    bool is_alerted = has_alert(status, "loss", NULL) || has_alert(status, "warning", NULL);
+    bool is_alerted =
+        judge_has_alert(status, "loss", NULL) || judge_has_alert(status, "warning", NULL);
     bool takes_steps = serves && is_new(status, problems) && !is_alerted;
     check_red(judge, site, problems, serves);
     read_health(judge, site, problems);

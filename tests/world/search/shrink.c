@@ -2,6 +2,7 @@
 #include <assert.h>
 #include <string.h>
 #include "tests/world/search/events.h"
+#include "tests/world/search/rest.h"
 #include "tests/world/search/trial.h"
 
 enum site_cut {
@@ -82,7 +83,8 @@ static bool apply_cut(struct plan *plan, unsigned cut)
     if (cut != CUT_AGE)
         return cut_site(plan, (cut - FIRST_SITE_CUT) % PLAN_SITES_MAX,
                         (cut - FIRST_SITE_CUT) / PLAN_SITES_MAX);
-    if (plan->has_real_devices) // their pool grows in that time
+    // In that time, a pool grows or a rest begins.
+    if (plan->has_real_devices || plan->events[PLAN_SLOT_REST].kind == NODE_RESTS)
         return false;
     bool was_old = plan->age_ms > 0;
     plan->activation_ms -= plan->age_ms;
@@ -99,9 +101,11 @@ struct plan shrink_apply(struct plan_origin origin, u128 cuts)
     }
     for (struct plan_event *event = plan.events; event < plan.events + PLAN_EVENTS_MAX; event++) {
         const struct plan_site *site = &plan.sites[event->site];
+        const struct plan_site *rival = &plan.sites[rest_rival(event)];
         bool needs_device = event_type(event->kind)->part == PART_DEVICE;
         if (!site->is_present || (needs_device && !site->devices[event->part].is_present) ||
-            (event->kind == NODE_CHANGES_ADDRESS && !plan.has_rendezvous))
+            (event->kind == NODE_CHANGES_ADDRESS && !plan.has_rendezvous) ||
+            (event->kind == NODE_RESTS && !(rival->is_present && rival->devices[0].is_present)))
             event->is_present = false;
     }
     return plan;

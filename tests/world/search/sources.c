@@ -2,6 +2,7 @@
 #include <string.h>
 #include "tests/world/search/delays.h"
 #include "tests/world/search/events.h"
+#include "tests/world/search/rest.h"
 
 // Bytes of a coinbase beside its payouts.
 #define COINBASE_REST_MIN 140
@@ -317,6 +318,7 @@ static void update_work(struct sources *sources, const struct stage *stage, cons
         own->may_have_peer |= may_be_peers(sources, site, &stage->sites[i]);
     }
     spell_set(&own->has_peer, has_peer, stage_now(stage));
+    spell_set(&own->may_pool, has_peer && !rest_is_allowed(site), stage_now(stage));
     (void)json_to_bool(value_at(status, "network.may_mint"), &has_joined);
     (void)json_to_i64(value_at(status, "job.outputs"), &own->payouts);
     bool needs_no_peer =

@@ -50,6 +50,7 @@ struct site_sources {
     struct coin_sources coins[COINS_COUNT];
     unsigned
         old_tips; // blocks in a row that its current daemon has supplied to a far too fast clock
+    struct spell may_pool; // a public pool needs a peer, and no rest
     struct spell has_work; // the node can make good jobs for its devices
     int64_t payouts;       // of its last job
 };

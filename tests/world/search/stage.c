@@ -86,7 +86,7 @@ static void add_pool(struct stage *stage)
         coin_daemon_mine(stage->networks[coin], 1); // a story begins on a fresh tip
 }
 
-void stage_configure(const struct stage *stage, const struct site *site)
+static void write_settings(const struct stage *stage, const struct site *site)
 {
     const struct plan_settings *settings = &site->settings;
     struct world *world = stage->world;
@@ -108,6 +108,14 @@ void stage_configure(const struct stage *stage, const struct site *site)
                     "upstream-share = %u\nupstream-back = %u",
                     lines, settings->borrows, settings->lends, settings->requires_aux,
                     settings->split_percent, settings->back_s);
+}
+
+void stage_apply_settings(const struct stage *stage, struct site *site)
+{
+    site->changed_ms = stage_now(stage);
+    write_settings(stage, site);
+    if (shoal_is_running(site->node))
+        shoal_reload(site->node);
 }
 
 void stage_write_setup(const struct stage *stage, const struct site *site)
@@ -220,7 +228,7 @@ static void add_site(struct stage *stage, unsigned number)
         shoal_configure(site->node, "rendezvous-node = " MAINLINE_DHT_NODE);
     if (stage->plan->sites[number].has_name)
         shoal_configure(site->node, "node-name = %s", site->name);
-    stage_configure(stage, site);
+    write_settings(stage, site);
     stage_write_setup(stage, site);
     shoal_start(site->node);
     site->seed_key = await_key(site->node);
@@ -267,7 +275,7 @@ struct stage *stage_new(struct world *world, const struct plan *plan)
             add_site(stage, number);
     }
     for (size_t i = 0; i < stage->sites_count; i++) { // the keys of all lenders are known now
-        stage_configure(stage, &stage->sites[i]);
+        write_settings(stage, &stage->sites[i]);
         shoal_reload(stage->sites[i].node);
     }
     return stage;

@@ -47,6 +47,8 @@ struct site {
     int64_t remembers_ms;   // it has kept those up to this time
     int64_t moved_ms;       // of its last change of pool
     int64_t readdressed_ms; // when it got a new address; 0: never
+    int64_t dropped_ms;     // when NODE_RESTS began; 0: never
+    int64_t rejoined_ms;    // when the owner ended that rest; 0: never
     // It has changed its pool and then ended, all on one full disk. A real node refuses that
     // change, because it cannot write its files.
     bool has_lost_marks;
@@ -121,8 +123,8 @@ struct stage {
 
 // Starts daemons, fall-back pools and nodes. The stage lasts as long as the world.
 struct stage *stage_new(struct world *world, const struct plan *plan);
-// Writes the site's settings to its configuration file.
-void stage_configure(const struct stage *stage, const struct site *site);
+// Writes the site's settings to its configuration file, which a running node reloads.
+void stage_apply_settings(const struct stage *stage, struct site *site);
 // Writes the keys by which the site joins the pool to the file that Settings can change.
 void stage_write_setup(const struct stage *stage, const struct site *site);
 int64_t stage_now(const struct stage *stage);
