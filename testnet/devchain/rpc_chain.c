@@ -163,7 +163,9 @@ void rpc_getblockchaininfo(struct rpc_call *call)
     }
     json_write_double(out, "difficulty", rpc_difficulty(chain_bits(chain)));
     json_write_i64(out, "mediantime", chain_median_time(tip));
-    json_write_u64(out, "verificationprogress", 1);
+    // Real daemons count transactions, of which early blocks have few.
+    double reached = claimed > tip->height ? (double)tip->height / (double)claimed : 1;
+    json_write_double(out, "verificationprogress", reached * reached);
     json_write_bool(out, "initialblockdownload", false);
     rpc_write_chainwork(out, "chainwork", &tip->chainwork);
     json_write_u64(out, "size_on_disk", chain_size(chain));
