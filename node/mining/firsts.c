@@ -2,6 +2,7 @@
 #include "node/mining/firsts.h"
 #include "node/mining/swarm/swarm.h"
 #include "node/mining/upstream/feeds.h"
+#include "node/mining/work/coin_mining.h"
 #include "sharechain/store/record.h"
 
 #define OWN_WORK (FIRST_DAEMON | FIRST_TEMPLATE)
@@ -69,8 +70,12 @@ void firsts_follow(struct firsts *firsts, const struct node_work *work)
     if (!firsts->is_loaded)
         return;
     unsigned reached = firsts->reached;
-    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
+    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
+        const struct node_daemons *daemons = &work->coins[coin].daemons;
         reached |= of_source[coin][work->plan.coins[coin].source];
+        if (backend_is_syncing(daemons->backend != NULL ? daemons->backend : daemons->sought))
+            reached |= coin == COIN_AUX ? FIRST_AUX_SYNC : FIRST_SYNC;
+    }
     if (swarm_has_had_peers(work->swarm))
         reached |= FIRST_PEER;
     if (!firsts_has(firsts, FIRST_POOL) && serves_pool(work))

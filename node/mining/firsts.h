@@ -13,6 +13,8 @@ enum first {
     FIRST_AUX_TEMPLATE = 8,
     FIRST_PEER = 16,
     FIRST_POOL = 32, // jobs of the pool, with no miner left at a fall-back pool
+    FIRST_SYNC = 64, // an own daemon has been syncing
+    FIRST_AUX_SYNC = 128,
 };
 
 struct firsts {

@@ -1,5 +1,6 @@
 #include "node/view/view_borrowing.h"
 #include <inttypes.h>
+#include <math.h>
 #include "node/base/text/units.h"
 #include "node/coin/chain_names.h"
 #include "node/io/pool/pool_coins.h"
@@ -41,8 +42,10 @@ static void find_own_daemon(const struct view *view, enum coin coin,
     backend_get_view(daemons->backend != NULL ? daemons->backend : daemons->sought, &seen);
     for (size_t i = 0; i < seen.daemons_count; i++) {
         const struct daemon_view *daemon = &seen.daemons[i];
-        if (configured->urls.count == 0 && !view_daemon_has_appeared(daemon))
+        if (configured->urls.count == 0 && !view_daemon_has_appeared(view, coin, daemon)) {
+            borrowing->is_port_taken = view_daemon_is_foreign(view, coin, daemon);
             continue; // the node only looks for it
+        }
         enum own_daemon own = daemon->state == DAEMON_READY     ? OWN_DAEMON_READY
                               : daemon->state == DAEMON_SYNCING ? OWN_DAEMON_SYNCING
                                                                 : OWN_DAEMON_FAILING;
@@ -50,6 +53,8 @@ static void find_own_daemon(const struct view *view, enum coin coin,
         if (own != OWN_DAEMON_SYNCING || daemon->height <= borrowing->daemon_height)
             continue;
         borrowing->daemon_height = daemon->height;
+        borrowing->sync_percent =
+            daemon->progress > 0 ? (int64_t)fmin(100 * daemon->progress, 99) : -1;
         borrowing->is_daemon_alone = daemon->error.code == ERROR_NO_PEERS;
         borrowing->wanted_height =
             daemon->wanted_height > daemon->height ? daemon->wanted_height : -1;
@@ -57,12 +62,16 @@ static void find_own_daemon(const struct view *view, enum coin coin,
 }
 
 // The way to templates of the node's own.
-static void advise(struct view_borrowing *borrowing, enum coin coin)
+static void advise(const struct view *view, struct view_borrowing *borrowing, enum coin coin)
 {
     const char *program = borrowing->product;
     struct error *advice = &borrowing->advice;
     switch (borrowing->own) {
     case OWN_DAEMON_NONE:
+        if (firsts_has(&view->mining->firsts, coin == COIN_AUX ? FIRST_AUX_DAEMON : FIRST_DAEMON)) {
+            error_append(advice, "This node has had a full node before. Check that it still runs.");
+            break;
+        }
         error_append(advice, "Install %s", program);
         if (borrowing->product_url != NULL)
             error_append(advice, " (%s) with the configuration from Settings",
@@ -173,7 +182,7 @@ static void explain(const struct view *view, enum coin coin, struct view_borrowi
                        &borrowing->text);
     else
         explain_lack(status->lack, chain_title(chain), &borrowing->text);
-    advise(borrowing, coin);
+    advise(view, borrowing, coin);
     if (barred_ms > 0)
         explain_bar(status, barred_ms, &borrowing->text);
     else if (!is_active || status->source == BORROW_EMPTY_BLOCKS)
@@ -207,6 +216,7 @@ void view_borrowing(const struct view *view, enum coin coin, struct view_borrowi
                                          .source = "none",
                                          .daemon_height = -1,
                                          .wanted_height = -1,
+                                         .sync_percent = -1,
                                          .template_age_ms = -1};
     borrowing->allows_empty_blocks =
         coin == COIN_OWN && chain_allows_empty_blocks(view->pool->chain);

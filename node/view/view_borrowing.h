@@ -31,6 +31,8 @@ struct view_borrowing {
     bool is_daemon_alone;                      // it syncs, but has no peers
     const char *daemon;                        // the same as one of VIEW_OWN_DAEMONS
     int64_t daemon_height, wanted_height;      // of one that syncs; -1: unknown
+    int64_t sync_percent;                      // its own estimate; -1: unknown
+    bool is_port_taken;                        // by a foreign program (view_daemons.h)
     char lender[ENDPOINT_TEXT_SIZE];           // empty without one
     int64_t template_age_ms;                   // -1 unless it borrows
     uint64_t lenders_left, blocks_handed_over; // since the start

@@ -1,5 +1,6 @@
 #include "node/view/view_checklist.h"
 #include <inttypes.h>
+#include "node/io/daemon/local.h"
 #include "node/view/view_borrowing.h"
 #include "node/view/view_network.h"
 #include "node/view/view_own_miners.h"
@@ -136,7 +137,8 @@ static void describe_install(const struct view *view, const struct view_borrowin
                              struct checklist_step *step)
 {
     const char *product = view->pool->chain->daemon_product;
-    if (borrowing->own >= OWN_DAEMON_SYNCING || has_reached(view, FIRST_DAEMON)) {
+    if (borrowing->own >= OWN_DAEMON_SYNCING || has_reached(view, FIRST_SYNC) ||
+        has_reached(view, FIRST_DAEMON)) {
         step->state = "done";
         error_set(&step->title, "%s is installed", product);
         return;
@@ -145,6 +147,17 @@ static void describe_install(const struct view *view, const struct view_borrowin
     error_set(&step->title, "%s %s", borrowing->own == OWN_DAEMON_NONE ? "Install" : "Connect",
               product);
     error_set(&step->text, "This full node builds your blocks.");
+    if (!borrowing->is_port_taken)
+        return;
+    const char *namesake = local_namesake(view->pool->chain);
+    error_append(&step->text, " Another program uses its port, %u",
+                 (unsigned)view->pool->chain->rpc_port);
+    if (namesake != NULL)
+        error_append(&step->text,
+                     ". If that is %s, install this one alongside. If it is %s itself, enter its "
+                     "login in Settings",
+                     namesake, product);
+    error_append(&step->text, ".");
 }
 
 static void describe_sync(const struct view_borrowing *borrowing, struct checklist_step *step)
@@ -157,7 +170,7 @@ static void describe_sync(const struct view_borrowing *borrowing, struct checkli
         set(step, "active", "Your full node is syncing", "It waits for blocks from its network.");
     } else {
         set(step, "active", "Your full node is syncing", "");
-        step->percent = 100 * borrowing->daemon_height / borrowing->wanted_height;
+        step->percent = borrowing->sync_percent;
         error_set(&step->text, "Block %" PRId64 " of %" PRId64 ".", borrowing->daemon_height,
                   borrowing->wanted_height);
     }

@@ -1,27 +1,80 @@
 #include "node/view/view_daemons.h"
 #include <string.h>
 #include "node/base/text/text.h"
+#include "node/io/daemon/local.h"
 #include "node/io/pool/pool_coins.h"
 #include "node/view/view_state.h"
 
-bool view_daemon_has_appeared(const struct daemon_view *daemon)
+static bool has_url(const struct view *view, enum coin coin)
 {
+    return (coin == COIN_AUX ? &view->config->aux_daemon : &view->config->daemon)->urls.count > 0;
+}
+
+static bool has_begun_sync(const struct view *view, enum coin coin)
+{
+    return firsts_has(&view->mining->firsts, coin == COIN_AUX ? FIRST_AUX_SYNC : FIRST_SYNC);
+}
+
+static bool has_worked(const struct view *view, enum coin coin)
+{
+    return firsts_has(&view->mining->firsts, coin == COIN_AUX ? FIRST_AUX_DAEMON : FIRST_DAEMON);
+}
+
+bool view_daemon_is_foreign(const struct view *view, enum coin coin,
+                            const struct daemon_view *daemon)
+{
+    if (daemon->is_found || has_begun_sync(view, coin) || has_worked(view, coin))
+        return false;
+    bool is_locked = daemon->error.code == ERROR_LOGIN || daemon->error.code == ERROR_DENIED;
+    return daemon->state == DAEMON_WRONG_CHAIN ||
+           (is_locked && local_namesake(pool_coins_chain(view->pool, coin)) != NULL);
+}
+
+bool view_daemon_has_appeared(const struct view *view, enum coin coin,
+                              const struct daemon_view *daemon)
+{
+    if (daemon->is_found || (has_begun_sync(view, coin) && !has_worked(view, coin)))
+        return true;
+    if (!has_worked(view, coin) && (daemon->is_absent || daemon->state == DAEMON_WRONG_CHAIN ||
+                                    local_namesake(pool_coins_chain(view->pool, coin)) != NULL))
+        return false;
     return daemon->answered_ms_ago >= 0 || daemon->error.code == ERROR_LOGIN;
 }
 
+void view_backend(const struct view *view, enum coin coin, struct backend *backend,
+                  struct backend_view *seen)
+{
+    struct daemon_view *local = &seen->daemons[0];
+    backend_get_view(backend, seen);
+    if (seen->daemons_count == 0 || has_url(view, coin))
+        return;
+    const struct chain_params *chain = pool_coins_chain(view->pool, coin);
+    if (local->is_absent && (has_begun_sync(view, coin) || has_worked(view, coin)))
+        error_set(&local->error,
+                  "%s no longer runs at %s: start it again, as a service that starts with the "
+                  "machine; if it has moved, enter its URL (set %s)",
+                  chain->daemon_product, local->url, local_config_key(chain));
+    else if (local->state == DAEMON_DOWN && view_daemon_is_foreign(view, coin, local))
+        error_set_code(
+            &local->error, local->error.code,
+            "a program on port %u refuses the login: if it is %s, leave it as it is and install %s "
+            "alongside; otherwise enter its login (set %s-cookie, or %s-user and %s-password)",
+            (unsigned)chain->rpc_port, local_namesake(chain), chain->daemon_product,
+            local_config_key(chain), local_config_key(chain), local_config_key(chain));
+}
+
 // Without a URL, the node looks for a daemon on its machine. A borrower need not have one, so that
-// daemon counts from its first answer on, and is no failure before.
+// daemon is no failure before it has appeared.
 static struct backend *backend_of(const struct view *view, enum coin coin)
 {
     const struct node_daemons *daemons = &view->mining->coins[coin].daemons;
-    const struct config_daemons *configured =
-        coin == COIN_AUX ? &view->config->aux_daemon : &view->config->daemon;
-    if (!view->config->borrow_templates || configured->urls.count > 0)
+    if (!view->config->borrow_templates || has_url(view, coin))
         return daemons->backend;
     struct backend *local = daemons->backend != NULL ? daemons->backend : daemons->sought;
     struct backend_view seen;
     backend_get_view(local, &seen);
-    return seen.daemons_count > 0 && view_daemon_has_appeared(&seen.daemons[0]) ? local : NULL;
+    return seen.daemons_count > 0 && view_daemon_has_appeared(view, coin, &seen.daemons[0]) ? local
+                                                                                            : NULL;
 }
 
 bool view_has_daemon(const struct view *view, enum coin coin)
@@ -32,7 +85,7 @@ bool view_has_daemon(const struct view *view, enum coin coin)
 void view_daemons(const struct view *view, enum coin coin, struct view_daemons *daemons)
 {
     daemons->active = daemons->warning = daemons->notice = NULL;
-    backend_get_view(backend_of(view, coin), &daemons->backend);
+    view_backend(view, coin, backend_of(view, coin), &daemons->backend);
     for (size_t i = 0; i < daemons->backend.daemons_count; i++) {
         struct daemon_view *daemon = &daemons->backend.daemons[i];
         if (daemon->is_active && view->mining->work.facts.coins[coin].daemon == DAEMON_OFFER_BEHIND)

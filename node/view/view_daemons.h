@@ -7,8 +7,16 @@
 
 // False while the node has no daemon of the coin. Only a borrower can lack that of its own coin.
 bool view_has_daemon(const struct view *view, enum coin coin);
-// True if it has ever answered a call, or now rejects the login.
-bool view_daemon_has_appeared(const struct daemon_view *daemon);
+// The next two judge the program at the usual port, for a node without a URL.
+// True if it follows another coin, or has not shown its coin and is likely to follow another.
+bool view_daemon_is_foreign(const struct view *view, enum coin coin,
+                            const struct daemon_view *daemon);
+// True if it counts as the owner's daemon, so that its failure is a problem.
+bool view_daemon_has_appeared(const struct view *view, enum coin coin,
+                              const struct daemon_view *daemon);
+// As backend_get_view, with errors that fit what the node has seen on its machine before.
+void view_backend(const struct view *view, enum coin coin, struct backend *backend,
+                  struct backend_view *seen);
 
 // The texts point into the struct.
 struct view_daemons {

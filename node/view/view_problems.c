@@ -120,7 +120,7 @@ static void find_aux_daemons(struct problem_search *search)
 {
     const struct node_merged *merged = &search->mining->merged;
     struct backend_view daemons;
-    backend_get_view(search->mining->coins[COIN_AUX].daemons.backend, &daemons);
+    view_backend(search->view, COIN_AUX, search->mining->coins[COIN_AUX].daemons.backend, &daemons);
     bool is_late = daemons.daemons_count > 0 && !daemons.has_work && !merged_is_awaited(merged);
     bool is_borrowing = view_is_borrowing(search->view, COIN_AUX);
     if ((!daemons.is_failing && !is_late) || is_awaited(search, COIN_AUX))
@@ -680,7 +680,7 @@ static void find_all(struct problem_search *search)
     struct mining *mining = search->mining;
     struct backend_view daemons;
     struct clock_view clock;
-    backend_get_view(mining->coins[COIN_OWN].daemons.backend, &daemons);
+    view_backend(search->view, COIN_OWN, mining->coins[COIN_OWN].daemons.backend, &daemons);
     clock_view(&mining->clock, mining->work.block_template, &clock);
     // While the first template is requested, missing work is not a problem.
     bool has_begun = !daemons.is_checking || mining->work.block_template != NULL;

@@ -38,6 +38,12 @@
            "Height that it must reach, as far as it knows; -1: unknown.", \
            .metric = METRIC(prefix "daemon_sync_wanted_height", \
                             "Height that this daemon must reach; NaN if unknown.")), \
+    COLUMN("sync_percent", view_borrowing, sync_percent, COUNT, \
+           "Progress of that sync by the daemon's own estimate; null: unknown.", \
+           .null = IF_NEGATIVE), \
+    COLUMN("is_port_taken", view_borrowing, is_port_taken, BOOL, \
+           "True if no daemon is configured, and the program at the usual port seems to belong " \
+           "to another coin."), \
     COLUMN("lender", view_borrowing, lender, TEXT, \
            "Address of the lender; null: none, or a request without a role.", .null = IF_ZERO), \
     COLUMN("template_age_ms", view_borrowing, template_age_ms, INTEGER, \

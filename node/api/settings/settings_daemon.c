@@ -149,13 +149,18 @@ static bool edit_local(struct settings_change *change, bool is_aux)
         return set_daemon(change, is_aux, found.url, found.cookie);
     if (found.state.is_accepted || (found.state.is_reached && found.error.code != ERROR_LOGIN))
         return settings_refuse(change, 400, "place", "The test failed: %s", found.error.text);
-    return settings_refuse(
-        change, 400, "place",
-        found.state.is_reached
-            ? "The node found no cookie file that %s at %.40s accepts. Restart it with the rpcauth "
-              "line from Settings, or enter its URL, user and password."
-            : "No %s answers at %.40s. Start it, or enter its URL.",
-        chain_of(change, is_aux)->daemon_product, found.url);
+    const struct chain_params *chain = chain_of(change, is_aux);
+    struct error caution = {0};
+    if (!found.state.is_reached)
+        return settings_refuse(change, 400, "place",
+                               "No %s answers at %.40s. Start it, or enter its URL.",
+                               chain->daemon_product, found.url);
+    if (local_namesake(chain) != NULL)
+        error_set(&caution, " If it is %s, leave it as it is.", local_namesake(chain));
+    return settings_refuse(change, 400, "place",
+                           "A program at %.40s refuses the login.%s If it is %s, restart it with "
+                           "the rpcauth line from Settings, or enter its URL, user and password.",
+                           found.url, caution.text, chain->daemon_product);
 }
 
 // Neither a locked key nor a missing daemon is a problem.
@@ -258,7 +263,7 @@ static void write_answered(struct settings_change *change, const struct chain_pa
                      " Remove blocksonly from its configuration%s, or its blocks earn no fees.",
                      state->is_syncing ? " after the sync" : "");
     if (chain->daemon_size_option != NULL)
-        write_format(&out, " Its configuration needs %s, so that all its blocks fit.",
+        write_format(&out, " If its configuration lacks %s, add that line.",
                      chain->daemon_size_option);
     change->result[out.size] = '\0';
 }

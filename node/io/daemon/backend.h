@@ -198,7 +198,10 @@ struct daemon_view {
     bool is_active; // its templates are in use
     bool is_slow;   // `error` says so, unless it has a worse problem
     bool has_longpoll;
-    int64_t height;          // of its tip; -1 unknown
+    bool is_found;   // it was sought on this machine, and has shown the right coin since the start
+    bool is_absent;  // nothing accepts connections at its URL
+    double progress; // of its sync by its own estimate, up to 1; 0 unknown
+    int64_t height;  // of its tip; -1 unknown
     int64_t wanted_height;   // to which it must sync: that of its headers, or the anchor
     struct hash256 tip;      // zero if unknown
     int64_t latency_ms;      // of the last small call; -1 unknown
@@ -226,6 +229,8 @@ struct backend_view {
 };
 // The member is_failing of the view alone.
 bool backend_is_failing(const struct backend *backend);
+// True if any daemon is in the state DAEMON_SYNCING. Accepts NULL.
+bool backend_is_syncing(const struct backend *backend);
 // True while a block waits for the result of a daemon.
 bool backend_is_submitting(const struct backend *backend);
 // backend may be NULL: the view then has no daemons and is all zero.

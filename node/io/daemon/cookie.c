@@ -114,15 +114,17 @@ static int read_path(struct cookie *cookie)
 
 static void describe_search(struct cookie *cookie, char paths[][COOKIE_PATH_SIZE])
 {
-    error_set(&cookie->error, "%s on this machine needs a password, and no cookie file fits (tried",
-              cookie->params->daemon_product);
+    error_set(&cookie->error,
+              "a program on port %u needs a password, and no cookie file fits (tried",
+              (unsigned)cookie->params->rpc_port);
     for (size_t i = 0; i < LOCAL_OWN_COOKIE; i++) {
         const char *shown = is_configuration(paths[i]) ? strrchr(paths[i], '/') + 1 : paths[i];
         error_append(&cookie->error, "%s %.*s", i == 0 ? "" : ",", i == 0 ? 100 : 50, shown);
     }
     const char *key = local_config_key(cookie->params);
-    error_append(&cookie->error, "): enter its login (set %s-cookie, or %s-user and %s-password)",
-                 key, key, key);
+    error_append(&cookie->error,
+                 "): if it is %s, enter its login (set %s-cookie, or %s-user and %s-password)",
+                 cookie->params->daemon_product, key, key, key);
 }
 
 static void search(struct cookie *cookie)

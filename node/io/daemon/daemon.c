@@ -166,8 +166,8 @@ static bool describe_refusal(const struct daemon_client *client, const struct ht
         error_set_code(
             error, ERROR_DENIED,
             "%s denies access to this machine or user: check rpcallowip and rpcwhitelist in "
-            "the configuration of %s",
-            url, name);
+            "its configuration",
+            url);
         return true;
     }
     if (is_queue_full(answer)) {
@@ -490,7 +490,7 @@ void daemon_describe_reply(const struct daemon_client *client, int status, const
             "%s (usually %u)",
             url, method, status, name, (unsigned)client->params->rpc_port);
     else if (reply->code == RPC_WARMING_UP)
-        error_set(error, "%s at %s is starting: %s", name, url, reply->message);
+        error_set(error, "the full node at %s is starting: %s", url, reply->message);
     else if (reply->code == RPC_EXPIRED) // its message suggests mining on by old rules
         error_set(error, "%s at %s has expired and answers no call: upgrade the full node", name,
                   url);

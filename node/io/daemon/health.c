@@ -87,6 +87,7 @@ void coin_daemon_fail(struct coin_daemon *daemon, enum daemon_state state, const
     }
     daemon_call_cancel(&daemon->probe.call);
     daemon->state = state;
+    daemon->is_absent = false;
     daemon->failures_count++;
     daemon->is_template_fault = is_template_fault;
     daemon->fault_state = state;
@@ -128,6 +129,7 @@ void coin_daemon_unanswered(struct coin_daemon *daemon, const struct daemon_answ
         templates_blame_longpoll(daemon);
     coin_daemon_fail(daemon, DAEMON_DOWN, answer->error->text, is_template_fault);
     daemon->error.code = answer->error->code;
+    daemon->is_absent = answer->is_unreachable;
 }
 
 void coin_daemon_sent_template(struct coin_daemon *daemon)

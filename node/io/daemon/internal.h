@@ -72,6 +72,8 @@ struct coin_daemon {
     struct lineage lineage;        // the last check of its coin, or the one under way
     struct hash256 checked_tip;    // its tip at that check
     bool is_checked;               // it has passed a check since its last failure
+    double progress;               // as in struct daemon_view
+    bool is_absent;                // its last failure was that of a connection attempt
     bool is_found;                 // a local daemon has been usable
     bool is_syncing;               // it reports that it is syncing
     bool is_unasked;               // it has not reported its sync state since it started

@@ -24,6 +24,8 @@ static bool read_info(struct coin_daemon *daemon, struct json_value info, char c
         daemon->moved_at = net_loop_now(daemon->backend->loop).mono;
     daemon->height = (int64_t)height;
     daemon->headers_height = headers <= UINT32_MAX ? (int64_t)headers : 0;
+    if (!json_to_double(json_get(info, "verificationprogress"), &daemon->progress))
+        daemon->progress = 0;
     json_to_bool(json_get(info, "initialblockdownload"), &is_syncing);
     if (is_syncing && !daemon->is_syncing)
         log_event(daemon->backend->env->log, LOG_WARN, "backend",

@@ -64,6 +64,9 @@ static void view_daemon(const struct coin_daemon *daemon, struct now now, struct
     bool is_paused = daemon->longpoll_pause_ms > 0 && !mono_is_due(daemon->longpoll_free_at, now);
     bool is_polled = view->is_active && view->is_slow && !templates_can_longpoll(daemon->backend);
     view->has_longpoll = daemon->has_longpoll && !is_paused && !is_polled;
+    view->is_found = daemon->is_found;
+    view->is_absent = daemon->state == DAEMON_DOWN && daemon->is_absent;
+    view->progress = daemon->progress;
     view->height = daemon->height;
     int64_t anchor_height = daemon->backend->config.header_floor;
     view->wanted_height =
@@ -89,6 +92,15 @@ bool backend_is_failing(const struct backend *backend)
             return false;
     }
     return true;
+}
+
+bool backend_is_syncing(const struct backend *backend)
+{
+    for (size_t i = 0; backend != NULL && i < backend->config.daemons_count; i++) {
+        if (shown_state(&backend->daemons[i]) == DAEMON_SYNCING)
+            return true;
+    }
+    return false;
 }
 
 bool backend_is_submitting(const struct backend *backend)

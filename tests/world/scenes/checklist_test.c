@@ -96,7 +96,7 @@ WORLD_TEST(first_miner_of_a_pool_takes_each_step_without_an_alert_or_a_notificat
     shoal_reload(node);
     stay_calm(node, 2 * MINUTE);
     assert_contains(json_as_text(world, value_at(shoal_ask(node, "status"), "checklist")),
-                    "\"percent\":97");
+                    "\"percent\":94"); // the heights alone give 97
     coin_daemon_mine(scene.daemon, 60);
     stay_calm(node, MINUTE);
     assert_string_equal(listed(node, "checklist", "state"),

@@ -6,6 +6,7 @@
 #include "node/io/daemon/cookie.h"
 #include "node/io/daemon/own_login.h"
 #include "sharechain/pool/pool_built_in.h"
+#include "tests/world/actors/mainline_dht.h"
 #include "tests/world/actors/scene.h"
 #include "tests/world/client.h"
 #include "tests/world/command.h"
@@ -85,7 +86,8 @@ static struct scene start_without_daemon(struct world *world)
     coin_daemon_use_usual_port(scene.daemon);
     coin_daemon_stop(scene.daemon);
     scene.node = scene_add_node(&scene, "node");
-    shoal_configure(scene.node, "daemon =\nrendezvous = 0\nfirst-node = 0\nseed = 127.0.0.1:1");
+    mainline_dht_new(world);
+    shoal_configure(scene.node, "daemon =\nfirst-node = 0\nrendezvous-node = " MAINLINE_DHT_NODE);
     shoal_start(scene.node);
     world_advance(world, 10 * SECOND);
     return scene;
@@ -145,19 +147,77 @@ WORLD_TEST(daemon_with_the_offered_login_is_found_and_is_saved_when_borrowing_en
 
 WORLD_TEST(borrower_is_told_that_its_new_daemon_rejects_the_login)
 {
-    struct scene scene = start_without_daemon(world);
-    save_card(world, client_with_role(scene.node, "admin"), "templates", "'borrow':'1'");
+    world_use_own_home(world);
+    struct scene scene = scene_prepare(world);
+    struct coin_daemon *daemon = add_local_daemon(world, "devchain");
+    coin_daemon_require(daemon, "ana:secret");
+    shoal_configure(scene.node, "daemon =\nborrow-templates = 1");
+    shoal_start(scene.node);
     card_of(scene.node); // creates the node's own login
-    coin_daemon_require(scene.daemon, "ana:secret");
     world_until(world, has_daemon_state(scene.node, "failing"), 10 * SECOND);
     for (int i = 0; i < 20; i++) {
         world_advance(world, SECOND);
         assert_true(has_daemon_state(scene.node, "failing"));
     }
     assert_true(advises(scene.node, "needs a password"));
-    assert_contains(shoal_run(scene.node, "daemons"), "127.0.0.1:18443");
-    coin_daemon_stop(scene.daemon);
+    assert_contains(shoal_run(scene.node, "daemons"), "127.0.0.1:18643");
+    coin_daemon_stop(daemon);
     world_until(world, has_daemon_state(scene.node, "none"), 10 * SECOND);
+}
+
+static bool reports_daemon(struct shoal *node, const char *document, const char *list)
+{
+    return strstr(json_as_text(shoal_world(node), value_at(shoal_ask(node, document), list)),
+                  "\"code\":\"daemon\"") != NULL;
+}
+
+WORLD_TEST(program_that_has_not_shown_the_coin_is_not_the_owners_full_node)
+{
+    for (int is_locked = 0; is_locked < 2; is_locked++) {
+        struct scene scene = start_without_daemon(world);
+        struct client *admin = client_with_role(scene.node, "admin");
+        save_card(world, admin, "templates", "'borrow':'1'");
+        if (is_locked) {
+            coin_daemon_require(scene.daemon, "ana:secret");
+            assert_contains(
+                client_post(admin, "settings/daemon", "{'mode':'test','place':'local'}").text,
+                "Bitcoin Core");
+        } else {
+            coin_daemon_start(scene.daemon);
+            coin_daemon_break(scene.daemon, FAULT_SPOILED, "getblockchaininfo");
+        }
+        for (int runs = 1; runs >= 0; runs--) {
+            world_advance(world, 2 * MINUTE);
+            assert_true(has_daemon_state(scene.node, "none"));
+            assert_int_equal(truth_at(shoal_ask(scene.node, "status"), "borrowing.is_port_taken"),
+                             runs);
+            assert_false(reports_daemon(scene.node, "status", "alerts"));
+            if (runs)
+                coin_daemon_stop(scene.daemon);
+        }
+        assert_false(reports_daemon(scene.node, "notified", "entries"));
+        world = world_begin_again(world);
+    }
+}
+
+WORLD_TEST(full_node_that_a_reboot_ends_in_its_first_sync_is_reported_as_stopped)
+{
+    struct scene scene = start_without_daemon(world);
+    save_card(world, client_with_role(scene.node, "admin"), "templates", "'borrow':'1'");
+    coin_daemon_start(scene.daemon);
+    coin_daemon_set_headers(scene.daemon, 2 * coin_daemon_height(scene.daemon) + 2);
+    world_until(world, has_daemon_state(scene.node, "syncing"), 10 * SECOND);
+    shoal_stop(scene.node);
+    coin_daemon_stop(scene.daemon);
+    shoal_start(scene.node);
+    world_advance(world, 3 * MINUTE);
+    struct json_value status = shoal_ask(scene.node, "status");
+    assert_string_equal(text_at(status, "verdict.code"), "daemon");
+    assert_string_equal(text_at(status, "checklist.1.state"), "done");
+    assert_null(strstr(json_as_text(world, value_at(status, "alerts")), "nstall"));
+    assert_true(reports_daemon(scene.node, "notified", "entries"));
+    coin_daemon_start(scene.daemon);
+    world_until(world, !reports_daemon(scene.node, "status", "alerts"), MINUTE);
 }
 
 WORLD_TEST(replaced_search_gets_no_blocks)
