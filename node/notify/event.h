@@ -55,6 +55,7 @@ struct notify_event {
     const char *code;   // of a problem
     const char *text;   // of a problem: sentences
     const char *advice; // the same
+    const char *payee;  // of a problem: a last sentence that visitors do not get; may be NULL
 };
 typedef void notify_happened(void *context, const struct notify_event *event);
 

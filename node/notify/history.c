@@ -46,6 +46,8 @@ static bool entry_fields(struct codec *codec, struct script *payout, struct hist
     codec_text(codec, "code", entry->code, sizeof(entry->code));
     if (codec_has_more(codec)) // earlier releases end the record here
         codec_bool(codec, "is_guest", &entry->is_guest);
+    if (codec_has_more(codec)) // or here
+        codec_count(codec, "private_size", &entry->private_size, strlen(entry->text));
     entry->kind = notify_kind_find(kind);
     return codec_is_ok(codec) && entry->kind != NULL;
 }
@@ -92,7 +94,8 @@ static void add_message(struct notify_history *history, const struct script *pay
                                   .at = message->at,
                                   .since = message->since,
                                   .until = message->until,
-                                  .is_guest = message->is_guest};
+                                  .is_guest = message->is_guest,
+                                  .private_size = message->private_size};
     uint8_t key[KEY_SIZE], bytes[RECORD_SIZE_MAX];
     struct buffer out;
     memcpy(entry.title, message->title, sizeof(entry.title));

@@ -21,6 +21,7 @@ struct history_entry {
     char text[MESSAGE_TEXT_SIZE];
     char code[MESSAGE_CODE_SIZE];
     bool is_guest;
+    size_t private_size;
 };
 
 struct notify_history;

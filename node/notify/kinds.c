@@ -255,6 +255,10 @@ static void write_problem(const struct draft *draft)
     draft_text(draft, "%s%s%s", more, more[0] == '\0' ? "" : " ", event->advice);
     if (draft->message->text[0] == '\0')
         draft_text(draft, "The dashboard has the details.");
+    size_t public_size = strlen(draft->message->text);
+    if (event->payee != NULL)
+        draft_text(draft, " %s", event->payee);
+    draft->message->private_size = strlen(draft->message->text) - public_size;
 }
 
 // A phone may show only the title, so it states what is true now and does not repeat the problem.

@@ -19,6 +19,7 @@ struct notify_message {
     struct wall_time since, until;
     char title[MESSAGE_TITLE_SIZE];
     char text[MESSAGE_TEXT_SIZE];
+    size_t private_size;          // of the end of the text that the history keeps from visitors
     char address[96];             // if it is about one payout address; else ""
     char code[MESSAGE_CODE_SIZE]; // of a problem
     bool is_guest;                // about a guest, so it gives way to all others

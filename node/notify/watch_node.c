@@ -72,6 +72,7 @@ void watch_node_see(struct watch_node *watch, const struct watch_problem *seen,
         if (seen->affected > problem->affected)
             problem->affected = seen->affected;
     }
+    snprintf(problem->payee, sizeof(problem->payee), "%s", seen->payee != NULL ? seen->payee : "");
     problem->is_urgent = seen->is_urgent;
     problem->effect = seen->effect;
     problem->is_seen = true;
@@ -109,6 +110,7 @@ static void notify(struct watch_node *watch, const struct watched_problem *only,
 {
     char rest[MESSAGE_TEXT_SIZE] = "";
     const struct watched_problem *first = NULL;
+    const char *payee = NULL;
     for (size_t i = 0; i < watch->count; i++) {
         struct watched_problem *problem = &watch->problems[i];
         problem->is_loss_told |= is_there && problem->is_loss; // usually by its effect
@@ -116,6 +118,7 @@ static void notify(struct watch_node *watch, const struct watched_problem *only,
             continue;
         append(rest, first == NULL ? problem->advice : problem->text);
         first = first == NULL ? problem : first;
+        payee = problem->payee[0] != '\0' ? problem->payee : payee;
         problem->is_notified = is_there;
     }
     watch->has_changed = true;
@@ -129,6 +132,7 @@ static void notify(struct watch_node *watch, const struct watched_problem *only,
         .code = first->code,
         .text = first->text,
         .advice = rest,
+        .payee = payee,
     };
     watch->happened(watch->context, &event);
 }
@@ -227,6 +231,7 @@ static void see_problem(void *context, const struct view_problem *problem)
         .code = view_problem_code(problem->kind, problem->coin),
         .text = problem->text,
         .advice = problem->advice,
+        .payee = problem->payee,
         .effect = problem->names_upstream ? view_problem_code(PROBLEM_UPSTREAM, COIN_OWN) : NULL,
         .is_urgent = view_problem_row(problem->kind)->is_about_block,
         .happened_at = problem->happened_at,

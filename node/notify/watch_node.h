@@ -17,6 +17,7 @@
 struct watch_problem {
     const char *code; // the same for as long as it lasts
     const char *text, *advice;
+    const char *payee;  // as in struct view_problem
     const char *effect; // code of another problem that the text names; NULL: none. It is static
     bool is_urgent;     // it is reported at once, in a message of its own
     struct wall_time happened_at; // as in struct view_problem: each new time is reported again
@@ -26,6 +27,7 @@ struct watch_problem {
 struct watched_problem {
     char code[24];
     char text[WATCH_TEXT_SIZE], advice[WATCH_ADVICE_SIZE];
+    char payee[WATCH_TEXT_SIZE]; // not stored
     struct wall_time began_at, ended_at;
     struct mono_time since; // of the current state
     bool is_there, is_notified;

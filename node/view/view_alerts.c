@@ -284,7 +284,7 @@ static void visit_and_clear(const struct view *view, struct alert *alert, view_a
     buffer_clear(&alert->advice);
 }
 
-void view_each_alert(const struct view *view, bool names_seeds, view_alert_visit *visit,
+void view_each_alert(const struct view *view, bool is_private, view_alert_visit *visit,
                      void *context)
 {
     bool has_template = view->mining->work.plan.coins[COIN_OWN].source != WORK_SOURCE_NONE;
@@ -297,7 +297,7 @@ void view_each_alert(const struct view *view, bool names_seeds, view_alert_visit
         .advice = "This takes some seconds."};
     struct alerts alerts = {.view = view,
                             .is_starting = view->mining->work.plan.reason == REASON_STARTING};
-    problem_find_all(view, names_seeds, see, &alerts);
+    problem_find_all(view, is_private, see, &alerts);
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
         find_failed_spare(&alerts, coin);
     for (enum severity severity = 0; severity < SEVERITIES_COUNT; severity++) {

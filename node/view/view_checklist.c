@@ -103,7 +103,7 @@ static void describe_idle_miner(const struct view_own_miners *own, struct checkl
         set(step, "active", "Connect your miner", "");
 }
 
-static void describe_miner(const struct view *view, struct checklist_step *step)
+static void describe_miner(const struct view *view, bool is_private, struct checklist_step *step)
 {
     struct stratum_totals totals = view_stratum_totals(view);
     const struct node_work *work = &view->mining->work;
@@ -124,7 +124,11 @@ static void describe_miner(const struct view *view, struct checklist_step *step)
         describe_idle_miner(&own, step);
     } else if (view_upstream_host(view, host)) {
         error_set(&step->title, "%s at your old pool", subject);
-        error_set(&step->text, "%s pays for this work.", host);
+        if (is_private)
+            error_set(&step->text, "%s pays %s for this work.", host,
+                      view_upstream_user(view).text);
+        else
+            error_set(&step->text, "%s pays for this work.", host);
     } else if (work_is_alone(work)) {
         error_set(&step->title, "%s solo", subject);
         error_set(&step->text, "A block found here pays only its finder.");
@@ -218,7 +222,8 @@ static void describe_pool(const struct view *view, const struct view_network *ne
     }
 }
 
-bool view_checklist(const struct view *view, struct checklist_step steps[VIEW_STEPS_COUNT])
+bool view_checklist(const struct view *view, bool is_private,
+                    struct checklist_step steps[VIEW_STEPS_COUNT])
 {
     static const char *const codes[VIEW_STEPS_COUNT] = {"miner", "install", "sync", "peers",
                                                         "pool"};
@@ -230,7 +235,7 @@ bool view_checklist(const struct view *view, struct checklist_step steps[VIEW_ST
     view_network(view, &network);
     for (size_t i = 0; i < VIEW_STEPS_COUNT; i++)
         steps[i] = (struct checklist_step){.code = codes[i], .percent = -1};
-    describe_miner(view, &steps[0]);
+    describe_miner(view, is_private, &steps[0]);
     describe_install(view, &borrowing, &steps[1]);
     describe_sync(&borrowing, &steps[2]);
     describe_peers(view, &network, &steps[3]);

@@ -17,7 +17,9 @@ struct checklist_step {
     int64_t percent;    // -1: none
 };
 // False, for good, once the node has had a full node and has mined in its pool.
-bool view_checklist(const struct view *view, struct checklist_step steps[VIEW_STEPS_COUNT]);
+// is_private: the reader is no visitor.
+bool view_checklist(const struct view *view, bool is_private,
+                    struct checklist_step steps[VIEW_STEPS_COUNT]);
 // True if the problem only says that a step is still open.
 bool view_checklist_explains(const struct view *view, const struct view_problem *problem);
 

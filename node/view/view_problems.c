@@ -328,7 +328,7 @@ static void find_network(struct problem_search *search, const char *clock_hint)
         network_stats(parts.network, &stats);
         view_sync_progress(&stats.sync, progress);
     }
-    const char *seeds = search->names_seeds ? network.seeds : NULL;
+    const char *seeds = search->is_private ? network.seeds : NULL;
     if (network.text == swarm_rendezvous_text(RENDEZVOUS_NO_DHT))
         write_text(&search->text, "The search for other nodes does not work");
     else
@@ -380,9 +380,15 @@ static bool find_refused_name(struct problem_search *search)
     if (!feeds.is_name_refused)
         return false;
     write_text(&search->text, "A fall-back pool refuses the user name of a miner.");
+    struct view_upstream upstream;
+    write_text(&search->advice, "That miner earns nothing there. ");
+    if (view_upstream(search->view, &upstream) && error_is_set(&upstream.problem))
+        write_text(&search->advice, upstream.problem.text);
+    else // the pool serves other miners
+        write_text(&search->advice, "The log has the pool's reason");
+    problem_end_sentence(&search->advice);
     write_text(&search->advice,
-               "That miner earns nothing there. The log has the pool's reason. If "
-               "it lasts, check the pool's URL and user name (upstream-url, upstream-user).");
+               " If it lasts, check the pool's URL and user name (upstream-url, upstream-user).");
     bool is_owners = view_turned_away(search->view).nearby.unserved > 0;
     problem_add(search, (struct view_problem){.kind = PROBLEM_UPSTREAM_REJECTS,
                                               .may_be_stranger = !is_owners,
@@ -743,12 +749,12 @@ static void run(struct problem_search search, void (*find)(struct problem_search
     buffer_clear(&search.advice);
 }
 
-void problem_find_all(const struct view *view, bool names_seeds, view_problem_visit *visit,
+void problem_find_all(const struct view *view, bool is_private, view_problem_visit *visit,
                       void *context)
 {
     run(
         (struct problem_search){
-            .view = view, .names_seeds = names_seeds, .visit = visit, .context = context},
+            .view = view, .is_private = is_private, .visit = visit, .context = context},
         find_all);
 }
 
@@ -773,7 +779,7 @@ struct banner {
     const struct view *view;
     view_problem_visit *visit;
     void *context;
-    bool is_found;
+    bool is_private, is_found;
 };
 
 // While a fall-back pool pays the miners, no problem is more than a warning.
@@ -790,6 +796,8 @@ static void visit_first(void *context, const struct view_problem *problem)
     write_text(&text, problem->text);
     if (!problem->names_upstream && view_upstream_host(banner->view, host)) {
         write_format(&text, " Miners work for %s.", host);
+        if (banner->is_private && problem->payee == NULL)
+            write_format(&text, " %s", view_upstream_payee(banner->view).text);
         shown.is_error = false;
     } else if (problem->kind != PROBLEM_SOLO && is_mining_solo(banner->view)) {
         write_text(&text, " Miners mine solo.");
@@ -799,10 +807,10 @@ static void visit_first(void *context, const struct view_problem *problem)
     buffer_clear(&text);
 }
 
-bool view_banner(const struct view *view, bool names_seeds, view_problem_visit *visit,
-                 void *context)
+bool view_banner(const struct view *view, bool is_private, view_problem_visit *visit, void *context)
 {
-    struct banner banner = {.view = view, .visit = visit, .context = context};
-    problem_find_all(view, names_seeds, visit_first, &banner);
+    struct banner banner = {
+        .view = view, .is_private = is_private, .visit = visit, .context = context};
+    problem_find_all(view, is_private, visit_first, &banner);
     return banner.is_found;
 }

@@ -22,6 +22,9 @@ struct view_problem {
     bool is_step;         // of a new node, and no fault (view_checklist.h)
     const char *text;     // sentences; the first one names the problem
     const char *advice;   // what to do
+    // Whom the fall-back pool pays, if the problem is about one; else NULL. Not for visitors, so
+    // `text` includes it only in a private search.
+    const char *payee;
     // For a problem that is an incident and not a state: the time of the newest one. For one
     // that gets worse in steps: the time of the last step. Each is notified. Else 0.
     struct wall_time happened_at;
@@ -37,8 +40,8 @@ void view_each_block_problem(const struct view *view, view_problem_visit *visit,
 // The same for devices for which the coinbase is too long.
 void view_each_device_problem(const struct view *view, view_problem_visit *visit, void *context);
 // Visits the most important problem, with a sentence on where miners work meanwhile. False if there
-// is none. names_seeds: the reader may see the addresses of seeds that fail.
-bool view_banner(const struct view *view, bool names_seeds, view_problem_visit *visit,
+// is none. is_private: the reader may see failing seeds, and the user at that pool.
+bool view_banner(const struct view *view, bool is_private, view_problem_visit *visit,
                  void *context);
 // True while the node cannot tell whether it has this problem. A restart forgets the result of the
 // self-check and solves nothing, so only the next result decides.

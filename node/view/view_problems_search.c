@@ -2,6 +2,7 @@
 #include "node/coin/chain_names.h"
 #include "node/io/pool/pool_coins.h"
 #include "node/view/view_checklist.h"
+#include "node/view/view_upstream.h"
 
 const char *problem_finish(struct buffer *text)
 {
@@ -31,6 +32,13 @@ void problem_add(struct problem_search *search, struct view_problem problem)
     search->has_fault |= !problem.is_step && subject != SUBJECT_OWN &&
                          (problem.coin == COIN_OWN || problem.is_error);
     problem_end_sentence(&search->text);
+    struct error payee;
+    if (problem.names_upstream || subject == SUBJECT_FALL_BACK) {
+        payee = view_upstream_payee(search->view);
+        problem.payee = payee.text;
+        if (search->is_private)
+            write_format(&search->text, " %s", payee.text);
+    }
     problem.text = problem_finish(&search->text);
     problem.advice = problem_finish(&search->advice);
     search->visit(search->context, &problem);

@@ -9,7 +9,7 @@
 struct problem_search {
     const struct view *view;
     struct mining *mining;
-    bool names_seeds;
+    bool is_private;
     bool has_fault; // one that can move miners has been found
     view_problem_visit *visit;
     void *context;
@@ -28,7 +28,7 @@ const char *problem_coin_title(const struct problem_search *search, enum coin co
 const char *problem_daemon_product(const struct problem_search *search, enum coin coin);
 
 // view_problems.c
-void problem_find_all(const struct view *view, bool names_seeds, view_problem_visit *visit,
+void problem_find_all(const struct view *view, bool is_private, view_problem_visit *visit,
                       void *context);
 // view_problems_blocks.c
 void problem_find_failed_blocks(struct problem_search *search, enum coin coin);

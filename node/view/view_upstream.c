@@ -1,6 +1,9 @@
 #include "node/view/view_upstream.h"
+#include <string.h>
 #include "node/mining/upstream/feeds.h"
 #include "node/view/view_state.h"
+
+#define MINERS_OWN_USER UPSTREAM_ADDRESS "." UPSTREAM_WORKER
 
 bool view_upstream_host(const struct view *view, char host[VIEW_HOST_SIZE])
 {
@@ -10,6 +13,39 @@ bool view_upstream_host(const struct view *view, char host[VIEW_HOST_SIZE])
         return false;
     pool_url_name(feeds.pool, host);
     return true;
+}
+
+// Another node of the own pool gets each miner's own login.
+static const char *user_at(const struct view *view, bool is_own_pool)
+{
+    return is_own_pool ? MINERS_OWN_USER : view->config->upstream_user;
+}
+
+struct error view_upstream_user(const struct view *view)
+{
+    const struct upstreams *upstreams = feeds_upstreams(view->mining->miners.feeds);
+    struct error payee;
+    const char *user = user_at(view, upstreams_is_own_pool(upstreams));
+    if (strcmp(user, MINERS_OWN_USER) == 0 || strcmp(user, UPSTREAM_ADDRESS) == 0)
+        error_set(&payee, "each miner's own address");
+    else
+        error_set(&payee, "the user %s", user);
+    return payee;
+}
+
+struct error view_upstream_payee(const struct view *view)
+{
+    struct error payee = {0};
+    if (upstreams_is_configured(feeds_upstreams(view->mining->miners.feeds)))
+        error_set(&payee, "The fall-back pool pays %s.", view_upstream_user(view).text);
+    return payee;
+}
+
+void view_upstream_hide_users(struct view_upstream *upstream)
+{
+    error_clear(&upstream->payee);
+    for (size_t i = 0; i < upstream->pools_count; i++)
+        upstream->pools[i].user = NULL;
 }
 
 bool view_upstream_rejecting(const struct view *view, char host[VIEW_HOST_SIZE],
@@ -61,6 +97,7 @@ bool view_upstream(const struct view *view, struct view_upstream *upstream)
         .is_away = feeds.is_away,
         .reason = feeds.reason,
         .pool = feeds.pool,
+        .payee = view_upstream_payee(view),
         .miners = feeds.miners,
         .split_percent = feeds.split_percent,
         .hashrate_1h = totals.foreign_hashrate_1h,
@@ -72,8 +109,10 @@ bool view_upstream(const struct view *view, struct view_upstream *upstream)
     for (size_t i = 0; i < upstreams.pools_count; i++) {
         const struct upstreams_pool *pool = &upstreams.pools[i];
         upstream->pools[i] =
-            (struct view_upstream_pool){pool->url,      pool->is_in_use, pool->error,
-                                        pool->accepted, pool->rejected,  pool->difficulty};
+            (struct view_upstream_pool){pool->url,       user_at(view, pool->is_own_pool),
+                                        pool->is_in_use, pool->error,
+                                        pool->accepted,  pool->rejected,
+                                        pool->difficulty};
     }
     if (feeds.is_away || feeds.split_percent > 0)
         find_troubles(&upstreams, upstream);

@@ -12,6 +12,7 @@
 
 struct view_upstream_pool {
     const char *url;
+    const char *user; // with placeholders; not for visitors
     bool is_in_use;
     const char *error;           // of the last failure since it worked; "" if none
     uint64_t accepted, rejected; // shares
@@ -24,6 +25,7 @@ struct view_upstream {
     const char *pool;     // URL of the pool in use; "" if none provides work
     struct error problem; // why miners that need a pool have none; else clear
     struct error warning; // why a pool does not suit some miners; else clear
+    struct error payee;   // as of view_upstream_payee
     size_t miners;        // that work for other pools because the node has no work
     size_t split_percent; // of each miner's time; 0: no split
     double hashrate_1h;   // of the work for other pools
@@ -37,6 +39,12 @@ bool view_upstream(const struct view *view, struct view_upstream *upstream);
 
 // Host and port of the other pool that miners of this node work for. False if there is none.
 bool view_upstream_host(const struct view *view, char host[VIEW_HOST_SIZE]);
+// Whom the fall-back pool pays, such as "the user ana". Not for visitors.
+struct error view_upstream_user(const struct view *view);
+// The same as a sentence; clear without such a pool.
+struct error view_upstream_payee(const struct view *view);
+// Removes what visitors may not see.
+void view_upstream_hide_users(struct view_upstream *upstream);
 // The first fall-back pool that miners cannot use now because it has rejected most shares. False if
 // there is none. The reason is printable ASCII, and short.
 bool view_upstream_rejecting(const struct view *view, char host[VIEW_HOST_SIZE],

@@ -191,9 +191,11 @@ function fallBackRows({ upstream }) {
         const problem = isNeeded && !isInUse ? pool.problem ?? '' : '';
         if (!isInUse && problem === '' && accepted + rejected === 0)
             return [];
+        const user = pool.user === '{address}.{worker}' ? 'each miner’s own address' : pool.user;
         return [{ label: 'Fall-back pool', tone: problem !== '' ? 'warn' : isInUse ? 'ok' : 'idle',
                   words: problem !== '' ? 'not working' : isInUse ? 'in use' : 'not in use', problem,
-                  note: `${url}: ${counted(accepted, 'share')} accepted, ${count(rejected)} rejected` }];
+                  note: `${url}: ${counted(accepted, 'share')} accepted, ${count(rejected)} rejected` +
+                        (user ? `; it pays ${user}` : '') }];
     });
 }
 

@@ -3,6 +3,7 @@
 #include "node/api/documents/report_parts.h"
 #include "node/view/view_misfit.h"
 #include "node/view/view_stratum.h"
+#include "node/view/view_upstream.h"
 
 static const struct column session_columns[] = {
     COLUMN("session", view_connection, session.channel.number, COUNT, "Number of the connection.",
@@ -88,6 +89,7 @@ static const struct schema session_schema = SCHEMA(view_connection, session_colu
 
 struct miners_page {
     bool is_private; // IP addresses are shown
+    struct error payee;
     struct view_sessions list;
     struct report_page page;
     struct worker_counts workers;
@@ -181,6 +183,10 @@ static const struct column miners_columns[] = {
     LIST("miners", put_sessions, session_schema, "Connections, the highest hashrate first."),
     COLUMN_NEXT(miners_page, page.next),
     COLUMNS_IDLE(miners_page, workers, ""),
+    COLUMN("upstream_payee", miners_page, payee.text, TEXT,
+           "Whom the fall-back pool pays, in one sentence; null: there is none, or a request "
+           "without a role.",
+           .null = IF_ZERO),
     LIST("refused", put_refusals, refusal_schema,
          "Miners refused last, up to 32 different ones, the newest first."),
     NESTED("bans", miners_page, bans, report_bans_schema,
@@ -213,6 +219,8 @@ static void put_miners(const struct report_sources *sources, struct report_call 
         .workers = miner_book_count_workers(sources->books->miner_book, NULL, now),
         .bans = {report_is_private(call) ? put_miner_bans : NULL},
     };
+    if (page.is_private)
+        page.payee = view_upstream_payee(sources->view);
     page.page = report_page(call, page.list.count);
     SINK_PUT(sink, &page);
 }

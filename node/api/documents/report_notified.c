@@ -1,4 +1,5 @@
 // The document "notified": the history of notifications, of the node or of one payout address.
+#include <string.h>
 #include "node/api/documents/report_parts.h"
 #include "node/notify/history.h"
 #include "node/notify/notify.h"
@@ -28,7 +29,7 @@ static const struct schema entry_schema = SCHEMA(notified_row, entry_columns);
 struct notified_page {
     const struct script *payout; // NULL: the node
     uint64_t from, limit;
-    bool shows_power;
+    bool shows_power, is_private;
     struct report_next *next;
 };
 
@@ -48,6 +49,8 @@ static bool put_entry(void *visitor, const struct history_entry *entry)
         return false;
     }
     struct notified_row row = {*entry, entry->kind->name, notify_level_text(entry->kind->level)};
+    if (!walk->page->is_private)
+        row.entry.text[strlen(entry->text) - entry->private_size] = '\0';
     SINK_PUT(walk->sink, &row);
     return true;
 }
@@ -80,6 +83,7 @@ static void put_notified(const struct report_sources *sources, struct report_cal
                                  .from = from == 0 ? UINT64_MAX : from,
                                  .limit = report_number(call, "limit"),
                                  .shows_power = report_shows_power(sources, call),
+                                 .is_private = report_is_private(call),
                                  .next = &(struct report_next){.from = 0}};
     SINK_PUT(sink, &page);
 }

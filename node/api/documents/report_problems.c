@@ -227,12 +227,11 @@ static const struct column step_columns[] = {
 const struct schema report_step_schema =
     SCHEMA(checklist_step, step_columns, .name = "ChecklistStep", .doc = "A step of a new node.");
 
-void report_put_checklist(struct sink *sink, const void *parent)
+void report_put_checklist_for(struct sink *sink, enum api_role role)
 {
     const struct report_sources *sources = sink->context;
     struct checklist_step steps[VIEW_STEPS_COUNT];
-    (void)parent;
-    if (!view_checklist(sources->view, steps))
+    if (!view_checklist(sources->view, role >= API_VIEWER, steps))
         return;
     for (size_t i = 0; i < VIEW_STEPS_COUNT; i++)
         SINK_PUT(sink, &steps[i]);

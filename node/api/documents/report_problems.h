@@ -22,6 +22,7 @@ column_source report_put_banner, report_put_block_problems, report_put_device_pr
 
 extern const struct schema report_alert_schema, report_verdict_schema, report_step_schema;
 void report_put_alerts_for(struct sink *sink, enum api_role role);
-column_source report_put_verdict, report_put_checklist;
+column_source report_put_verdict;
+void report_put_checklist_for(struct sink *sink, enum api_role role);
 
 #endif

@@ -293,6 +293,11 @@ static void put_alerts(struct sink *sink, const void *parent)
     report_put_alerts_for(sink, ((const struct status_page *)parent)->role);
 }
 
+static void put_checklist(struct sink *sink, const void *parent)
+{
+    report_put_checklist_for(sink, ((const struct status_page *)parent)->role);
+}
+
 static void put_delivery(struct sink *sink, const void *parent)
 {
     report_put_delivery(sink, ((const struct status_page *)parent)->role);
@@ -314,7 +319,7 @@ static const struct column status_columns[] = {
     LIST("alerts", put_alerts, report_alert_schema,
          "One for each cause of problems, the most severe first. Open steps of `checklist` are "
          "none."),
-    LIST("checklist", report_put_checklist, report_step_schema,
+    LIST("checklist", put_checklist, report_step_schema,
          "The steps of a new node; empty once it has had a full node and has mined in its pool."),
     LIST("block_problems", report_put_block_problems, report_banner_schema,
          "Refusals of the self-check, and blocks rejected in the last day. The banner may be one "
@@ -446,6 +451,8 @@ static void put_status(const struct report_sources *sources, struct report_call 
         page.borrowing.lender[0] = page.aux_borrowing.lender[0] = '\0';
     page.has_job = view_job(view, &page.job);
     page.has_upstream = view_upstream(view, &page.upstream);
+    if (!report_is_private(call))
+        view_upstream_hide_users(&page.upstream);
     view_network(view, &page.network);
     view_stratum(view, &page.stratum);
     view_daemons(view, COIN_OWN, &page.daemons);

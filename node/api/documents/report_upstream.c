@@ -4,6 +4,10 @@
 
 static const struct column pool_columns[] = {
     COLUMN("url", view_upstream_pool, url, TEXT, "Its address, as configured."),
+    COLUMN("user", view_upstream_pool, user, TEXT,
+           "User name there, with the placeholders of upstream-user; null for requests without a "
+           "role.",
+           .null = IF_UNSET),
     COLUMN("is_in_use", view_upstream_pool, is_in_use, BOOL,
            "True while it provides work for miners."),
     COLUMN("problem", view_upstream_pool, error, TEXT,
@@ -35,6 +39,9 @@ static const struct column upstream_columns[] = {
     COLUMN("reason", view_upstream, reason, TEXT,
            "Why this node has no work of its own; null if it has work.", .null = IF_UNSET),
     COLUMN("pool", view_upstream, pool, TEXT, "Address of the fall-back pool in use, or null.",
+           .null = IF_ZERO),
+    COLUMN("payee", view_upstream, payee.text, TEXT,
+           "Whom that pool pays, in one sentence; null for requests without a role.",
            .null = IF_ZERO),
     COLUMN("problem", view_upstream, problem.text, TEXT,
            "Why no fall-back pool provides work; null: one does, or none is needed.",

@@ -137,6 +137,8 @@ void show_miners(struct json_value document, struct show_out *out)
 {
     show_table(out, show_miners_table(document), "No miner is connected.\n");
     show_more(out, document, "miners", "smaller");
+    if (has_away(json_get(document, "miners")))
+        show_text_of(out, "fall-back", SHOW_PLAIN, document, "upstream_payee");
     show_split_obstacles(document, out);
     show_idle(document, out, ": shoal workers");
     show_refused(document, out);

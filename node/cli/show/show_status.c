@@ -61,6 +61,7 @@ static void show_fall_back(struct json_value document, struct show_out *out)
                   is_alone ? "solo" : "for this pool");
     show_problem_of(out, "fall-back", "no work from ", upstream, "problem");
     show_fall_back_pools(upstream, out);
+    show_text_of(out, "fall-back", SHOW_PLAIN, upstream, "payee");
     show_problem_of(out, "fall-back", "", upstream, "warning");
     int64_t lost = show_get_number(upstream, "shares_lost");
     if (lost > 0)
@@ -108,7 +109,11 @@ static void show_miners_summary(struct json_value document, struct show_out *out
                   show_get_hashrate(stratum, "hashrate_10m").value);
     else
         show_line(out, "miners", "%" PRId64 " connected", connected);
-    if (has_logins && hashrate_here(stratum) < show_get_double(stratum, "hashrate_10m"))
+    bool is_divided =
+        has_logins && hashrate_here(stratum) < show_get_double(stratum, "hashrate_10m");
+    if (is_divided && !(hashrate_here(stratum) > 0))
+        show_line(out, "", "all of that works for a fall-back pool");
+    else if (is_divided)
         show_line(out, "", "%s of that works here, the rest for a fall-back pool",
                   show_get_hashrate(stratum, "hashrate_here").value);
     if (json_exists(json_get(document, "own_workers")))

@@ -1,4 +1,5 @@
 #include "node/mining/upstream/credentials.h"
+#include <ctype.h>
 #include <stdio.h>
 #include <string.h>
 #include "node/coin/address.h"
@@ -83,4 +84,14 @@ void credentials_write(const struct credentials *patterns, const struct credenti
            sizeof(login->password));
     if (login->password[0] == '\0') // Some pools refuse an empty password.
         snprintf(login->password, sizeof(login->password), "x");
+}
+
+void credentials_hide_account(const struct credentials *patterns, char *words)
+{
+    size_t size = strcspn(patterns->user, ".{");
+    for (char *at = words; size > 0 && *at != '\0'; at++) {
+        if ((at == words || !isalnum((unsigned char)at[-1])) &&
+            strncmp(at, patterns->user, size) == 0)
+            memset(at, '*', size);
+    }
 }

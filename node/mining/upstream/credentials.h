@@ -29,5 +29,7 @@ void credentials_read_miner(struct credentials_miner *out, const struct stratum_
 // for the miner's options. `patterns` NULL: the login at a node of the same pool.
 void credentials_write(const struct credentials *patterns, const struct credentials_miner *miner,
                        struct credentials *login);
+// Replaces the configured account by stars in a pool's words, which visitors can read.
+void credentials_hide_account(const struct credentials *patterns, char *words);
 
 #endif

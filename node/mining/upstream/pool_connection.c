@@ -315,9 +315,13 @@ static void fail(struct pool_connection *connection, enum upstream_end end, cons
                      (has_worked_for(connection, STEADY_MS) || is_quiet_in_split(connection)),
         .is_vain_redirect =
             connection->redirects > 0 && !has_worked_for(connection, REDIRECT_CALM_MS)};
+    struct error shown;
+    error_set(&shown, "%s", reason);
+    if (end == UPSTREAM_REFUSED) // the pool's words follow the colon
+        credentials_hide_account(&logins->pools->patterns, shown.text + strcspn(shown.text, ":"));
     // Pools close idle connections, and a split leaves each one idle for a part of the time.
     if (!failure.is_steady || !is_in_split(connection))
-        warnings_failed(&pool_of(connection)->warnings, end, reason);
+        warnings_failed(&pool_of(connection)->warnings, end, shown.text);
     if (login != NULL && login->current == connection)
         login->wait_until = now.mono;
     pool_connection_drop(connection);

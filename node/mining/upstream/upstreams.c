@@ -341,6 +341,7 @@ void upstreams_view(const struct upstreams *upstreams, struct upstreams_view *vi
         view->pools[i] =
             (struct upstreams_pool){.url = pool->text,
                                     .is_current = i == pool_in_use(pools),
+                                    .is_own_pool = pool->url.is_own_pool,
                                     .error = pool->warnings.failure.text,
                                     .is_in_use = pool->connections > 0,
                                     .is_suspended = choice_is_suspended(&pools->choice, i, now),

@@ -102,7 +102,7 @@ void upstreams_continue(struct upstreams *upstreams, const struct upstreams_shar
 // Texts are borrowed until the next turn of the loop.
 struct upstreams_pool {
     const char *url;
-    bool is_current;
+    bool is_current, is_own_pool;
     bool is_in_use;              // a login has work from it
     bool is_suspended;           // because it has rejected most shares; `error` has the reason
     const char *error;           // of the last failure since it worked; "" if none

@@ -6,6 +6,7 @@
 #include "tests/world/actors/inbox.h"
 #include "tests/world/actors/mainline_dht.h"
 #include "tests/world/client.h"
+#include "tests/world/command.h"
 #include "tests/world/scenes/cluster.h"
 
 // "daemon:loss network:warning "
@@ -234,7 +235,7 @@ WORLD_TEST(new_node_names_the_failure_of_its_old_pool_in_one_alert)
         enum foreign_fault fault;
         const char *alert, *cause;
     } faults[] = {{FOREIGN_HANGS, "paused:loss ", "does not answer the login"},
-                  {FOREIGN_REFUSES, "upstream_rejects:loss ", "refuses the user name"},
+                  {FOREIGN_REFUSES, "upstream_rejects:loss ", "refuses the user name: "},
                   {FOREIGN_CLOSES, "upstream_rejects:loss ", "closed by the peer"}};
     for (size_t i = 0; i < sizeof(faults) / sizeof(faults[0]); i++) {
         struct shoal *node = prepare_empty_pool(world).node;
@@ -299,4 +300,48 @@ WORLD_TEST(chart_of_a_new_worker_agrees_with_its_hashrate)
     assert_true(json_to_double(value_at(page, "worker.hashrate_10m"), &shown));
     assert_true(json_to_double(value_at(page, "history.day.143.1"), &charted));
     assert_in_range((uint64_t)(100 * charted / shown), 85, 115);
+}
+
+static void assert_only_owner_reads(struct shoal *node, const char *document, const char *member)
+{
+    assert_contains(json_as_text(shoal_world(node), value_at(shoal_ask(node, document), member)),
+                    "factory.axe");
+    assert_null(strstr(client_get(client_new(node, "visitor"), document).text, "factory"));
+}
+
+WORLD_TEST(owner_of_a_new_node_reads_whom_the_old_pool_pays)
+{
+    struct shoal *node = prepare_empty_pool(world).node;
+    shoal_configure(node, "daemon =\nupstream-user = factory.axe\nupstream-url = %s",
+                    foreign_pool_url(foreign_pool_new(world, "old")));
+    shoal_start(node);
+    struct rig *rig = rig_new(node, &(struct rig_options){.name = "ana.rig"});
+    rig_dial(rig);
+    world_advance(world, MINUTE);
+    rig_submit(rig, SHARE_FOREIGN);
+    world_advance(world, 10 * SECOND);
+    assert_only_owner_reads(node, "status", "checklist");
+    assert_only_owner_reads(node, "status", "banner");
+    assert_only_owner_reads(node, "status", "upstream.pools");
+    assert_only_owner_reads(node, "miners", "upstream_payee");
+    assert_contains(shoal_run(node, "miners"), "factory.axe");
+    assert_contains(shoal_run(node, "status"), "all of that works for a fall-back pool");
+}
+
+WORLD_TEST(alarm_names_the_user_at_the_fall_back_pool_but_not_to_visitors)
+{
+    struct scene scene = scene_prepare(world);
+    struct inbox *hook = inbox_new(world, "hook");
+    shoal_configure(scene.node,
+                    "notify = http://hook/\nupstream-user = factory.axe\nupstream-url = %s",
+                    foreign_pool_url(foreign_pool_new(world, "old")));
+    scene_start(&scene);
+    assert_contains(shoal_run(scene.node, "status"), "factory.axe");
+    coin_daemon_stop(scene.daemon);
+    world_advance(world, 4 * MINUTE);
+    assert_only_owner_reads(scene.node, "status", "alerts");
+    assert_int_equal(inbox_count(hook, "factory.axe"), 1);
+    shoal_stop(scene.node);
+    shoal_start(scene.node);
+    assert_only_owner_reads(scene.node, "notified", "entries");
 }

@@ -101,10 +101,10 @@ void view_each_problem(const struct view *view, view_problem_visit *visit, void 
         visit(context, view->farm->problems[i]);
 }
 
-void view_each_alert(const struct view *view, bool names_seeds, view_alert_visit *visit,
+void view_each_alert(const struct view *view, bool is_private, view_alert_visit *visit,
                      void *context)
 {
-    (void)view, (void)names_seeds, (void)visit, (void)context; // world_verdict has real alerts
+    (void)view, (void)is_private, (void)visit, (void)context; // world_verdict has real alerts
 }
 
 bool view_problem_is_undecided(const struct view *view, enum problem_kind kind, enum coin coin)
