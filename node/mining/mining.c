@@ -285,8 +285,10 @@ static void follow_plan(struct mining *mining, struct now now)
     if (work->is_wanted)
         work_make(work);
     // In a live upgrade, the earlier process writes to the store until the books are opened.
-    if (mining->books->ledger != NULL)
+    if (mining->books->ledger != NULL) {
         firsts_follow(&mining->firsts, work);
+        home_address_follow(&mining->miners.home, mining->core, now);
+    }
 }
 
 // Headers usually come with shares. If no other node mines, only a poll shows that the own daemon

@@ -62,7 +62,8 @@ static void write_sent_away(const struct draft *draft)
 
 static void write_away(const struct draft *draft)
 {
-    if (draft->facts[0]->is_sent_away) {
+    const char *cause = draft->facts[0]->cause;
+    if (draft->facts[0]->is_sent_away && cause == NULL) {
         write_sent_away(draft);
         return;
     }
@@ -70,7 +71,9 @@ static void write_away(const struct draft *draft)
     bool is_one = draft->count == 1;
     duration_since(draft, draft->message->since, duration);
     draft_head(draft, "has stopped mining", "have stopped mining");
-    if (draft->facts[0]->is_after_outage)
+    if (cause != NULL)
+        draft_text(draft, "No work for %s. %s", duration, cause);
+    else if (draft->facts[0]->is_after_outage)
         draft_text(draft,
                    "No work since this node was interrupted, for %s. Check whether %s still on %s "
                    "backup pool.",

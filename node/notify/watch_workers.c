@@ -9,6 +9,7 @@
 #include "node/base/memory.h"
 #include "node/coin/script.h"
 #include "node/view/view_earnings.h"
+#include "node/view/view_own_miners.h"
 #include "node/view/view_stratum.h"
 
 // After an outage of the node, miners return from their backup pools one by one: they have this
@@ -99,6 +100,8 @@ struct watch_workers {
     // for nearly every other worker.
     uint32_t watched_by_class[NAME_CLASSES];
     struct market_average market;
+    bool has_cause;     // in the present look
+    struct error cause; // of the absence of all workers
     uint64_t look;
     struct look_progress progress;
     struct save_progress saving;
@@ -431,7 +434,7 @@ static void see_forgotten(const struct workers_check *look, struct watched *watc
                                       .device = {.watts = NAN, .temperature_c = NAN}});
 }
 
-static struct notify_fact fact_of(const struct watched *watched,
+static struct notify_fact fact_of(const struct watch_workers *watch, const struct watched *watched,
                                   const struct watched_trouble *trouble)
 {
     struct notify_fact fact = {.payout = watched->payout,
@@ -441,6 +444,8 @@ static struct notify_fact fact_of(const struct watched *watched,
                                .until = trouble->ended_at,
                                .is_after_outage = watched->is_after_outage,
                                .is_sent_away = trouble->finding.is_sent_away,
+                               .cause = watch->has_cause && !watched->is_guest ? watch->cause.text
+                                                                               : NULL,
                                .value = trouble->finding.value,
                                .usual = trouble->finding.usual};
     memcpy(fact.name, watched->name, strlen(watched->name) + 1);
@@ -512,7 +517,7 @@ static void gather(const struct workers_check *look, struct watched *watched)
     if (!is_in_group(progress, watched))
         return;
     if (trouble->stage == FOUND || !trouble->finding.ends_silently) {
-        const struct notify_fact fact = fact_of(watched, trouble);
+        const struct notify_fact fact = fact_of(watch, watched, trouble);
         progress->gathered[progress->digest.count + progress->digest.folded_count] = watched;
         digest_add(&progress->digest, &fact);
     }
@@ -528,8 +533,10 @@ static void gather(const struct workers_check *look, struct watched *watched)
 
 static struct notify_fact read_gathered(const void *context, size_t i)
 {
-    const struct look_progress *progress = context;
-    return fact_of(progress->gathered[i], progress->gathered[i]->troubles[progress->gathered_kind]);
+    const struct watch_workers *watch = context;
+    const struct look_progress *progress = &watch->progress;
+    return fact_of(watch, progress->gathered[i],
+                   progress->gathered[i]->troubles[progress->gathered_kind]);
 }
 
 static void report_group(struct workers_check *look)
@@ -541,7 +548,7 @@ static void report_group(struct workers_check *look)
         look->is_one_of_several || kind->if_alone == NULL ? kind->name : kind->if_alone;
     struct notify_event event = digest_event(
         &progress->digest, stage_of(progress) == FOUND ? name : kind->end, look->now.wall);
-    event.all = (struct fact_source){read_gathered, progress};
+    event.all = (struct fact_source){read_gathered, watch};
     if (event.count > 0 && event.kind != NULL)
         watch->happened(watch->context, &event);
     if (event.folded_count > 0)
@@ -627,6 +634,7 @@ static bool begin_look(struct watch_workers *watch, const struct look *look)
         watch->has_changed = true;
     }
     watch->look++;
+    watch->has_cause = view_address_change(look->view, &watch->cause);
     struct view_market market = view_market(look->view);
     market_average_add(&watch->market, &market, now.mono);
     watch->progress.pass = LISTED;

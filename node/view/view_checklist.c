@@ -103,6 +103,21 @@ static void describe_idle_miner(const struct view_own_miners *own, struct checkl
         set(step, "active", "Connect your miner", "");
 }
 
+// A miner with a wrong host or port never reaches the node, so the text names the right port.
+static void describe_absent_miner(const struct view *view, const struct view_own_miners *own,
+                                  struct checklist_step *step)
+{
+    struct view_stratum stratum;
+    if (own->mining + own->stopped > own->rejected) {
+        set(step, "done", "Your miner is set up", "It is not connected now.");
+        return;
+    }
+    set(step, "active", "Connect your miner", "");
+    view_stratum(view, &stratum);
+    if (stratum.port != 0 && stratum.totals.connections + stratum.totals.refused == 0)
+        error_set(&step->text, "No miner has reached port %u yet.", (unsigned)stratum.port);
+}
+
 static void describe_miner(const struct view *view, bool is_private, struct checklist_step *step)
 {
     struct stratum_totals totals = view_stratum_totals(view);
@@ -117,7 +132,7 @@ static void describe_miner(const struct view *view, bool is_private, struct chec
                 ? "Your fall-back pool gives it none either."
                 : "With a fall-back pool, it can mine there meanwhile.");
     } else if (totals.sessions_authorized == 0) {
-        set(step, "active", "Connect your miner", "");
+        describe_absent_miner(view, &own, step);
     } else if (totals.is_paused) {
         set(step, "active", "Connecting to your fall-back pool", "");
     } else if (own.mining == 0) {

@@ -1,4 +1,5 @@
 #include "node/view/view_own_miners.h"
+#include "node/base/home_network.h"
 #include "node/view/view_state.h"
 
 struct view_own_miners view_own_miners(const struct view *view)
@@ -16,4 +17,25 @@ struct view_own_miners view_own_miners(const struct view *view)
 struct stratum_turned_away view_turned_away(const struct view *view)
 {
     return stratum_turned_away(view->mining->miners.stratum, view_now(view));
+}
+
+bool view_address_change(const struct view *view, struct error *text)
+{
+    const struct home_address *home = &view->mining->miners.home;
+    const struct config *config = view->config;
+    char known[IP_TEXT_SIZE], present[IP_TEXT_SIZE];
+    // With these settings, miners do not use the address of this machine or container.
+    if (!home->is_lost || config->stratum_address[0] != '\0' ||
+        config->stratum_listen_proxied.count > 0 || view_own_miners(view).mining > 0)
+        return false;
+    ip_to_text(&home->known, known);
+    ip_to_text(&home->present, present);
+    error_set(text, "The IP address of the node's machine has changed");
+    if (ip_is_home(&home->known) && ip_is_home(&home->present))
+        error_append(
+            text, " from %s to %s. Enter the new one in each miner, and reserve it in your router.",
+            known, present);
+    else
+        error_append(text, ". Enter the new one in each miner.");
+    return true;
 }

@@ -4,6 +4,7 @@
 #define SHOAL_NODE_VIEW_VIEW_OWN_MINERS_H
 
 #include <stddef.h>
+#include "node/base/error.h"
 #include "node/view/view.h"
 #include "stratum/stratum.h"
 
@@ -14,6 +15,9 @@ struct view_own_miners {
     size_t rejected; // of the stopped ones: they never had a valid share
 };
 struct view_own_miners view_own_miners(const struct view *view);
+// True, with cause and remedy in sentences, if none mines and the machine has lost the address at
+// which they did. Visitors may read the text.
+bool view_address_change(const struct view *view, struct error *text);
 // The miners that cannot mine here.
 struct stratum_turned_away view_turned_away(const struct view *view);
 

@@ -37,6 +37,8 @@ static void see_alert(void *context, const struct view_alert *alert)
 static void explain_alert(const struct view *view, struct view_verdict *verdict)
 {
     struct view_choice choice = view_choice(view);
+    if (view_own_miners(view).stopped > 0 && view_address_change(view, &verdict->text))
+        return;
     if (strcmp(choice.code, "daemon") != 0 && strcmp(choice.code, "borrowing") != 0)
         verdict->text = choice.reason;
 }
@@ -77,7 +79,10 @@ static void judge_without_miners(const struct view *view, struct view_verdict *v
 static void judge_miners(const struct view *view, struct view_verdict *verdict)
 {
     struct view_own_miners own = view_own_miners(view);
-    if (own.stopped > 0) {
+    if (own.stopped > 0 && view_address_change(view, &verdict->text)) {
+        set(verdict, "address_changed", "warning", "Warning");
+        error_set(&verdict->title, "%zu %s not mining", own.stopped, workers_are(own.stopped));
+    } else if (own.stopped > 0) {
         set(verdict, "workers_stopped", "warning", "Warning");
         if (own.mining == 0)
             error_set(&verdict->title, "%zu %s not mining", own.stopped, workers_are(own.stopped));

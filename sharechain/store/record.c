@@ -58,6 +58,7 @@ static const struct record_row kinds[RECORD_KINDS_COUNT] = {
     [RECORD_HANDED] = KIND(STORE_META, "handed"),
     [RECORD_BARRED] = KIND(STORE_META, "barred"),
     [RECORD_FIRSTS] = KIND(STORE_META, "firsts"),
+    [RECORD_HOME_ADDRESS] = KIND(STORE_META, "home-address"),
     [RECORD_RULES] = KIND(STORE_META, "rules"),
     [RECORD_TAKEN] = CARRIED(STORE_META, "taken", CARRY_MERGE),
     [RECORD_MINED_HERE] = CARRIED(STORE_META, "mined_here", CARRY_ADD),

@@ -48,6 +48,7 @@ enum record_kind {
     RECORD_HANDED,          // mining/daemons/blocks_handed.c
     RECORD_BARRED,          // mining/loans/borrower_bars.c
     RECORD_FIRSTS,          // mining/firsts.c
+    RECORD_HOME_ADDRESS,    // mining/miners/home_address.c
     RECORD_RULES,           // io/pool/pool_kept.c
     RECORD_TAKEN,           // books/intake.c
     RECORD_MINED_HERE,      // books/miners/miners_merge.c

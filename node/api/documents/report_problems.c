@@ -192,7 +192,7 @@ void report_put_alerts_for(struct sink *sink, enum api_role role)
 static const struct column verdict_columns[] = {
     COLUMN("code", view_verdict, code, TEXT,
            "That of the worst alert. Otherwise starting, no_work, client_refused, workers_stopped, "
-           "workers_slow, working, no_shares or ready."),
+           "address_changed, workers_slow, working, no_shares or ready."),
     COLUMN("severity", view_verdict, severity, TEXT,
            "\"loss\" if any alert has it; \"ok\" only while the owner's workers send shares.",
            .words = VIEW_VERDICT_SEVERITIES),

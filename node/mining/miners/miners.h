@@ -6,6 +6,7 @@
 #include "node/base/map.h"
 #include "node/io/net/interfaces.h"
 #include "node/io/net/tcp.h"
+#include "node/mining/miners/home_address.h"
 #include "node/mining/core.h"
 #include "stratum/stratum.h"
 
@@ -44,6 +45,7 @@ struct node_miners {
     struct devices *devices; // NULL unless configured
     struct net_listener *listeners[2 * CONFIG_LIST_MAX];
     size_t listeners_count;
+    struct home_address home;
     struct net_addresses addresses; // of this machine
     struct mono_time addresses_until;
     struct map *sockets;                        // session id -> struct miner_socket

@@ -14,8 +14,10 @@ static void on_share_checked(void *context, const struct stratum_checked_share *
 {
     struct node_miners *miners = context;
     struct net_connection *connection = miners_connection(miners, checked->channel);
-    if (connection != NULL && checked->verdict == STRATUM_ACCEPTED && !checked->is_guest)
+    if (connection != NULL && checked->verdict == STRATUM_ACCEPTED && !checked->is_guest) {
         net_connection_prefer(connection);
+        miners->home.has_share = true;
+    }
     for (size_t i = 0; i < COINS_COUNT && checked->is_own && checked->share != NULL; i++)
         self_check_offer(miners->coins[i].check, checked->share, checked->is_guest);
     waste_share_checked(miners->waste, checked);

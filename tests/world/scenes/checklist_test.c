@@ -345,3 +345,46 @@ WORLD_TEST(alarm_names_the_user_at_the_fall_back_pool_but_not_to_visitors)
     shoal_start(scene.node);
     assert_only_owner_reads(scene.node, "notified", "entries");
 }
+
+WORLD_TEST(alarm_names_a_changed_address_until_a_miner_has_found_the_new_one)
+{
+    for (int reboots = 0; reboots < 2; reboots++) {
+        struct host *host = world_home_host(world, "node");
+        struct shoal *node = prepare_empty_pool(world).node;
+        struct inbox *hook = inbox_new(world, "hook");
+        world_home_host(world, "rigs");
+        shoal_configure(node, "daemon =\nnotify = http://hook/\nupstream-url = %s",
+                        foreign_pool_url(foreign_pool_new(world, "old")));
+        shoal_start(node);
+        struct rig *rig =
+            rig_new(node, &(struct rig_options){.name = "ana.rig", .agent = "bitaxe/1"});
+        rig_dial(rig);
+        world_advance(world, MINUTE);
+        for (int i = 0; i < 10; i++) {
+            rig_submit(rig, SHARE_FOREIGN);
+            world_advance(world, 5 * SECOND);
+        }
+        const char *former = host_ip(host);
+        if (reboots)
+            shoal_stop(node);
+        host_change_address(host);
+        if (reboots)
+            shoal_start(node);
+        const char *change = world_text(world, "from %s to %s", former, host_ip(host));
+        world_until(world, inbox_count(hook, "worker_away") == 1, 35 * MINUTE);
+        assert_int_equal(inbox_count(hook, change), 1);
+        assert_string_equal(text_at(shoal_ask(node, "status"), "verdict.code"), "address_changed");
+
+        rig_disconnect(rig);
+        rig = rig_new(node, &(struct rig_options){.name = "ana.other", .agent = "bitaxe/1"});
+        rig_dial(rig);
+        world_until(world, rig_has_job(rig), MINUTE);
+        rig_submit(rig, SHARE_FOREIGN);
+        rig_disconnect(rig);
+        world_advance(world, 15 * MINUTE);
+        assert_string_equal(text_at(shoal_ask(node, "status"), "verdict.code"), "workers_stopped");
+        if (reboots) // else the old connection has not timed out
+            assert_contains(listed(node, "checklist", "state"), "miner:done");
+        world = world_begin_again(world);
+    }
+}

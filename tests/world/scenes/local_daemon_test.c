@@ -184,7 +184,7 @@ WORLD_TEST(program_that_has_not_shown_the_coin_is_not_the_owners_full_node)
                 "Bitcoin Core");
         } else {
             coin_daemon_start(scene.daemon);
-            coin_daemon_break(scene.daemon, FAULT_SPOILED, "getblockchaininfo");
+            coin_daemon_break(scene.daemon, FAULT_OTHER_CHAIN, "getblockchaininfo");
         }
         for (int runs = 1; runs >= 0; runs--) {
             world_advance(world, 2 * MINUTE);

@@ -4,6 +4,7 @@
 #include "node/view/view_alerts.h"
 #include "node/view/view_borrowing.h"
 #include "node/view/view_earnings.h"
+#include "node/view/view_own_miners.h"
 #include "node/view/view_power.h"
 #include "node/view/view_stratum.h"
 #include "tests/unit/node/notify/small_farm.h"
@@ -13,6 +14,13 @@ struct look farm_look(struct farm *farm)
     farm->view.farm = farm;
     return (struct look){
         .view = &farm->view, .clock = farm->clock, .away_ms = AWAY_MS, .now = farm->now};
+}
+
+bool view_address_change(const struct view *view, struct error *text)
+{
+    (void)view;
+    (void)text;
+    return false;
 }
 
 bool view_is_serving(const struct view *view)

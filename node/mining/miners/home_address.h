@@ -1,0 +1,21 @@
+// The IP address that the machine had when the owner's miners last sent shares. Miners are set up
+// with it, and a router can hand out another one, often at a reboot. So it is stored.
+#ifndef SHOAL_NODE_MINING_MINERS_HOME_ADDRESS_H
+#define SHOAL_NODE_MINING_MINERS_HOME_ADDRESS_H
+
+#include "node/base/ip.h"
+#include "node/mining/core.h"
+
+// Zeroed at first.
+struct home_address {
+    bool has_share; // since the last look; the caller sets it
+    bool is_lost;   // the machine has `present`, and no longer `known`
+    struct ip known, present;
+    bool is_loaded;
+    struct mono_time look_at;
+};
+
+// Call at the end of each turn of the loop, while the store may be written.
+void home_address_follow(struct home_address *home, const struct node_core *core, struct now now);
+
+#endif
