@@ -32,9 +32,11 @@ bool efficiency_meter_add(struct efficiency_meter *meter, const struct efficienc
     meter->seconds = meter->seconds * kept + seconds;
     meter->hashes = meter->hashes * kept + (worker->work - meter->work);
     meter->joules = meter->joules * kept + worker->watts * seconds;
+    meter->reported_hashes = meter->reported_hashes * kept + worker->reported_hashrate * seconds;
     meter->work = worker->work;
     meter->at = now;
-    if (now.ms - meter->began.ms < STRETCH_MS_MIN || !(meter->hashes > 0))
+    if (now.ms - meter->began.ms < STRETCH_MS_MIN || !(meter->hashes > 0) ||
+        view_is_work_divided(meter->hashes, meter->reported_hashes))
         return false;
     *result = (struct efficiency){meter->hashes / meter->seconds, meter->joules / meter->seconds,
                                   worker->aux_part};

@@ -12,17 +12,20 @@ struct efficiency_meter {
     struct mono_time began, at;
     double work;                    // of the worker at that time
     double seconds, hashes, joules; // sums in which old values fade
+    double reported_hashes;         // as well
 };
 
 // A worker at one look.
 struct efficiency_sample {
     bool is_mining;
-    double work;     // hashes of all its accepted shares
-    double watts;    // 0: unknown
-    double aux_part; // of its work, which also earns the auxiliary coin
+    double work;              // hashes of all its accepted shares
+    double watts;             // 0: unknown
+    double reported_hashrate; // by the device; 0: unknown
+    double aux_part;          // of its work, which also earns the auxiliary coin
 };
 
-// Adds a look at the worker. True, with the result, once the stretch has lasted an hour.
+// Adds a look at the worker. True, with the result, once the stretch has lasted an hour,
+// unless the device divides its work.
 bool efficiency_meter_add(struct efficiency_meter *meter, const struct efficiency_sample *worker,
                           struct mono_time now, struct efficiency *result);
 

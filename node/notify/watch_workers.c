@@ -332,6 +332,7 @@ static bool follow_device(const struct workers_check *look, struct watched *watc
     }
     if (!isnan(device->watts)) {
         sample.watts = device->watts;
+        sample.reported_hashrate = device->hashrate;
         sample.aux_part = view_aux_part(look->view, &watched->payout);
     }
     if (!efficiency_meter_add(&kept->meter, &sample, look->now.mono, &kept->efficiency))

@@ -15,3 +15,8 @@ struct margin view_margin_of(const struct efficiency *efficiency, const struct v
     }
     return margin.cost > 0 && !isnan(margin.income) ? margin : (struct margin){0, 0};
 }
+
+bool view_is_work_divided(double arrived, double reported)
+{
+    return arrived < 0.85 * reported; // luck changes an hour's shares by 3 %
+}

@@ -13,8 +13,9 @@ struct view_device view_device(const struct view *view, const struct view_worker
     struct ip address = devices_address(devices, worker->payout, worker->book.name);
     struct device_figures figures;
     if (!devices_find(devices, worker->payout, worker->book.name, now, &figures))
-        return (struct view_device){address, false, NAN, NAN};
-    return (struct view_device){address, true, figures.watts, figures.temperature_c};
+        return (struct view_device){address, false, NAN, NAN, 0};
+    return (struct view_device){address, true, figures.watts, figures.temperature_c,
+                                fmax(figures.hashrate, 0)};
 }
 
 struct view_market view_market(const struct view *view)
@@ -57,7 +58,8 @@ static void add_device(void *context, const struct view_worker *worker)
     struct efficiency now = {worker->book.figures.hashrates[RATE_1H], device.watts,
                              sum->efficiency.aux_part};
     struct margin day = view_margin_of(&now, &sum->market);
-    day.income = day.cost > 0 ? day.income : NAN;
+    day.income =
+        day.cost > 0 && !view_is_work_divided(now.hashrate, device.hashrate) ? day.income : NAN;
     power->devices =
         memory_grow(power->devices, power->count, &sum->capacity, sizeof(*power->devices));
     power->devices[power->count++] =

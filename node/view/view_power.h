@@ -11,6 +11,7 @@ struct view_device {
     struct ip address;           // at which the node reads it; IP_NONE: it does not
     bool is_known;               // it has answered in the last ten minutes
     double watts, temperature_c; // NaN: unknown
+    double hashrate;             // by its own count; 0: unknown
 };
 struct view_device view_device(const struct view *view, const struct view_worker *worker,
                                struct now now);
@@ -35,6 +36,10 @@ struct margin {
 };
 // Unknown without the price of power, or of a coin that the machine earns.
 struct margin view_margin_of(const struct efficiency *efficiency, const struct view_market *market);
+
+// True if far fewer hashes arrive than the device reports. Its firmware may give the rest to
+// another pool, so its income is unknown.
+bool view_is_work_divided(double arrived, double reported);
 
 // The same by the hashrate of the last hour, with NaN for unknown values.
 struct view_margin {

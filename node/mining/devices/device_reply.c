@@ -12,6 +12,7 @@
 #define VALUE_MIN       0.1
 #define WATTS_MAX       1e5
 #define TEMPERATURE_MAX 200
+#define GIGAHASHES_MAX  1e7
 
 // The text before a value, with the quotes of JSON, so that "Power" is not "Power Limit". The first
 // one with a plausible value counts.
@@ -34,6 +35,7 @@ static const char *const temperatures[] = {
     "HBOTemp[", // the board of an Avalon Q, whose TMax is 0 while it sleeps
     NULL,
 };
+static const char *const gigahashes[] = {"\"hashRate\":", NULL}; // AxeOS
 
 struct reply_value {
     double numbers[NUMBERS_MAX];
@@ -106,5 +108,6 @@ bool device_reply_read(const void *text, size_t size, struct device_figures *fig
     if (isnan(figures->watts))
         figures->watts = find_avalon_power(reply);
     figures->temperature_c = find_highest(reply, temperatures, TEMPERATURE_MAX);
+    figures->hashrate = 1e9 * find_highest(reply, gigahashes, GIGAHASHES_MAX);
     return !isnan(figures->watts) || !isnan(figures->temperature_c);
 }

@@ -8,10 +8,11 @@
 struct device_figures {
     double watts;         // drawn by the whole device; NaN: unknown
     double temperature_c; // of its chips or boards; NaN: unknown
+    double hashrate;      // by its own count, for all its pools; NaN: unknown
 };
 
 // Reads the answer of AxeOS to /api/system/info, or of the cgminer API to a command of devices.c.
-// False if it contains neither figure.
+// False if it contains neither power nor temperature.
 bool device_reply_read(const void *text, size_t size, struct device_figures *figures);
 
 #endif

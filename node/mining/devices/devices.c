@@ -147,6 +147,7 @@ static void finish(struct device *device, const void *text, size_t size)
     if (text != NULL && device_reply_read(text, size, &read)) {
         take_figure(device, &round->figures.watts, read.watts);
         take_figure(device, &round->figures.temperature_c, read.temperature_c);
+        take_figure(device, &round->figures.hashrate, read.hashrate);
     }
     // Every firmware with the cgminer API answers "summary".
     if (is_complete(&round->figures) || (text == NULL && round->way == SUMMARY))
@@ -269,7 +270,7 @@ static void begin_round(struct device *device)
     device->round =
         (struct device_round){.is_search = device->useful_ways == 0 ||
                                            (lacks_figure && device->rounds % SEARCH_ROUNDS == 0),
-                              .figures = {NAN, NAN}};
+                              .figures = {NAN, NAN, NAN}};
     device->rounds++;
     device->devices->asked++;
     request_next(device, AXEOS);

@@ -26,10 +26,12 @@ WEB_COMMANDS: dict[str, dict[str, bool]] = {
     "axeos": {"/api/system/pause": True, "/api/system/resume": False},
     "axeos-2.13": {},
     "nerdqaxe": {"/api/system/shutdown": True, "/api/system/restart": False},
+    "nerdqaxe-otp": {"/api/system/shutdown": True},
 }
-WEB_STATES = {"axeos": "miningPaused", "nerdqaxe": "shutdown"}
+WEB_STATES = {"axeos": "miningPaused", "nerdqaxe": "shutdown", "nerdqaxe-otp": "shutdown"}
 VERSIONS = {
     "avalon": {"CGMiner": "4.11.1", "PROD": "Avalon Q"},
+    "avalon-1466": {"CGMiner": "4.11.1", "PROD": "AvalonMiner 1466"},
     "avalon-nano": {"CGMiner": "4.11.1", "PROD": "Avalon Nano3s"},
     "braiins": {"BOSminer": "0.2.0"},
 }
@@ -53,7 +55,7 @@ class Room:
         elif (method, path) != ("GET", "/api/system/info"):
             code = "405 Method Not Allowed"
         elif firmware in WEB_STATES:
-            body = {WEB_STATES[firmware]: self.paused.get(ip, False)}
+            body = {WEB_STATES[firmware]: self.paused.get(ip, False), "otp": "otp" in firmware}
         text = json.dumps(body)
         return f"HTTP/1.1 {code}\r\nContent-Length: {len(text)}\r\n\r\n{text}"
 
@@ -80,7 +82,8 @@ class Room:
                 answer = self.answer_http(ip, request)
             else:
                 answer = json.dumps(self.answer_cgminer(ip, json.loads(request))) + "\0"
-            connection.sendall(answer.encode())
+            if self.firmware[ip] != "avalon-1466" or "softon" not in request:
+                connection.sendall(answer.encode())
 
     def connect(self, address: tuple[str, int], *_more: object, **_named: object) -> socket.socket:
         ip, port = address

@@ -12,7 +12,7 @@
 #include "tests/unit/node/mining/devices/recorded_replies.h"
 #include "tests/world/actors/inbox.h"
 
-#define MODELS_COUNT 6
+#define MODELS_COUNT 8
 #define LINE_SIZE    16384
 
 static const struct firmware_model {
@@ -24,7 +24,9 @@ static const struct firmware_model {
     {"axeos", "bitaxe/BM1370/v2.14.0", NULL, "{\"power\":17.5}", "{\"power\":5}", false},
     {"axeos-2.13", "bitaxe/BM1370/v2.13.0", NULL, "{\"power\":17.5}", NULL, false},
     {"nerdqaxe", "NerdQAxe++/BM1370/v1.0.37", NULL, "{\"power\":76}", "{\"power\":0}", true},
+    {"nerdqaxe-otp", "NerdQAxe++/BM1370/v1.0.37", NULL, "{\"power\":76}", "{\"power\":0}", true},
     {"avalon", "cgminer/4.11.1", "stats", AVALON_15, AVALON_Q, false},
+    {"avalon-1466", "cgminer/4.11.1", "stats", AVALON_15, AVALON_Q, false},
     {"avalon-nano", "cgminer/4.11.1", "stats", AVALON_NANO_3S, NULL, false},
     {"braiins", "bosminer-plus-tuner", "tunerstatus", BRAIINS_TUNER_STATUS, "{}", true},
 };

@@ -17,7 +17,7 @@ struct room_machine {
 // Configures the node, which has not started yet.
 struct machine_room *machine_room_new(struct shoal *node);
 // A worker of ana in the home network. Firmware, once each: axeos, axeos-2.13, nerdqaxe, avalon,
-// avalon-nano or braiins.
+// nerdqaxe-otp, avalon-1466, avalon-nano or braiins.
 struct room_machine *machine_room_add(struct machine_room *room, const char *firmware,
                                       const char *worker);
 // Advances the time. Each machine that is not paused connects, and finds one share a minute.

@@ -77,7 +77,7 @@ WORLD_TEST(unreachable_machines_are_reported_and_resumed_later_while_others_go_o
 {
     struct paused_site site = begin(world);
     struct room_machine *first = machine_room_add(site.room, "axeos", "a");
-    struct room_machine *second = machine_room_add(site.room, "avalon", "b");
+    struct room_machine *second = machine_room_add(site.room, "avalon-1466", "b");
     machine_room_add(site.room, "braiins", "c");
     assert_int_equal(mine_at(&site, DEAR, 68), 3);
     first->is_unreachable = second->is_unreachable = true;
@@ -101,6 +101,7 @@ WORLD_TEST(firmware_without_the_command_is_reported)
     struct paused_site site = begin(world);
     machine_room_add(site.room, "axeos-2.13", "a");
     machine_room_add(site.room, "avalon-nano", "b");
+    machine_room_add(site.room, "nerdqaxe-otp", "c");
     assert_int_equal(mine_at(&site, DEAR, 75), 0);
     assert_contains(status_of(&site), "HTTP status 405");
     assert_contains(status_of(&site), "Unknown option");

@@ -13,6 +13,7 @@
 struct device {
     struct http_server *server;
     size_t requests;
+    double gigahashes;
     struct rig *rig;
 };
 
@@ -21,7 +22,8 @@ static void on_request(void *context, const struct http_request *request, struct
     struct device *device = context;
     device->requests++;
     assert_string_equal(request->path, "/api/system/info");
-    write_text(reply->text, "{\"power\":17.5,\"temp\":58.25,\"hashRate\":1200.5}");
+    write_format(reply->text, "{\"power\":17.5,\"temp\":58.25,\"hashRate\":%g}",
+                 device->gigahashes);
 }
 
 static void free_device(void *context)
@@ -202,4 +204,23 @@ WORLD_TEST(program_learns_when_to_pause_a_machine_and_when_to_resume_it)
     assert_contains(client_get(admin, "notified").text, "garage is profitable again");
     assert_null(
         strstr(client_get(client_new(scene.node, "visitor"), "notified").text, "profitable"));
+}
+
+WORLD_TEST(device_that_gives_work_to_another_pool_is_not_judged)
+{
+    struct scene scene = scene_prepare(world);
+    shoal_configure(scene.node,
+                    "devices = 1\npower-price = 1e9\ncoin-price = 1e-6\nnotify-away = 1");
+    scene_start(&scene);
+    struct device *device = start_device(scene.node, world_home_host(world, "garage"), "garage");
+    device->gigahashes = 1200.5;
+    world_until(world, rig_has_job(device->rig), SECOND);
+    for (int minute = 0; minute < 63; minute++) {
+        rig_submit(device->rig, SHARE_PLAIN);
+        world_advance(world, MINUTE);
+    }
+    assert_int_equal(shoal_logged(scene.node, "worker_unprofitable"), 0);
+    struct json_value power = client_read(client_new(scene.node, "visitor"), "addresses/%s/power",
+                                          rig_address(device->rig));
+    assert_true(json_is_null(value_at(power, "workers.0.margin_per_day")));
 }
