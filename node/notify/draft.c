@@ -73,8 +73,8 @@ void draft_paid_address(const struct draft *draft, const struct notify_fact *fac
         draft_short_address(draft, &fact->payout, out);
 }
 
-void draft_worker_name(const struct draft *draft, const struct notify_fact *fact,
-                       char out[DRAFT_NAME_SIZE])
+static void write_name(const struct draft *draft, const struct notify_fact *fact,
+                       const char *article, char out[DRAFT_NAME_SIZE])
 {
     char name[NOTIFY_NAME_SIZE], address[32];
     draft_clean_name(fact->name, name);
@@ -82,7 +82,19 @@ void draft_worker_name(const struct draft *draft, const struct notify_fact *fact
     if (name[0] != '\0')
         snprintf(out, DRAFT_NAME_SIZE, "%s", name);
     else
-        snprintf(out, DRAFT_NAME_SIZE, "The miner of %s", address);
+        snprintf(out, DRAFT_NAME_SIZE, "%s miner of %s", article, address);
+}
+
+void draft_worker_name(const struct draft *draft, const struct notify_fact *fact,
+                       char out[DRAFT_NAME_SIZE])
+{
+    write_name(draft, fact, "The", out);
+}
+
+void draft_inner_name(const struct draft *draft, const struct notify_fact *fact,
+                      char out[DRAFT_NAME_SIZE])
+{
+    write_name(draft, fact, "the", out);
 }
 
 void draft_names(const struct draft *draft,
@@ -91,7 +103,7 @@ void draft_names(const struct draft *draft,
     size_t shown = draft->count <= NAMES_SHOWN + 1 ? draft->count : NAMES_SHOWN;
     for (size_t i = 0; i < shown; i++) {
         char name[DRAFT_NAME_SIZE], more[UNITS_TEXT_SIZE] = "";
-        draft_worker_name(draft, draft->facts[i], name);
+        write_name(draft, draft->facts[i], i == 0 ? "The" : "the", name);
         if (figure != NULL)
             figure(draft->facts[i], more);
         const char *separator = i == 0 ? "" : i + 1 == draft->count ? " and " : ", ";

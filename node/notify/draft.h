@@ -35,6 +35,9 @@ void draft_clean_name(const char *name, char out[NOTIFY_NAME_SIZE]);
 // The name of a worker; without one, its address names it.
 void draft_worker_name(const struct draft *draft, const struct notify_fact *fact,
                        char out[DRAFT_NAME_SIZE]);
+// The same inside a sentence.
+void draft_inner_name(const struct draft *draft, const struct notify_fact *fact,
+                      char out[DRAFT_NAME_SIZE]);
 void draft_short_address(const struct draft *draft, const struct script *payout, char out[32]);
 // The same for the address that a payment went to, on the chain of its coin.
 void draft_paid_address(const struct draft *draft, const struct notify_fact *fact, char out[32]);

@@ -362,7 +362,7 @@ static void write_lost_block(const struct draft *draft)
 {
     char name[DRAFT_NAME_SIZE], amount[UNITS_TEXT_SIZE + 12];
     const struct notify_fact *last = draft->facts[draft->count - 1];
-    draft_worker_name(draft, last, name);
+    draft_inner_name(draft, last, name);
     write_coins(draft_sats(draft), last->coin, amount);
     if (draft->count == 1) {
         draft_title(draft, "Block lost");

@@ -59,16 +59,25 @@ static struct ip reached_at(const struct view *view, struct ip bound)
     return is_any ? net_interfaces_own_ip(view->core->loop) : bound;
 }
 
-// The address on which the node listens for miners; one for other machines is preferred.
+size_t view_miners_listener(const struct view *view)
+{
+    const struct config_list *addresses = &view->config->stratum_listen;
+    size_t chosen = addresses->count;
+    for (size_t i = 0; i < addresses->count; i++) {
+        struct ip bound = ip_of(addresses->items[i]);
+        if (bound.family != IP_NONE && !ip_is_loopback(&bound))
+            return i;
+        if (bound.family != IP_NONE && chosen == addresses->count)
+            chosen = i;
+    }
+    return chosen;
+}
+
 static struct ip bound_for_miners(const struct view *view)
 {
     const struct config_list *addresses = &view->config->stratum_listen;
-    struct ip ip = {.family = IP_NONE};
-    for (size_t i = 0; i < addresses->count && (ip.family == IP_NONE || ip_is_loopback(&ip)); i++) {
-        struct ip bound = ip_of(addresses->items[i]);
-        ip = bound.family != IP_NONE ? bound : ip;
-    }
-    return ip;
+    size_t i = view_miners_listener(view);
+    return i < addresses->count ? ip_of(addresses->items[i]) : (struct ip){.family = IP_NONE};
 }
 
 static void find_own_ip(const struct view *view, struct view_connect *page)

@@ -52,6 +52,10 @@ struct view_connect {
 bool view_connect_step(struct view_connect *page, const struct view *view,
                        const struct connect_question *question);
 
+// The place in stratum-listen of the listener that miners are told; one for other machines is
+// preferred. The length of that list if none has a TCP port.
+size_t view_miners_listener(const struct view *view);
+
 #define VIEW_URL_SIZE 288
 
 // Where other devices most likely reach the node. Empty if that is unknown. Not for visitors: a

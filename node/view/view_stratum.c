@@ -2,6 +2,7 @@
 #include <string.h>
 #include "node/mining/miners/handshakes.h"
 #include "node/mining/upstream/feeds.h"
+#include "node/view/view_connect.h"
 #include "node/view/view_state.h"
 #include "node/view/view_upstream.h"
 
@@ -37,6 +38,9 @@ void view_stratum(const struct view *view, struct view_stratum *stratum)
     }
     (void)host_port_parse_partly(view->config->stratum_address, stratum->host, &stratum->port,
                                  &wrong);
+    size_t chosen = view_miners_listener(view);
+    if (stratum->port == 0 && chosen < miners->listeners_count)
+        stratum->port = net_listener_port(miners->listeners[chosen]);
     if (stratum->port == 0)
         stratum->port = stratum->ports[0];
 }

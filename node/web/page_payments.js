@@ -401,6 +401,17 @@ function isPayoutAddress({ is_aux: isAux, is_earlier_coin: isEarlier }) {
     return !isAux && !isEarlier;
 }
 
+/**
+ * Every new node lacks the time before its start. That matters once an address has earned something.
+ * @param {Api['Payments']} last
+ * @param {Api['Address'] | null} miner
+ */
+function showsGaps(last, miner) {
+    const hasEarned = totalOf(last) + last.unconfirmed.length > 0 || !isPayoutAddress(last) ||
+        (miner !== null && miner.credited.last_share_at !== null);
+    return last.gaps.some(({ cause }) => hasEarned || !['joined_later', 'no_daemon'].includes(cause));
+}
+
 /** @param {Context} context */
 function makeSums(context) {
     const card = makeCard('sums', 'Past payments');
@@ -410,14 +421,14 @@ function makeSums(context) {
     const fold = make('details', {}, make('summary', {}, 'The records have a gap'), gaps);
     card.body.prepend(choice);
     card.body.append(notes, fold);
-    /** @param {Api['Payments']} last */
-    const show = (last) => {
+    /** @param {Api['Payments']} last @param {Api['Address'] | null} miner */
+    const show = (last, miner) => {
         const { places, parameter } = context;
         const total = totalOf(last);
         markChoice(choice, places.get('by') ?? 'month', (by) => hrefOf(parameter, places, by));
         showNotes(notes, [...last.notes.map(({ text }) => text), zoneWords()].filter(Boolean));
         showNotes(gaps, last.gaps.map(({ text }) => text));
-        fold.hidden = last.gaps.length === 0;
+        fold.hidden = !showsGaps(last, miner);
         choice.hidden = total === 0;
         setLead(card, total === 0 ? '' : `${counted(total, 'payment')}, dated in ${last.zone}` +
             (moneyOf(last).worth(1) === '' ? '.' : ' and valued at the price that is set now.'));
@@ -491,7 +502,7 @@ export const payments = {
             auxList.show(auxPayments);
             if (last === null)
                 return;
-            sums.show(last);
+            sums.show(last, miner);
             showFile(file, last);
             if (last.related.length > 0)
                 setTitle(related, `${moneyOf(last.related[0]).chain()} addresses`);

@@ -26,6 +26,12 @@ export function ignoredWords({ ignored_options: options = null }) {
     return options === null ? '' : `Ignored options: ${options}`;
 }
 
+/** @param {Worker} worker @returns {string} Empty for a single connection. */
+function namesakeWords({ connections }) {
+    return connections < 2 ? '' : `${count(connections)} connections. If these are several ` +
+        'devices, give each its own name (ADDRESS.NAME), so that the node notices when one fails.';
+}
+
 /** @type {Record<Api['WorkerState'], { tone: Tone, advice: string }>} */
 export const STATES = {
     away: { tone: 'bad', advice: 'Check its power and network.' },
@@ -123,15 +129,15 @@ export function removalDeed(onDone) {
 }
 
 /** @param {Record<string, string>} line */
-function* lineOf({ name, state, tone, since, device, rate, age, exact, ignored }) {
+function* lineOf({ name, state, tone, since, device, rate, age, exact, ignored, namesakes }) {
     yield make('span', { class: 'worker-name' }, name || 'unnamed');
     yield make('span', { class: 'worker-state', 'data-tone': tone }, state,
                make('span', { class: 'worker-since' }, since));
     yield make('span', { class: 'worker-device' }, device);
     yield make('span', { class: 'worker-rate' }, rate);
     yield make('span', { class: 'worker-age', title: exact }, age);
-    if (ignored !== '')
-        yield make('span', { class: 'worker-ignored' }, ignored);
+    for (const hint of [ignored, namesakes].filter(Boolean))
+        yield make('span', { class: 'worker-ignored' }, hint);
 }
 
 /**
@@ -162,7 +168,8 @@ function fillLine(line, worker, { now, mayAct }) {
         name, state, tone, since: isTroubled(worker) ? ` ${shortAge(worker.state_since, now)}` : '',
         device: [worker.device, modeWords(worker)].filter(Boolean).join(', '),
         rate: hashrate(hashrateNow(worker)), age: shortAge(last, now),
-        exact: last === null ? '' : exactTime(last), ignored: ignoredWords(worker) }, lineOf);
+        exact: last === null ? '' : exactTime(last), ignored: ignoredWords(worker),
+        namesakes: namesakeWords(worker) }, lineOf);
     if (details.open)
         rebuild(body, { rows: detailsOf(worker, now), advice, address: worker.address ?? '', name,
                         canRemove: mayAct && !worker.is_online }, bodyOf);

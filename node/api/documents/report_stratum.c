@@ -75,7 +75,8 @@ static const struct column stratum_columns[] = {
            "Host for miners from `stratum-address`, IPv6 without brackets; null: not set.",
            .null = IF_ZERO),
     COLUMN("port", view_stratum, port, COUNT,
-           "Port for miners: that of `stratum-address`, else the first of `ports`; null: none.",
+           "Port for miners: that of `stratum-address`, else the first of `ports` that other "
+           "machines can reach, else the first; null: none.",
            .null = IF_ZERO, .max = UINT16_MAX),
     COLUMN("authority_key", view_stratum, authority_key, TEXT,
            "Authority public key for miners with Stratum V2, the last part of their URL "

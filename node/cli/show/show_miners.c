@@ -212,6 +212,17 @@ struct text_table *show_workers_table(struct json_value document)
 void show_workers(struct json_value document, struct show_out *out)
 {
     show_table(out, show_workers_table(document), "No worker.\n");
+    struct json_value worker = json_first(json_get(document, "workers"));
+    while (json_exists(worker) && show_get_number(worker, "connections") < 2)
+        worker = json_next(worker);
+    if (!json_exists(worker))
+        return;
+    struct show_text name = show_get_text(worker, "name");
+    show_line(out, "same name",
+              "%s has %s. If these are several devices, give each its own name (ADDRESS.NAME), so "
+              "that the node notices when one fails.",
+              name.value[0] == '\0' ? "A worker without a name" : name.value,
+              show_get_count(worker, "connections", "connection").value);
 }
 
 static const struct show_cell addresses_layout[] = {

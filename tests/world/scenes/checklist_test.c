@@ -388,3 +388,21 @@ WORLD_TEST(alarm_names_a_changed_address_until_a_miner_has_found_the_new_one)
         world = world_begin_again(world);
     }
 }
+
+WORLD_TEST(devices_with_one_name_get_advice)
+{
+    struct scene scene = scene_begin(world);
+    assert_null(strstr(shoal_run(scene.node, "workers"), "same name"));
+    rig_start(scene.node, "ana.rig");
+    world_advance(world, 2 * SECOND);
+    assert_contains(shoal_run(scene.node, "workers"), "same name");
+}
+
+WORLD_TEST(url_for_miners_has_host_and_port_of_one_listener)
+{
+    struct shoal *node = scene_prepare(world).node;
+    shoal_configure(node, "stratum-listen = 127.0.0.1:4444, 0.0.0.0:3333");
+    shoal_start(node);
+    assert_contains(shoal_run(node, "status"),
+                    world_text(world, "stratum+tcp://%s:3333", host_ip(shoal_host(node))));
+}

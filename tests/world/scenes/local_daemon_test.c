@@ -10,6 +10,7 @@
 #include "tests/world/actors/scene.h"
 #include "tests/world/client.h"
 #include "tests/world/command.h"
+#include "tests/world/scenes/cluster.h"
 
 static struct coin_daemon *add_local_daemon(struct world *world, const char *chain)
 {
