@@ -117,6 +117,23 @@ async function judgeGone(scene, watched) {
     });
 }
 
+async function judgeGap(scene, watched) {
+    for (const [cause, creditedAt, isShown] of [['joined_later', null, false],
+                                                ['joined_later', 1, true], ['no_blocks', null, true]]) {
+        const text = `A note for ${cause} ${creditedAt}.`;
+        const change = byName({
+            address: (miner) => Object.assign(miner.credited, { last_share_at: creditedAt }),
+            payments: (document) => Object.assign(document, {
+                total: 0, related: [], unconfirmed: [], notes: [{ text }], gaps: [{ cause, text }] }) });
+        await watched.whileChanged(change, async () => {
+            await watched.goTo(`payments/${scene.address('p2wpkh')}`);
+            await watched.checkText(`the gap ${cause} is ${isShown ? 'shown' : 'hidden before credit'}`,
+                                    '#sums', (all) => all.includes(text) &&
+                                        all.includes('a gap') === isShown);
+        });
+    }
+}
+
 function asFarm(address) {
     return {
         miners: (document) => {
@@ -321,6 +338,7 @@ export async function judgeOwner(scene, watched) {
     await part('advice', () => judgeAdvice(watched));
     await part('an earlier release', () => judgeEarlierRelease(watched));
     await part('a miner that is gone', () => judgeGone(scene, watched));
+    await part('a gap', () => judgeGap(scene, watched));
     await part('the workers of a farm', () => judgeCounts(scene, watched));
     await part('reasons', () => judgeReason(watched));
     await part('figures', () => judgeRows(watched, scene));
