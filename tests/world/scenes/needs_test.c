@@ -111,7 +111,9 @@ WORLD_TEST(split_that_leaves_some_miners_out_is_a_problem_until_it_takes_them)
         world_advance(world, 65 * SECOND);
         struct json_value status = shoal_ask(stage.node, "status");
         assert_string_equal(text_at(status, "banner.code"), "split");
-        assert_string_equal(text_at(status, "banner.text"), "The split leaves out 2 miners.");
+        assert_string_equal(
+            text_at(status, "banner.text"),
+            "The split leaves out 2 miners. The fall-back pool pays each miner's own address.");
     }
     stage.settings->heeds_suggestion = true;
     world_until(world, works_for(rig, stage.pool), 3 * MINUTE);

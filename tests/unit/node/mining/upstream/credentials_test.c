@@ -31,9 +31,20 @@ static void result_that_is_too_long_is_cut(void **state)
     assert_null(strchr(login.user, '.'));
 }
 
+static void account_is_hidden_in_the_words_of_a_pool(void **state)
+{
+    char words[] = "unknown user ana.rig at banana";
+    (void)state;
+    credentials_hide_account(&(struct credentials){.user = "{address}.{worker}"}, words);
+    assert_string_equal(words, "unknown user ana.rig at banana");
+    credentials_hide_account(&(struct credentials){.user = "ana.{worker}"}, words);
+    assert_string_equal(words, "unknown user ***.rig at banana");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(account_is_hidden_in_the_words_of_a_pool),
         cmocka_unit_test(missing_value_leaves_no_separator_and_no_empty_password),
         cmocka_unit_test(result_that_is_too_long_is_cut),
     };
