@@ -146,12 +146,10 @@ static bool is_record(const struct saved_field *field)
 }
 
 // Jobs of a fall-back pool have no saved work, and end with the old process.
-static bool is_foreign_job(const struct saved_field *field, uint32_t works_count)
+static bool is_foreign_job(struct bytes_view record, uint32_t works_count)
 {
     uint32_t work = 0;
-    if (strcmp(field->name, "job") != 0)
-        return false;
-    struct codec job = codec_reader(CODEC_NAMED, field->value.data, field->value.size);
+    struct codec job = codec_reader(CODEC_NAMED, record.data, record.size);
     codec_u32(&job, "work", &work);
     return work >= works_count;
 }
@@ -189,6 +187,7 @@ struct resaved {
     const struct stratum *stratum;
     struct bytes_view jobs[FIELDS_MAX]; // the first record of each shared job
     size_t jobs_count;
+    const struct resaved *released; // the jobs as the release has saved them
 };
 
 static uint32_t job_index(struct bytes_view record)
@@ -197,6 +196,11 @@ static uint32_t job_index(struct bytes_view record)
     struct codec job = codec_reader(CODEC_NAMED, record.data, record.size);
     codec_u32(&job, "same", &index);
     return index;
+}
+
+static struct bytes_view first_record(const struct resaved *resaved, struct bytes_view record)
+{
+    return job_index(record) == UINT32_MAX ? record : resaved->jobs[job_index(record)];
 }
 
 static void list_jobs(struct resaved *resaved, struct bytes_view record)
@@ -242,8 +246,7 @@ static bool has_prints(const struct stratum *stratum, struct bytes_view seen,
 static bool has_target(const struct resaved *resaved, struct bytes_view target,
                        struct bytes_view record)
 {
-    struct bytes_view first =
-        job_index(record) == UINT32_MAX ? record : resaved->jobs[job_index(record)];
+    struct bytes_view first = first_record(resaved, record);
     struct sent_job sent = {.job = &(struct job){.work = &(struct workbase){.refs = 1}}};
     struct codec own = codec_reader(CODEC_NAMED, record.data, record.size);
     struct codec shared = codec_reader(CODEC_NAMED, first.data, first.size);
@@ -266,7 +269,9 @@ static size_t compare(const char *path, struct bytes_view old, struct bytes_view
         char inner[PATH_SIZE];
         struct saved_field *again = news;
         bool is_seen = strcmp(field->name, "seen") == 0;
-        if (is_foreign_job(field, resaved->stratum->totals.works))
+        if (strcmp(field->name, "job") == 0 &&
+            is_foreign_job(first_record(resaved->released, field->value),
+                           resaved->stratum->totals.works))
             continue;
         assert_true(snprintf(inner, sizeof(inner), "%s/%s", path, field->name) < PATH_SIZE);
         while (again < news + new_count &&
@@ -277,6 +282,10 @@ static size_t compare(const char *path, struct bytes_view old, struct bytes_view
         again->is_matched = true;
         if (is_record(field))
             compared += compare(inner, field->value, again->value, resaved);
+        else if (strcmp(field->name, "same") == 0 && job_index(old) != UINT32_MAX)
+            // The numbers of jobs change when foreign ones are left out.
+            compared += compare(path, first_record(resaved->released, old),
+                                first_record(resaved, new), resaved);
         else if (strstr(inner, "/job/target") != NULL ? has_target(resaved, field->value, new)
                  : is_seen ? has_prints(resaved->stratum, field->value, again->value)
                            : has_same_value(field->name, field->value, again->value))
@@ -305,7 +314,9 @@ static void assert_saved_again(struct successor *successor)
     assert_int_equal(totals.works, 1);
     struct bytes_view old = {successor->received.data, successor->received.size};
     struct bytes_view new = {out.data, out.size};
-    struct resaved resaved = {.stratum = successor->stratum};
+    struct resaved released = {.jobs_count = 0};
+    struct resaved resaved = {.stratum = successor->stratum, .released = &released};
+    list_jobs(&released, old);
     list_jobs(&resaved, new);
     assert_true(compare("", old, new, &resaved) > 400);
     buffer_clear(&out);
@@ -383,7 +394,7 @@ static void drained_node_is_taken_over_whole(void **state)
 
 int main(void)
 {
-    char releases[][9] = {"7abf79fc", "b0f5d6d9", "6cc9c0f1"};
+    char releases[][9] = {"7abf79fc", "b0f5d6d9", "6cc9c0f1", "818c7855"};
     int failed = 0;
     for (size_t i = 0; i < sizeof(releases) / sizeof(releases[0]); i++) {
         const struct CMUnitTest tests[] = {

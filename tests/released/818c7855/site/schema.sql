@@ -1,0 +1,202 @@
+-- The books of a site, for an empty database of PostgreSQL 15 or later: psql -X -f schema.sql
+-- load.sh fills the tables. Each node has rows of its own; site_* joins them. See README.md.
+\set ON_ERROR_STOP on
+BEGIN;
+
+DO $$ BEGIN
+    IF to_regclass('work') IS NOT NULL THEN
+        RAISE 'This database already has tables of shoal.' USING HINT =
+            'If they lack the column "node", create a new database, and copy them with import.sh.';
+    END IF;
+END $$;
+
+CREATE TABLE nodes (
+    node text PRIMARY KEY,
+    id text UNIQUE,                                     -- as in `shoal dht`
+    loaded_at timestamptz NOT NULL DEFAULT '-infinity', -- start of the last complete load
+    addresses text[] NOT NULL DEFAULT '{}',             -- in its own tax file at that time
+    counts_from date NOT NULL DEFAULT '-infinity',      -- earlier work is a copy of another node's
+    is_retired boolean NOT NULL DEFAULT false);         -- no further load is expected
+
+CREATE TABLE payments (
+    time timestamptz NOT NULL, coin text, height bigint NOT NULL, hash text,
+    amount numeric(20, 8) NOT NULL, address text, is_mature boolean NOT NULL, txid text,
+    node text REFERENCES nodes ON UPDATE CASCADE,
+    PRIMARY KEY (coin, hash, address, node));
+
+CREATE TABLE work (
+    day date, address text, worker text COLLATE "C", shares numeric NOT NULL,
+    node text REFERENCES nodes ON UPDATE CASCADE,
+    PRIMARY KEY (address, day, worker, node));
+CREATE INDEX ON work (node, day);
+
+CREATE TABLE notes (note text NOT NULL, node text NOT NULL REFERENCES nodes ON UPDATE CASCADE);
+
+-- Loading
+
+-- A node under two names would count twice, and two nodes under one name would hide work.
+CREATE PROCEDURE register_node(name text, node_id text) LANGUAGE plpgsql AS $$
+DECLARE
+    other text := (SELECT node FROM nodes WHERE id = node_id AND node <> name);
+BEGIN
+    IF coalesce(node_id, '0') ~ '^0+$' THEN
+        RAISE 'The node has no id yet. Repeat the load when it has started.';
+    ELSIF other IS NOT NULL THEN
+        RAISE 'This node is already loaded as "%".', other;
+    END IF;
+    INSERT INTO nodes (node, id) VALUES (name, node_id) ON CONFLICT (node)
+        DO UPDATE SET id = node_id WHERE coalesce(nodes.id, node_id) = node_id;
+    IF NOT FOUND THEN
+        RAISE 'The name "%" belongs to a node with another id.', name
+            USING HINT = 'A node with a new data directory needs a new name.';
+    END IF;
+END $$;
+
+-- Tables with the columns of the plain CSV files, for one transaction.
+CREATE PROCEDURE begin_rows() LANGUAGE plpgsql AS $$ BEGIN
+    CREATE TEMP TABLE new_payments ON COMMIT DROP AS
+        SELECT time, coin, height, hash, amount, address, is_mature, txid FROM payments LIMIT 0;
+    CREATE TEMP TABLE new_work ON COMMIT DROP AS
+        SELECT day, address, worker, shares FROM work LIMIT 0;
+END $$;
+
+-- Maturity and work never go back, even if the node returns to a backup.
+CREATE PROCEDURE merge_rows(name text) LANGUAGE plpgsql AS $$ BEGIN
+    INSERT INTO payments SELECT *, name FROM new_payments ON CONFLICT (coin, hash, address, node)
+        DO UPDATE SET is_mature = payments.is_mature OR excluded.is_mature,
+            txid = coalesce(excluded.txid, payments.txid)
+        WHERE NOT payments.is_mature OR payments.txid IS NULL;
+    INSERT INTO work SELECT day, address, ltrim(worker, ''''), shares, name FROM new_work
+        ON CONFLICT (address, day, worker, node)
+        DO UPDATE SET shares = excluded.shares WHERE excluded.shares > work.shares;
+END $$;
+
+-- The whole site
+
+CREATE VIEW site_work AS
+    SELECT day, address, worker, sum(shares) AS shares FROM work JOIN nodes USING (node)
+    WHERE day >= counts_from GROUP BY day, address, worker;
+
+-- A dead node cannot take back a block that was replaced. So the newest load decides whether an
+-- immature payment is confirmed.
+CREATE VIEW reported_payments AS
+    SELECT min(time) AS time, coin, min(height) AS height, hash, min(amount) AS amount, address,
+        bool_or(is_mature) AS is_mature, min(txid) AS txid,
+        bool_or(is_mature) OR max(loaded_at) = (SELECT max(loaded_at) FROM nodes) AS is_confirmed
+    FROM payments JOIN nodes USING (node) GROUP BY coin, hash, address;
+
+CREATE VIEW site_payments AS
+    SELECT time, coin, height, hash, amount, address, is_mature, txid
+    FROM reported_payments WHERE is_confirmed;
+
+-- Names the nodes, and warns of those whose records end too early. Days are in the caller's zone.
+CREATE PROCEDURE state_scope(first_day date, last_day date) LANGUAGE plpgsql AS $$
+DECLARE
+    needed timestamptz :=
+        CASE WHEN last_day + 1 <= now() THEN last_day + 1 ELSE now() - interval '2 hours' END;
+    late record;
+BEGIN
+    IF (first_day <= last_day) IS NOT TRUE THEN
+        RAISE 'The period needs a first and a last day, in that order.';
+    END IF;
+    RAISE NOTICE 'Nodes covered: %.',
+        (SELECT coalesce(string_agg(node, ', ' ORDER BY node), 'none') FROM nodes);
+    FOR late IN SELECT * FROM nodes WHERE loaded_at < needed AND NOT is_retired ORDER BY node LOOP
+        RAISE WARNING 'Records of node % may be missing. Last load: %.', late.node,
+            coalesce(to_char(late.loaded_at, 'YYYY-MM-DD HH24:MI TZ'), 'never');
+    END LOOP;
+END $$;
+
+-- The work of an address by worker or group, and the part of it that is among the last shares.
+-- The steps use no join: with the statistics from before a load, its plan would be quadratic.
+CREATE FUNCTION counted_work(payee text, first_day date, last_day date, last numeric,
+                             groups boolean)
+RETURNS TABLE (name text, shares numeric, counted numeric) LANGUAGE sql STABLE AS $$
+    WITH period AS (
+        SELECT worker, shares, sum(shares) OVER (ORDER BY day DESC RANGE CURRENT ROW) AS of_day,
+            sum(shares) OVER (ORDER BY day DESC) AS from_day_on
+        FROM site_work WHERE address = payee AND day BETWEEN first_day AND last_day AND shares > 0),
+    workers AS (
+        SELECT worker, sum(shares) AS shares,
+            sum(CASE WHEN last IS NULL OR from_day_on <= last THEN shares
+                ELSE shares * greatest(0, last - from_day_on + of_day) / of_day END) AS counted
+        FROM period GROUP BY worker),
+    -- A group's name ends at the first separator after the words that all names share.
+    common AS (
+        SELECT coalesce(max(i), 0) AS size
+        FROM (SELECT min(worker) AS low, max(worker) AS high FROM workers) ends,
+            generate_series(1, length(low)) i
+        WHERE low <> high AND left(low, i) = left(high, i) AND substr(low, i, 1) ~ '[-_./:# ]')
+    SELECT CASE WHEN groups THEN substring(worker FROM '^.{' || (TABLE common) || '}[^-_./:# ]*')
+        ELSE worker END, sum(shares), sum(counted)
+    FROM workers GROUP BY 1
+$$;
+
+-- `shoal statement` for the site. `last` selects the method pplns, and `price` the method fixed.
+CREATE FUNCTION site_statement(payee text, first_day date, last_day date, total numeric DEFAULT 0,
+                               decimals integer DEFAULT 8, groups boolean DEFAULT false,
+                               last numeric DEFAULT NULL, price numeric DEFAULT NULL)
+RETURNS TABLE (worker text, shares numeric, percent numeric, amount numeric)
+LANGUAGE plpgsql SET timezone = 'UTC' AS $$
+DECLARE
+    units numeric := total * 10::numeric ^ decimals;
+BEGIN
+    IF (decimals BETWEEN 0 AND 8 AND units >= 0 AND units = trunc(units)) IS NOT TRUE THEN
+        RAISE 'The sum must be 0 or more, and fit into "decimals", which is 0 to 8.';
+    ELSIF last <= 0 OR price < 0 OR num_nonnulls(last, price) = 2 THEN
+        RAISE 'Give either "last" or "price", as a positive number.';
+    END IF;
+    CALL state_scope(first_day, last_day);
+    RETURN QUERY
+    WITH parts AS (
+        SELECT *, counted / sum(counted) OVER () AS part,
+            div(units * counted, sum(counted) OVER ()) AS whole,
+            mod(units * counted, sum(counted) OVER ()) AS remainder
+        FROM counted_work(payee, first_day, last_day, last, groups)),
+    -- The units that are left go to the rows that lost most by rounding.
+    rounded AS (
+        SELECT *, whole + (row_number() OVER (ORDER BY remainder DESC, name COLLATE "C")
+            <= units - sum(whole) OVER ())::integer AS due
+        FROM parts)
+    -- The apostrophe keeps a spreadsheet from calculating a name that a miner has chosen.
+    SELECT regexp_replace(name, '^(?=[-=+@])', ''''), rounded.shares, round(100 * part, 4),
+        trunc(coalesce(counted * price * 0.000001, due * 0.1 ^ decimals), decimals)
+    FROM rounded ORDER BY name COLLATE "C";
+    IF NOT FOUND THEN
+        RAISE 'The address "%" has no work in this period.', payee
+            USING HINT = 'Write the address as `shoal work` does.';
+    END IF;
+END $$;
+
+-- `shoal payouts --csv` for the site. The SET clause restores the caller's zone at the end.
+CREATE FUNCTION site_tax_file(first_day date, last_day date, zone text DEFAULT 'UTC')
+RETURNS TABLE (date text, coin text, block bigint, hash text, amount numeric, address text,
+               txid text)
+LANGUAGE plpgsql SET timezone = 'UTC' AS $$
+DECLARE
+    warning text;
+BEGIN
+    -- PostgreSQL would read an offset such as +01:00 as west of Greenwich.
+    IF NOT EXISTS (SELECT FROM pg_timezone_names WHERE lower(name) = lower(zone)) THEN
+        RAISE 'The zone "%" is unknown. Use a name such as Europe/London.', zone;
+    END IF;
+    PERFORM set_config('timezone', zone, true);
+    CALL state_scope(first_day, last_day);
+    FOR warning IN
+        SELECT format('%s: %s', string_agg(node, ', ' ORDER BY node), note) FROM notes GROUP BY note
+        UNION
+        SELECT format('Block %s of %s is left out: the node loaded last lacks its payment to %s.',
+                      p.height, p.coin, p.address)
+        FROM reported_payments p
+        WHERE NOT is_confirmed AND p.time::date BETWEEN first_day AND last_day ORDER BY 1
+    LOOP
+        RAISE WARNING '%', warning;
+    END LOOP;
+    RETURN QUERY
+    SELECT to_char(p.time, 'YYYY-MM-DD HH24:MI:SS'), p.coin, p.height, p.hash, p.amount, p.address,
+        p.txid
+    FROM site_payments p WHERE p.time::date BETWEEN first_day AND last_day
+    ORDER BY p.time, p.coin, p.height, p.address;
+END $$;
+
+COMMIT;
