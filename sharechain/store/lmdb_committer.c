@@ -563,7 +563,7 @@ static int create_data(struct lmdb_committer *committer)
 }
 
 // A missing schema is damage, which a rescue repairs. So is schema 0 in a sealed file, because only
-// schema 2 has the seal.
+// later schemas have the seal.
 static bool is_supported(const struct lmdb_committer *committer, struct error *error)
 {
     const struct lmdb_snapshot *snapshot = &committer->snapshot;
@@ -574,7 +574,7 @@ static bool is_supported(const struct lmdb_committer *committer, struct error *e
     if (snapshot->schema > STORE_SCHEMA)
         return error_set(error,
                          "%s has schema %u of a newer shoal; this version supports schemas up to "
-                         "%u: install the newer version, or use another data directory",
+                         "%u: install the newer version, or restore a backup of this one",
                          committer->data_path, snapshot->schema, (unsigned)STORE_SCHEMA);
     if (snapshot->schema == 0 && !snapshot->is_sealed)
         return error_set(error,

@@ -48,6 +48,8 @@
 // The file may end before its last page, if one commit allocated and freed the last ones.
 #define UNWRITTEN_PAGES_MAX 65536
 
+#define FIRST_SEALED_SCHEMA 2
+
 // Damage only marks the snapshot, and the result is then 0.
 static int note_damage(struct lmdb_snapshot *snapshot, int result)
 {
@@ -286,7 +288,7 @@ int lmdb_snapshot_renew(struct lmdb_snapshot *snapshot)
     for (size_t i = 0; i < LMDB_TREES_COUNT; i++)
         snapshot->is_damaged = snapshot->is_damaged || !snapshot->trees[i].is_known;
     if (!snapshot->has_schema ||
-        (snapshot->is_sealed && (!own.has_seal || snapshot->schema < STORE_SCHEMA)))
+        (snapshot->is_sealed && (!own.has_seal || snapshot->schema < FIRST_SEALED_SCHEMA)))
         snapshot->is_damaged = true;
     snapshot->error = result;
     return result;

@@ -182,7 +182,7 @@ uint64_t store_entry_size(const struct store_entry *entry);
 
 // Version of the layout of tables and values. STORE_META contains it as a u32 under this key. It
 // can be read, not put. The first commit raises an older one.
-#define STORE_SCHEMA     2
+#define STORE_SCHEMA     3
 #define STORE_SCHEMA_KEY "schema"
 bool store_is_schema_record(enum store_table table, const void *key, size_t key_size);
 

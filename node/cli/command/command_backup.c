@@ -129,7 +129,7 @@ static bool read_node(struct backup_source *source, const char *command, struct 
         is_good = read_text(json_get(root, "config"), &source->config) &&
                   read_text(json_get(root, "pool"), &source->pool);
     json_free(json);
-    if (is_good && schema < STORE_SCHEMA)
+    if (is_good && schema == 1)
         fprintf(stderr, "shoal: warning: the running version saves the history of workers only "
                         "once an hour; for a current one, stop the node first\n");
     if (!is_good || schema > STORE_SCHEMA) // parts have the same form in all schemas so far

@@ -3,13 +3,16 @@
 // between two nodes of this build, and Litecoin Core judges their blocks. It is also the seed of
 // a borrower, whose share it must accept, and the peer of a node behind a proxy. Last, it joins
 // by an invitation of this build, lends to a node of this build, and borrows from one.
+// It keeps its store after a failed upgrade, and refuses data of a newer format.
+import { copyFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { addressOf } from '../lib/addresses.mjs';
 import { WAIT_S, check, checkEqual, part, script, skip, waitFor } from '../lib/checks.mjs';
 import { Cluster } from '../lib/cluster.mjs';
 import { Litecoind } from '../lib/daemons.mjs';
 import { Scene } from '../lib/devchain_scene.mjs';
 import { ownBlocksAbove } from '../lib/merged.mjs';
-import { Process, freePort, runCommand } from '../lib/processes.mjs';
+import { BIN, Process, folder, freePort, quoted, runCommand } from '../lib/processes.mjs';
 import { httpText, readMetrics } from '../lib/prometheus.mjs';
 import { firstDifference, judgeFound, linksOf, problemsOfLinks } from '../lib/referee.mjs';
 import { Rig, steadyPool } from '../lib/rig.mjs';
@@ -234,6 +237,52 @@ async function lendBothWays(program) {
     await mineInTurn('the earlier release borrows', cluster);
 }
 
+// The new program fails late: it has the store and the miners when it finds a port taken.
+async function failUpgrade(scene, program) {
+    const { node } = scene;
+    const taken = new URL(scene.daemon.url).host;
+    rmSync(node.program);
+    const command = `${quoted(join(BIN, 'shoal'))} "$@" --stratum-listen-proxied=${taken}`;
+    writeFileSync(node.program, `#!/bin/sh\nexec ${command}\n`, { mode: 0o755 });
+    const { code, error } = await shoal('upgrade', '--data', node.data);
+    check('an upgrade fails', code === 1 && error.includes(taken), error);
+    await node.process.stop();
+    node.program = program;
+}
+
+async function goBack(program) {
+    const [installed, before, after] =
+        ['shoal', 'before', 'after'].map((name) => join(folder('going-back'), name));
+    copyFileSync(program, installed);
+    const scene = await Scene.begin('back', { program: installed });
+    const { node } = scene;
+    const released = (...words) => runCommand(program, [...words, '--data', node.data]);
+    const schemaOf = (backup) => JSON.parse(readFileSync(join(backup, 'backup.json'))).schema;
+    const readWork = async () => JSON.stringify((await node.ask('work')).work);
+    await (await scene.connect('first', 'p2wpkh')).grain();
+    const work = await readWork();
+    await released('backup', before);
+    checkEqual('this build backs it up without a warning',
+               (await shoal('backup', after, '--data', node.data)).error, '');
+    await failUpgrade(scene, program);
+    for (node.program of [program, join(BIN, 'shoal')]) {
+        await node.start();
+        checkEqual(`${node.program} then has all work`, await readWork(), work);
+        await node.process.stop();
+    }
+    node.program = program;
+    if (schemaOf(before) < schemaOf(after)) {
+        const { code, error } = await released('restore', after, '--replace');
+        check('it refuses a newer backup', code === 1 && error.includes('newer shoal'), error);
+        node.launch();
+        await waitFor('it to refuse the newer store', WAIT_S, () =>
+            !node.process.isRunning() && node.process.log().includes('newer shoal'));
+        checkEqual('it restores its own', (await released('restore', before, '--replace')).code, 0);
+    }
+    await node.start();
+    checkEqual('going back keeps all work', await readWork(), work);
+}
+
 await script('earlier_release', async () => {
     const program = process.env.SHOAL_RELEASED;
     if (program === undefined) {
@@ -242,6 +291,7 @@ await script('earlier_release', async () => {
     }
     await part('version 2', () => mineInVersion2(program));
     await part('the strict check', () => checkStrictly(program));
+    await part('going back', () => goBack(program));
     await part('behind a proxy', () => joinThroughProxy(program));
     await part('the built-in pool', () => mineInBuiltInPool(program));
     if (await hasFlag(program, 'lend-templates'))

@@ -221,11 +221,50 @@ static void newer_schema_is_refused_and_kept(void **state)
     put_number(store, STORE_SHARES, 1, 700);
     store_close(store);
     set_schema(folder, STORE_SCHEMA + 1, 4);
-    assert_refused(folder->path, "has schema 3 of a newer shoal", "install the newer version");
-    assert_refused(folder->path, "has schema 3",
+    assert_refused(folder->path, "has schema 4 of a newer shoal", "install the newer version");
+    assert_refused(folder->path, "has schema 4",
                    "install the newer version"); // refusing changed nothing
     set_schema(folder, STORE_SCHEMA, 4);
     store = open_in(folder);
+    assert_true(has_number(store, STORE_SHARES, 1, 700));
+    store_close(store);
+}
+
+static uint8_t read_schema(struct store *store)
+{
+    uint8_t bytes[4];
+    struct buffer out;
+    buffer_init_fixed(&out, bytes, sizeof bytes);
+    assert_true(raw_get(store, STORE_META, STORE_SCHEMA_KEY, strlen(STORE_SCHEMA_KEY), &out));
+    return bytes[0];
+}
+
+// A backup only reads. The new process of a live upgrade puts records before it may fail.
+static void schema_2_is_intact_and_stays_until_the_first_commit(void **state)
+{
+    const struct test_folder *folder = *state;
+    struct store_notice notice;
+    struct error error;
+    struct store *store = open_in(folder);
+    put_number(store, STORE_SHARES, 1, 700);
+    store_close(store);
+    set_schema(folder, 2, 4);
+    store = open_in(folder);
+    assert_false(store_next_notice(store, &notice));
+    const struct store_lmdb_options shared = {.path = folder->path,
+                                              .lock = dup(store_lmdb_lock(store))};
+    struct store *successor = store_lmdb_open(&shared, &error);
+    assert_non_null(successor);
+    put_number(successor, STORE_SHARES, 2, 700);
+    store_close(successor);
+    store_close(store);
+
+    store = open_in(folder);
+    assert_int_equal(read_schema(store), 2);
+    put_number(store, STORE_SHARES, 2, 700);
+    store_close(store);
+    store = open_in(folder);
+    assert_int_equal(read_schema(store), 3);
     assert_true(has_number(store, STORE_SHARES, 1, 700));
     store_close(store);
 }
@@ -494,6 +533,7 @@ int main(void)
         WITH_FOLDER(file_of_something_else_is_refused_and_left_alone),
         WITH_FOLDER(longer_file_is_no_damage),
         WITH_FOLDER(newer_schema_is_refused_and_kept),
+        WITH_FOLDER(schema_2_is_intact_and_stays_until_the_first_commit),
         WITH_FOLDER(missing_or_malformed_schema_is_repaired),
         WITH_FOLDER(leftovers_of_an_interrupted_start_do_not_matter),
         WITH_FOLDER(map_grows_under_a_reader),
