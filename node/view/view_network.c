@@ -188,6 +188,11 @@ static void add_address(const struct view *view, const struct swarm_view *swarm,
     snprintf(discovery->mapping, sizeof(discovery->mapping), "%s", swarm->mapping);
 }
 
+static bool is_public(const struct endpoint *endpoint)
+{
+    return endpoint->address.family != IP_NONE && ip_is_public(&endpoint->address);
+}
+
 void view_discovery(const struct view *view, bool has_address, struct view_discovery *discovery)
 {
     *discovery = (struct view_discovery){.seeds = view->config->seed.count,
@@ -196,6 +201,8 @@ void view_discovery(const struct view *view, bool has_address, struct view_disco
     discovery->has_identity = swarm.identity != NULL && !hash_is_zero(&swarm.identity->id.hash);
     discovery->has_begun = swarm.network != NULL;
     discovery->datagrams = swarm.datagrams;
+    discovery->is_on_internet =
+        is_public(&discovery->stats.own_ipv4) || is_public(&discovery->stats.own_ipv6);
     discovery->is_private = swarm.is_private;
     discovery->is_first_node = swarm.is_first_node;
     discovery->has_rendezvous = swarm.has_rendezvous;

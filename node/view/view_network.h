@@ -80,6 +80,7 @@ struct view_discovery {
     struct network_stats stats;
     struct net_udp_stats datagrams;
     bool is_private, is_first_node, is_entry_point, has_rendezvous, is_behind_proxy;
+    bool is_on_internet; // it is reachable at a public address
     size_t seeds;
     uint16_t listen_port; // 0: none
     struct rendezvous_view rendezvous;

@@ -84,7 +84,8 @@ function dhtRows(dht, isSignedIn) {
                 { label: 'Other nodes', words: 'found through seeds and peers',
                   note: `${counted(dht.seeds, 'seed')}, ${counted(dht.book, 'node')} known` }];
     /** @type {[Tone, string]} */
-    const reach = own.is_reachable ? ['ok', 'reachable from the internet'] :
+    const reach = own.is_on_internet ? ['ok', 'reachable from the internet'] :
+        own.is_reachable ? ['ok', 'reachable by its peers'] :
         ['idle', 'not reachable from the internet; mining works without it'];
     return [
         { label: 'This node', tone: reach[0], words: reach[1],

@@ -107,9 +107,10 @@ static void show_own(struct json_value document, struct show_out *out)
     bool has_address = ipv4.value[0] != '\0' || ipv6.value[0] != '\0';
     show_line(out, "address", "%s%s%s%s", has_address ? ipv4.value : "not known yet",
               ipv4.value[0] != '\0' && ipv6.value[0] != '\0' ? ", " : "", ipv6.value,
-              !has_address                         ? ""
-              : show_get_bool(own, "is_reachable") ? ", reachable from the internet"
-                                                   : ", not reachable from the internet");
+              !has_address                           ? ""
+              : show_get_bool(own, "is_on_internet") ? ", reachable from the internet"
+              : show_get_bool(own, "is_reachable")   ? ", reachable by its peers"
+                                                     : ", not reachable from the internet");
     if (router.value[0] != '\0')
         show_line(out, "router", "%s", router.value);
     if (seed.value[0] != '\0')
