@@ -180,6 +180,10 @@ static struct alert *find_cause(struct alerts *alerts, const struct view_problem
 static void add_effect(const struct view *view, struct alert *cause,
                        const struct view_problem *effect)
 {
+    if (effect->kind == PROBLEM_CUT_OFF && cause->kind == PROBLEM_NETWORK) {
+        buffer_reset(&cause->title);
+        write_text(&cause->title, title_of(view, effect));
+    }
     if (loses_money(view, effect))
         cause->severity = SEVERITY_LOSS;
     cause->has_failed_daemon |=

@@ -63,8 +63,8 @@ static void find_stop(const struct view *view, struct view_sharechain *chain)
     const char *stopped = plan->jobs == WORK_JOBS_NONE ? plan->text : NULL;
     chain->may_mint = !problem.stops_work && stopped == NULL;
     if (problem.stops_work)
-        error_set(&chain->problem, "%s. %s%s", problem.text, problem.advice,
-                  swarm_last_resort(&problem));
+        error_set(&chain->problem, "%s. %s%s%s", problem.text, swarm_first_advice(&problem),
+                  problem.advice, swarm_last_resort(&problem));
     else if (stopped != NULL)
         error_set(&chain->problem, "%s; the status has details", stopped);
 }

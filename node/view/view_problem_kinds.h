@@ -22,6 +22,7 @@ enum problem_kind {
     PROBLEM_PROXY_SETTING, // the node has a proxy and its settings have none, or the reverse
     PROBLEM_TWIN,
     PROBLEM_NETWORK,
+    PROBLEM_CUT_OFF, // for so long that the other nodes cannot credit new shares
     PROBLEM_UPSTREAM_REJECTS,
     PROBLEM_UPSTREAM, // miners work for a fall-back pool
     PROBLEM_SPLIT,    // a fall-back pool does not get its part

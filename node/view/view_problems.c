@@ -335,7 +335,8 @@ static void find_network(struct problem_search *search, const char *clock_hint)
         problem_begin_sentence(&search->text, network.text);
     if (seeds != NULL)
         write_format(&search->text, ": %s", seeds);
-    write_format(&search->advice, "%s%s%s", progress, network.advice, clock_hint);
+    write_format(&search->advice, "%s%s%s%s", progress, swarm_first_advice(&network),
+                 network.advice, clock_hint);
     // Tor accepts connections also while it has no network.
     const char *unreached = view_proxy(search->view).unreached;
     if (unreached != NULL && parts.network != NULL && stats.outbound == 0)
@@ -345,6 +346,20 @@ static void find_network(struct problem_search *search, const char *clock_hint)
     problem_add(search, (struct view_problem){.kind = PROBLEM_NETWORK,
                                               .is_pause_cause = network.stops_work,
                                               .is_about_seeds = network.is_about_seeds});
+}
+
+// This is only a warning: if the other nodes are down, they adopt this node's chain later.
+static void find_cut_off(struct problem_search *search)
+{
+    struct swarm_problem network = swarm_problem(search->mining->swarm);
+    if (!network.mines_apart || !swarm_is_cut_off(search->mining->swarm) ||
+        search->mining->work.plan.jobs != WORK_JOBS_POOL || !view_has_miners(search->view))
+        return;
+    write_text(&search->text,
+               "Your work may no longer earn credit. If the other nodes are mining "
+               "with more hashrate, only blocks found at this node will pay for it.");
+    write_format(&search->advice, "%s%s", swarm_first_advice(&network), network.advice);
+    problem_add(search, (struct view_problem){.kind = PROBLEM_CUT_OFF});
 }
 
 static void find_rule_change(struct problem_search *search)
@@ -598,6 +613,8 @@ bool view_problem_is_undecided(const struct view *view, enum problem_kind kind, 
         return true;
     if (problem_is_waste_undecided(view, kind, coin))
         return true;
+    if (kind == PROBLEM_CUT_OFF)
+        return swarm_is_cut_off(view->mining->swarm);
     if (kind == PROBLEM_DAEMON_BEHIND || kind == PROBLEM_DAEMON_FORK)
         return view_has_daemon(view, coin) &&
                view->mining->coins[coin].daemons.lag.state != LAG_NONE;
@@ -709,6 +726,7 @@ static void find_all(struct problem_search *search)
     // A twin loses its peers repeatedly, and each loss would cause a notification.
     if (!find_proxy(search) && !find_twin(search))
         find_network(search, clock.hint);
+    find_cut_off(search);
     for_each_coin(search, problem_find_no_lender);
     problem_find_lost_credit(search);
     find_rejecting_upstream(search);

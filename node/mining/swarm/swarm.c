@@ -23,6 +23,7 @@ static void on_save(void *context, const uint8_t *data, size_t size)
     struct swarm *swarm = context;
     record_put(swarm->core->store, RECORD_NETWORK, saved_key(swarm),
                (struct bytes_view){data, size});
+    swarm_contact_save(swarm);
 }
 
 // Loads the known peers and the bans of the last run.
@@ -33,7 +34,8 @@ static bool load_saved(struct swarm *swarm, struct error *error)
                 DHT_SAVED_SIZE_MAX + PEERS_SAVED_SIZE_MAX + MAINLINE_SAVED_SIZE_MAX + 4096);
     enum found found = record_get(store, RECORD_NETWORK, saved_key(swarm), &swarm->saved);
     swarm->has_saved = found == FOUND_YES;
-    if (found != FOUND_LATER && bans_load(store, BANS_NODES, &swarm->bans))
+    if (found != FOUND_LATER && swarm_contact_load(swarm) &&
+        bans_load(store, BANS_NODES, &swarm->bans))
         return true;
     return error_set(error, "the known peers and their bans" RECORD_UNREADABLE);
 }
@@ -98,6 +100,7 @@ static void on_peer_opened(void *context, uint32_t peer, struct now now)
     (void)now;
     swarm->has_had_peers = true;
     swarm->is_alone = false;
+    swarm_contact_note(swarm);
     struct swarm_peer *slot = find_peer(swarm, 0);
     struct peers_view view;
     if (slot != NULL && peers_view(network_peers(swarm->network), peer, &view))
@@ -119,6 +122,7 @@ static void on_peer_closed(void *context, uint32_t peer, const char *reason, str
         return;
     publish_peer(swarm, slot, reason);
     slot->number = 0;
+    swarm_contact_note(swarm);
     // Seeds are the way back when all peers are lost; look up their addresses again, as they may
     // have changed.
     if (!swarm_has_peers(swarm) && !swarm->is_stopping)
@@ -177,8 +181,12 @@ static void on_alone(void *context, struct now now)
     if (problem.text == NULL || swarm_has_failing_proxy(swarm))
         return;
     char advice[SWARM_ADVICE_SIZE];
-    snprintf(advice, sizeof(advice), "%s%s", problem.advice, swarm_last_resort(&problem));
-    log_event(swarm->core->log, LOG_ERROR, "network", problem.text,
+    snprintf(advice, sizeof(advice), "%s%s%s", swarm_first_advice(&problem), problem.advice,
+             swarm_last_resort(&problem));
+    // It is no fault to be the first node of a public pool.
+    bool is_first = swarm->core->is_built_in && !swarm->has_had_peers && !swarm->knew_peers &&
+                    problem.text == swarm_rendezvous_text(RENDEZVOUS_NONE_FOUND);
+    log_event(swarm->core->log, is_first ? LOG_INFO : LOG_ERROR, "network", problem.text,
               LOG_U64("seconds", NETWORK_ALONE_MS / 1000), LOG_TEXT("what_to_do", advice));
 }
 
@@ -259,7 +267,7 @@ static void begin(struct swarm *swarm)
         .is_entry_point = config->peer_entry,
         .serves_miners = config->stratum_public,
         .is_first_node = config->is_first_node,
-        .was_synced = swarm_is_continued(swarm),
+        .was_synced = swarm_is_continued(swarm) || swarm_contact_continues(swarm),
         .needs_peers = swarm->core->is_built_in,
         .switch_level = swarm_rules_switch(swarm),
         .switch_ahead_max = SWITCH_AHEAD_S / swarm->core->pool->chain->spacing,

@@ -5,7 +5,8 @@
 //
 // Files: swarm.c (life cycle), swarm_streams.c (sockets), swarm_seeds.c (seeds), swarm_rendezvous.c
 // (mainline DHT), swarm_identity.c (keys), swarm_chain.c (share-chain), swarm_loans.c (borrowed
-// templates), swarm_*problem.c (problems and advice). mining.c connects it with the other parts.
+// templates), swarm_contact.c (the last peer), swarm_*problem.c (problems and advice). mining.c
+// connects it with the other parts.
 #ifndef SHOAL_NODE_MINING_SWARM_SWARM_H
 #define SHOAL_NODE_MINING_SWARM_SWARM_H
 
@@ -72,7 +73,7 @@ void swarm_turn_ended(struct swarm *swarm, struct now now);
 // Sends new shares to the peers. swarm_turn_ended does so, too.
 void swarm_flush(struct swarm *swarm);
 
-#define SWARM_ADVICE_SIZE 1000 // fits the longest advice
+#define SWARM_ADVICE_SIZE 1300 // fits the longest advice
 
 // A problem with the network. The texts are valid as long as the swarm.
 struct swarm_problem {
@@ -84,8 +85,12 @@ struct swarm_problem {
     // get the texts.
     const char *seeds;
     bool may_start_alone; // first-node would end it
+    bool mines_apart;
+    const char *secret_advice; // NULL: the secret is no likely cause
 };
 struct swarm_problem swarm_problem(const struct swarm *swarm);
+// Sentences that precede the advice, with a space after them; "" for most problems.
+const char *swarm_first_advice(const struct swarm_problem *problem);
 // Sentences that follow the advice, with a space before them; "" for most problems.
 const char *swarm_last_resort(const struct swarm_problem *problem);
 // The warning that another node has the identity of this one.
@@ -149,6 +154,9 @@ void swarm_withdraw_block(struct swarm *swarm, const struct hash256 *id);
 
 // True after NETWORK_ALONE_MS without a peer.
 bool swarm_is_alone(const struct swarm *swarm);
+// True once the node has had no peer for so many blocks that no other chain can credit its new
+// shares (protocol section 7, rule 5). Never in a built-in pool.
+bool swarm_is_cut_off(const struct swarm *swarm);
 // Since the start.
 bool swarm_has_had_peers(const struct swarm *swarm);
 

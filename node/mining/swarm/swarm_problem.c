@@ -160,8 +160,7 @@ static struct swarm_problem find_alone(const struct swarm *swarm)
         return problem;
     return (struct swarm_problem){
         .text = "no peer has been connected for two minutes",
-        .advice = SWARM_ALONE_ADVICE
-        " Check the internet connection of this machine, and that the seeds run."};
+        .advice = "Check the internet connection of this machine, and that the seeds run."};
 }
 
 bool swarm_has_had_peers(const struct swarm *swarm)
@@ -175,7 +174,7 @@ bool swarm_is_first(const struct swarm *swarm)
     if (swarm->network != NULL)
         network_stats(swarm->network, &stats);
     return swarm->core->config->is_first_node && swarm->seeds_count == 0 && !swarm->has_had_peers &&
-           stats.book == 0;
+           stats.book == 0 && !swarm->contact.has_new_secret;
 }
 
 // A first node needs no peers. If it had some before its start, its chain may have grown while it
@@ -184,7 +183,8 @@ static bool awaits_known_peers(const struct swarm *swarm, const struct network_s
 {
     struct mono_time until = mono_after(swarm->begun, KNOWN_PEERS_MS);
     return swarm->core->config->is_first_node && swarm->knew_peers &&
-           stats->sync.phase != SYNC_DONE && !mono_is_due(until, net_loop_now(swarm->core->loop));
+           !swarm_contact_continues(swarm) && stats->sync.phase != SYNC_DONE &&
+           !mono_is_due(until, net_loop_now(swarm->core->loop));
 }
 
 // The network engine starts only once a seed has an address.
@@ -212,8 +212,33 @@ static struct swarm_problem offer_start_alone(const struct swarm *swarm,
     return problem;
 }
 
+// Nodes with another secret are silent, just as those that are down or out of reach.
+static struct swarm_problem suspect_secret(const struct swarm *swarm, struct swarm_problem problem)
+{
+    bool was_member = swarm->contact.is_known || swarm->has_had_peers || swarm->knew_peers;
+    if (problem.text == NULL || !was_member || swarm_is_first(swarm))
+        return problem;
+    if (swarm->contact.has_new_secret)
+        problem.secret_advice = "The secret of this node has changed, and no member has connected "
+                                "since. Each one needs the new invitation. If they have it: ";
+    else if (swarm->membership.is_private)
+        problem.secret_advice = "The pool's secret may have changed: ask a member for the new "
+                                "invitation. If it is unchanged: ";
+    if (problem.secret_advice != NULL && problem.text == swarm->unreachable_text)
+        problem.text = swarm_rendezvous_text(RENDEZVOUS_NONE_REACHABLE);
+    return problem;
+}
+
+const char *swarm_first_advice(const struct swarm_problem *problem)
+{
+    return problem->secret_advice == NULL ? "" : problem->secret_advice;
+}
+
 const char *swarm_last_resort(const struct swarm_problem *problem)
 {
+    if (problem->mines_apart)
+        return " Mining continues. The other nodes credit only the work of the first hour "
+               "without them (15 minutes on Litecoin).";
     if (!problem->may_start_alone)
         return "";
     return " If all other nodes of the pool are down, turn on \"First node\" (set first-node = 1) "
@@ -248,10 +273,13 @@ struct swarm_problem swarm_problem(const struct swarm *swarm)
                                           "Mining continues while it fetches the chain of "
                                           "its peers; the Peers page (\"shoal chain\") shows the "
                                           "progress."};
-    if (network_is_synced(swarm->network))
-        return find_alone(swarm);
+    if (network_is_synced(swarm->network)) {
+        struct swarm_problem alone = suspect_secret(swarm, find_alone(swarm));
+        alone.mines_apart = alone.text != NULL && !swarm_is_first(swarm);
+        return alone;
+    }
     if (stats.sync.phase == SYNC_ALONE)
-        return offer_start_alone(swarm, find_no_peer(swarm, &stats));
+        return offer_start_alone(swarm, suspect_secret(swarm, find_no_peer(swarm, &stats)));
     return (struct swarm_problem){.text = "the node is syncing with the pool",
                                   .advice = "Mining for the pool starts when it is done; the Peers "
                                             "page (\"shoal chain\") shows the progress.",

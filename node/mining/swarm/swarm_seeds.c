@@ -264,6 +264,10 @@ struct endpoint swarm_own_endpoint(struct swarm *swarm)
     }
     if (!has_host(&own))
         own = swarm->mapped;
+    // No peer can confirm the address until it has the new invitation, which needs that address.
+    if (!has_host(&own) && swarm->contact.has_new_secret &&
+        !swarm_parse_endpoint(swarm->contact.endpoint, 0, &own))
+        own = (struct endpoint){.port = 0};
     const struct config_list *listen = &swarm->core->config->peer_listen;
     for (size_t i = 0; i < listen->count && !has_host(&own); i++) {
         static const uint8_t any[16] = {0};

@@ -16,32 +16,30 @@
     " A seed that was set up anew has another key and is silent, too: ask its operator for a new " \
     "invitation."
 #define INTERNET_ADVICE " Check the internet connection of this machine."
-// The advice for a node that waits, and for one that mines.
-#define BOTH(advice) advice, advice " " SWARM_ALONE_ADVICE
 
 struct cause {
-    const char *text, *advice, *mining_advice;
+    const char *text, *advice;
 };
 
 static const struct cause other_key = {
     "the seed has another key",
-    BOTH("The seed was set up anew, or another node has its address. Ask its operator for a new "
-         "invitation, or for the seed line on its Peers page (\"shoal dht\").")};
+    "The seed was set up anew, or another node has its address. Ask its operator for a new "
+    "invitation, or for the seed line on its Peers page (\"shoal dht\")."};
 static const struct cause own = {
     "the seed has the identity of this node",
-    BOTH("If the seed is this node, add another seed. Otherwise one node is a copy of the "
-         "other. " SWARM_COPY_ADVICE)};
+    "If the seed is this node, add another seed. Otherwise one node is a copy of the "
+    "other. " SWARM_COPY_ADVICE};
 static const struct cause unresolved = {
     "the host name of the seed is not found",
-    BOTH("Check its spelling, and the DNS and internet connection of this machine.")};
+    "Check its spelling, and the DNS and internet connection of this machine."};
 static const struct cause onion = {"the seed has an onion address",
-                                   BOTH("Only Tor reaches it: use \"Hide the IP address (Tor)\" in "
-                                        "Settings (set proxy). Or ask a member for another seed.")};
+                                   "Only Tor reaches it: use \"Hide the IP address (Tor)\" in "
+                                   "Settings (set proxy). Or ask a member for another seed."};
 #define SILENT_TEXT "the seed does not answer"
-static const struct cause silent = {SILENT_TEXT, BOTH(UDP_ADVICE INTERNET_ADVICE)};
-static const struct cause silent_proxied = {SILENT_TEXT, BOTH(PROXY_ADVICE INTERNET_ADVICE)};
-static const struct cause refuses = {SILENT_TEXT, BOTH(REFUSAL_ADVICE)};
-static const struct cause refuses_private = {SILENT_TEXT, BOTH(REFUSAL_ADVICE HIDDEN_ADVICE)};
+static const struct cause silent = {SILENT_TEXT, UDP_ADVICE INTERNET_ADVICE};
+static const struct cause silent_proxied = {SILENT_TEXT, PROXY_ADVICE INTERNET_ADVICE};
+static const struct cause refuses = {SILENT_TEXT, REFUSAL_ADVICE};
+static const struct cause refuses_private = {SILENT_TEXT, REFUSAL_ADVICE HIDDEN_ADVICE};
 
 // A seed is silent, too, if pool file or secret differ.
 void swarm_seeds_problem_init(struct swarm *swarm)
@@ -98,7 +96,7 @@ struct swarm_problem swarm_seeds_problem(const struct swarm *swarm, enum swarm_s
     if (cause == NULL)
         return (struct swarm_problem){.text = NULL};
     struct swarm_problem problem = {.text = cause->text,
-                                    .advice = is_mining ? cause->mining_advice : cause->advice,
+                                    .advice = cause->advice,
                                     .stops_work = !is_mining,
                                     .is_about_seeds = true,
                                     .seeds = seed->text};

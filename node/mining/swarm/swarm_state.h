@@ -19,9 +19,6 @@
 // Own shares that may serve as proof of work.
 #define SWARM_OWN_MAX 64
 
-#define SWARM_ALONE_ADVICE                                                                         \
-    "Mining continues: shares are credited if the node reconnects within an hour (15 minutes on "  \
-    "Litecoin)."
 #define SWARM_COPY_ADVICE                                                                          \
     "At one of the two, restore a backup with an identity of its own (or stop it, and delete "     \
     "identity.key in its data directory). All "                                                    \
@@ -91,12 +88,24 @@ struct swarm_early_block {
     struct shared_bytes *bytes;
 };
 
+// The last time that the node had a peer.
+struct swarm_contact {
+    bool is_known;
+    bool has_new_secret;       // it has changed since then
+    struct hash256 membership; // a hash of pool and secret
+    struct level level;        // of the coin
+    // These two are also renewed while the node has no peer.
+    struct wall_time synced_at;
+    char endpoint[ENDPOINT_TEXT_SIZE]; // of this node; "": unknown
+};
+
 struct swarm {
     const struct node_core *core;
     struct stopwatch *stopwatch;
     struct swarm_events events;
     struct mono_time synced_until; // see swarm_continue
     struct membership membership;
+    struct swarm_contact contact;
     struct identity identity;
     bool has_identity;
     struct net_lane *identity_lane; // searches and saves a new identity; else NULL
@@ -217,6 +226,16 @@ void swarm_rendezvous_close(struct swarm *swarm);
 void swarm_bootstrap_wanted(void *context, struct now now);
 // Why rendezvous has found no peer; no text if it is off, has found one, or cannot tell yet.
 struct swarm_problem swarm_rendezvous_problem(const struct swarm *swarm, bool stops_work);
+
+// swarm_contact.c.
+// Needs the membership. False if the store cannot be read.
+bool swarm_contact_load(struct swarm *swarm);
+// A peer has connected or left.
+void swarm_contact_note(struct swarm *swarm);
+// Needs the engine.
+void swarm_contact_save(struct swarm *swarm);
+// True if the node was synced until it restarted with another secret. No peer may have that yet.
+bool swarm_contact_continues(const struct swarm *swarm);
 
 // swarm_identity.c.
 bool swarm_identity_open(struct swarm *swarm, struct error *error);

@@ -51,6 +51,17 @@ static int64_t figure(struct shoal *node, const char *name)
     return integer_at(shoal_ask(node, "dht"), world_text(shoal_world(node), "rendezvous.%s", name));
 }
 
+WORLD_TEST(first_node_of_a_public_pool_logs_no_error_of_the_network)
+{
+    mainline_dht_new(world);
+    struct shoal *node = public_node(world);
+    shoal_configure(node, "rendezvous-node = " MAINLINE_DHT_NODE);
+    shoal_start(node);
+    world_advance(world, 7 * MINUTE);
+    assert_true(shoal_logged(node, "network: no other node found") > 0);
+    assert_int_equal(shoal_logged(node, "error network"), 0);
+}
+
 WORLD_TEST(strangers_meet_and_share_a_chain)
 {
     struct scene scene = scene_prepare(world);

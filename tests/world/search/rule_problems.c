@@ -70,6 +70,7 @@ static const struct {
     {"device_limit", CAUSE_COINBASE, false},
     {"device_fails", CAUSE_COINBASE, false},
     {"network", CAUSE_PEER, false},
+    {"cut_off", CAUSE_PEER, false},
     {"solo", CAUSE_SOLO, false},
     {"not_credited", CAUSE_REST, false},
     {"disk", CAUSE_DISK, false},
