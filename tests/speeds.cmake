@@ -24,6 +24,7 @@ set(LONG_TESTS chain_port_headers_test dht_network_test dht_sync_hostile_test
 
 # These need the most time under the sanitizers. Tests of foreign input do not belong here.
 set(SLOW_TESTS dht_test dht_mend_test dht_network_mend_test dht_gossip_mesh_test dht_sync_test
+  world_members
   miner_v2_test stratum_memory_test stratum_share_test sharechain_base_test sharechain_beside_test
   sharechain_prune_test sharechain_repair_test sharechain_replace_test sharechain_restart_test
   standings_test standings_bounds_test store_chore_test store_copy_test store_fault_test

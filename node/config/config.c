@@ -669,6 +669,7 @@ void config_copy_key(struct config *to, const struct config *from, const char *k
         return;
     memcpy((uint8_t *)to + row->offset, (const uint8_t *)from + row->offset, row->size);
     to->given[config_row_index(row)] = from->given[config_row_index(row)];
+    to->is_invited[config_row_index(row)] = from->is_invited[config_row_index(row)];
 }
 
 bool config_is_name_public(const struct config *config)

@@ -136,6 +136,7 @@ struct config {
     enum log_form log_form;
     struct config_warnings warnings;
     enum config_layer given[CONFIG_ROWS_MAX]; // the source of each row's value
+    bool is_invited[CONFIG_ROWS_MAX];         // the invitation in `pool` sets it, from that source
 };
 
 // Reads defaults, CONFIG_SETUP_FILE, the file (if `config` is set in arguments or environment), the

@@ -4,6 +4,7 @@
 #include <strings.h>
 #include "node/config/config_check.h"
 #include "node/config/config_reader.h"
+#include "node/config/config_setup.h"
 #include "node/config/invitation_text.h"
 
 static enum config_layer *source_of(struct config *config, const char *key)
@@ -14,8 +15,10 @@ static enum config_layer *source_of(struct config *config, const char *key)
 // The key counts as set where the invitation is, unless it was set itself.
 static void mark_given(struct config *config, const char *key)
 {
-    if (*source_of(config, key) == CONFIG_LAYER_DEFAULT)
-        *source_of(config, key) = *source_of(config, "pool");
+    if (*source_of(config, key) != CONFIG_LAYER_DEFAULT)
+        return;
+    *source_of(config, key) = *source_of(config, "pool");
+    config->is_invited[config_row_index(config_row_find(key))] = true;
 }
 
 static bool set_secret(struct config_reader *reader, const struct invitation *invitation)
@@ -28,11 +31,15 @@ static bool set_secret(struct config_reader *reader, const struct invitation *in
         [CONFIG_LAYER_FLAG] = "the flags",
     };
     struct config *config = reader->config;
+    // Like any other setting, a new invitation overrides what a browser or a backup has saved.
+    if (*source_of(config, "secret") == CONFIG_LAYER_SETUP &&
+        *source_of(config, "pool") > CONFIG_LAYER_SETUP)
+        config_setup_remove(config, "secret");
     if (config->secret[0] != '\0')
         return strcasecmp(config->secret, invitation->secret) == 0 ||
                config_reader_fail(reader,
                                   "secret: differs from the secret of the invitation in pool; "
-                                  "remove secret from %s, or use another invitation",
+                                  "remove secret from %s, and set pool to the newest invitation",
                                   places[*source_of(config, "secret")]);
     memcpy(config->secret, invitation->secret, sizeof(config->secret));
     mark_given(config, "secret");

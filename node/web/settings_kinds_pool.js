@@ -193,8 +193,13 @@ export const seeds = {
     name: 'seeds',
     fields: [{ key: 'seed', name: 'seeds', label: 'Seeds or an invitation', type: 'lines' }, TRUST,
              SWITCHES[1], SWITCHES[0], { ...SECRET, label: 'Secret of the private pool' },
+             { key: 'secret', name: 'new_secret', type: 'switch', label: 'Replace the secret' },
              { key: 'first-node', name: 'first_node', type: 'switch', label: 'First node' }],
-    question({ private: isPrivate }, stored) {
+    question({ private: isPrivate, new_secret: replaces }, stored) {
+        if (replaces === '1')
+            return 'Replace the secret? All other nodes are disconnected, and this one keeps mining. ' +
+                'Then open “Invite another node”, and send the new invitation at once to the ' +
+                'members who stay.';
         if (isPrivate === undefined || isPrivate === stored.private)
             return undefined;
         return `${isPrivate === '1' ? 'Make the pool private' : 'Remove the secret'}? This node ` +
@@ -216,12 +221,14 @@ export const seeds = {
                       ...trustValue(typed.seeds),
                       ...(isPublic && !isPrivate ? {} : { private: isPrivate ? '1' : '0' }),
                       ...(typed.private === '1' ? { secret: '' } : {}),
+                      ...(isPrivate && typed.private === '1' && !hasProxy(config) ? { new_secret: '0' } : {}),
                       ...(isPublic ? {} : { first_node: isFirst }) },
             hints: {
                 ...HINTS, seeds: 'HOST:PORT of running nodes, one in each line, or the invitation ' +
                     `of a member of this pool. ${hasProxy(config) ? 'Onion addresses work with Tor.' :
                         'An invitation can turn on the two options below.'}`,
                 secret: isPrivate ? 'Empty keeps the stored one.' : 'Empty: the node creates one.',
+                new_secret: 'Removes a member: only nodes with your new invitation can connect.',
                 first_node: 'The node mines without other nodes. Turn this off once the pool has more.' } };
     },
 };

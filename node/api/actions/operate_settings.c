@@ -256,8 +256,12 @@ static const struct api_parameter pool_parameters[] = {
     TRUST,
     LOGIN};
 static const struct api_parameter seeds_parameters[] = {
-    MODE, TEXT("seeds", "Seeds, separated by blanks or commas, or an invitation to the pool."),
-    JOINING, TRUST, SWITCH("first_node", "Value of first-node.")};
+    MODE,
+    TEXT("seeds", "Seeds, separated by blanks or commas, or an invitation to the pool."),
+    JOINING,
+    TRUST,
+    SWITCH("first_node", "Value of first-node."),
+    SWITCH("new_secret", "1 replaces the secret. The other nodes then need a new invitation.")};
 static const struct api_parameter ports_parameters[] = {
     MODE,
     TEXT("stratum_port", "Port of stratum-listen."),

@@ -73,18 +73,19 @@ static bool is_overridden(const struct config *config, const struct config_row *
 {
     char variable[64];
     enum config_layer layer = config->given[config_row_index(row)];
-    config_variable(row->name, variable);
+    bool is_invited = config->is_invited[config_row_index(row)];
+    const char *name = is_invited ? "pool" : row->name;
+    const char *advice =
+        is_invited ? "Its invitation sets this. Put the new invitation there, and restart the node."
+                   : "Change it there, or remove it there to set it here.";
+    config_variable(name, variable);
     if (layer == CONFIG_LAYER_FILE)
-        error_set(sentence,
-                  "The configuration file %.300s sets %s. Change it there, or remove it there to "
-                  "set it here.",
-                  config->config_file, row->name);
+        error_set(sentence, "The configuration file %.300s sets %s. %s", config->config_file, name,
+                  advice);
     else if (layer > CONFIG_LAYER_FILE)
-        error_set(sentence,
-                  "The node was started with the %s%s. Change it there, or remove it there to set "
-                  "it here.",
+        error_set(sentence, "The node was started with the %s%s. %s",
                   layer == CONFIG_LAYER_FLAG ? "flag --" : "environment variable ",
-                  layer == CONFIG_LAYER_FLAG ? row->name : variable);
+                  layer == CONFIG_LAYER_FLAG ? name : variable, advice);
     return layer > CONFIG_LAYER_SETUP;
 }
 

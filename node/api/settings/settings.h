@@ -66,6 +66,7 @@ struct settings_change {
     bool is_return;                                  // to an earlier pool, with its seeds
     bool has_invited_secret, has_invited_rendezvous; // what an invitation has brought
     bool has_invited_maker;
+    bool has_created_secret;
     struct trial_daemon daemon, aux_daemon; // as they have answered when asked for a coin
     struct certificate_files certificate;   // for a restart of the dashboard's server
     char path[CONFIG_PATH_SIZE];            // of CONFIG_SETUP_FILE

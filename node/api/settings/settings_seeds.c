@@ -7,6 +7,7 @@
 #include "node/api/settings/settings_card.h"
 #include "node/base/hex.h"
 #include "node/config/config_check.h"
+#include "node/config/config_table.h"
 #include "node/config/proxy_url.h"
 #include "node/config/typed.h"
 #include "node/io/pool/pool_value.h"
@@ -78,6 +79,16 @@ void settings_seeds_add_invited(struct config_list *seeds, const struct invitati
         config_add_seed(seeds, invitation->seeds[i]);
 }
 
+static bool fail_fixed_secret(struct settings_change *change, const char *member)
+{
+    struct error lock;
+    (void)settings_is_locked(&change->before, "secret", &lock);
+    return settings_refuse(change, 400, member,
+                           "This node is configured with another secret than that of the "
+                           "invitation. %s",
+                           lock.text);
+}
+
 bool settings_seeds_follow(struct settings_change *change, const char *member,
                            const struct invitation *invitation)
 {
@@ -89,9 +100,7 @@ bool settings_seeds_follow(struct settings_change *change, const char *member,
     if (!settings_loans_trust_maker(change, invitation))
         return false;
     if (is_fixed && secret[0] != '\0' && strcasecmp(secret, change->before.secret) != 0)
-        return settings_fail(change, member,
-                             "This node is configured with another secret than that of the "
-                             "invitation. Remove that setting and restart the node.");
+        return fail_fixed_secret(change, member);
     if (!is_fixed && !settings_set(change, member, "secret", secret))
         return false;
     // A built-in pool searches by default, and a changed key would restart the node for nothing.
@@ -121,6 +130,44 @@ static bool edit_switch(struct settings_change *change, const char *member, cons
            settings_set(change, member, key, is_on ? "0" : "1");
 }
 
+static bool create_secret(struct settings_change *change, const char *member)
+{
+    uint8_t secret[CONFIG_SECRET_SIZE];
+    char text[2 * CONFIG_SECRET_SIZE + 1];
+    randombytes_buf(secret, sizeof(secret));
+    hex_encode(secret, sizeof(secret), text);
+    change->has_created_secret = settings_set(change, member, "secret", text);
+    explicit_bzero(secret, sizeof(secret));
+    explicit_bzero(text, sizeof(text));
+    return change->has_created_secret;
+}
+
+// Follows the other edits of the card.
+static bool replace_secret(struct settings_change *change)
+{
+    struct error lock;
+    const struct config *before = &change->before;
+    if (pool_is_built_in(&change->pool) && before->secret[0] == '\0')
+        return settings_fail(change, "new_secret", "A public pool has no secret.");
+    if (settings_proxy_is_set(change))
+        return settings_fail(change, "new_secret",
+                             "Behind its proxy, this node cannot invite the others. Ask another "
+                             "member to replace the secret.");
+    if (before->is_invited[config_row_index(config_row_find("secret"))])
+        return settings_refuse(change, 409, "new_secret",
+                               "The invitation in the setting pool fixes this node's secret. Ask "
+                               "the founder to replace it, or first set pool to the pool file.");
+    if (settings_is_locked(before, "secret", &lock))
+        return settings_refuse(change, 409, "new_secret",
+                               "%s \"shoal pool secret\" prints a new secret; restart the node "
+                               "with it.",
+                               lock.text);
+    if (!change->has_created_secret && strcasecmp(change->setup.secret, before->secret) != 0)
+        return settings_fail(change, "new_secret",
+                             "Another field changes the secret, too. Use only one of them.");
+    return create_secret(change, "new_secret");
+}
+
 static bool edit_secret(struct settings_change *change)
 {
     char text[SETTINGS_TEXT_SIZE];
@@ -130,10 +177,8 @@ static bool edit_secret(struct settings_change *change)
     settings_member_plain(change, "secret", text);
     if (text[0] == '\0' && (choice == CONFIG_AUTO || (choice == CONFIG_ON) == is_private))
         return true;
-    if (text[0] == '\0' && choice == CONFIG_ON) {
-        randombytes_buf(secret, sizeof(secret));
-        hex_encode(secret, sizeof(secret), text);
-    }
+    if (text[0] == '\0' && choice == CONFIG_ON)
+        return create_secret(change, "secret");
     bool is_set = text[0] == '\0' || config_parse_secret(text, secret)
                       ? settings_set(change, "secret", "secret", text)
                       : settings_fail(change, "secret",
@@ -196,7 +241,8 @@ bool settings_seeds_edit(struct settings_change *change, const char *text)
 // request without any member removes the seeds, as in earlier releases.
 static bool edit(struct settings_change *change)
 {
-    static const char *const others[] = {"rendezvous", "first_node", "private", "secret"};
+    static const char *const others[] = {"rendezvous", "first_node", "private", "secret",
+                                         "new_secret"};
     char text[SETTINGS_TEXT_SIZE];
     bool has_seeds = settings_member(change, "seeds", text), has_others = false;
     for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++)
@@ -204,7 +250,8 @@ static bool edit(struct settings_change *change)
     bool is_set = settings_seeds_edit_switches(change) &&
                   ((has_others && !has_seeds) || settings_seeds_edit(change, text));
     explicit_bzero(text, sizeof(text));
-    return is_set;
+    return is_set &&
+           (settings_member_switch(change, "new_secret") != CONFIG_ON || replace_secret(change));
 }
 
 // Seeds that are down must not keep the operator from choosing another way to the pool.
@@ -212,7 +259,14 @@ static bool test(struct settings_change *change)
 {
     const struct config *before = &change->before, *fresh = &change->fresh;
     bool has_other_way =
-        before->rendezvous != fresh->rendezvous || before->is_first_node != fresh->is_first_node;
+        before->rendezvous != fresh->rendezvous || before->is_first_node != fresh->is_first_node ||
+        (change->has_invited_rendezvous && swarm_wants_rendezvous(fresh, &change->pool));
+    // No seed knows that secret.
+    if (change->has_created_secret && !change->has_invited_secret) {
+        snprintf(change->result, sizeof(change->result),
+                 "The other nodes need the new invitation of this one.");
+        return true;
+    }
     if (fresh->seed.count > 0)
         return settings_seeds_test(change, !has_other_way);
     snprintf(change->result, sizeof(change->result), "The node needs no seed.");

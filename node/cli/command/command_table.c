@@ -34,6 +34,8 @@ static const struct command_option workers_options[] = {
 
 static const struct command_option invite_options[] = {
     {"address", "HOST[:PORT]", "name or address at which the other node reaches this one", false},
+    {"new-secret", NULL, "first replace the pool's secret, which disconnects all other nodes",
+     false},
     {"json", NULL, "print all fields as JSON", false},
     {0},
 };
@@ -257,7 +259,9 @@ const struct command command_table[] = {
          "contains the pool's rules and how to find its nodes. An invitation to a private pool "
          "also contains the pool's secret, so treat it like a password.\n\nThe exit status is 1 if "
          "this node is not reachable and rendezvous is off. A node without peers may not know its "
-         "address: set peer-public, or use --address.",
+         "address: set peer-public, or use --address.\n\n--new-secret makes a pool private, or "
+         "removes a member. The node restarts and keeps mining. Send the new invitation at once to "
+         "the members who stay.",
      .examples = "# Invite a friend on your home network\n"
                  "shoal invite --address 192.168.1.20\n",
      .keys = COMMAND_KEYS_DATA, .options = invite_options, .run = command_invite},
