@@ -129,8 +129,8 @@ add_test(NAME world_search_undivided
   COMMAND world_search --devices real --seed 690146 --cuts 2183525bc2000003c)
 shoal_label_test(world_search_undivided world_search)
 
-# A rest outlasts a stop and two restores.
-add_test(NAME world_search_rest COMMAND world_search --rest --seed 1)
+# A resting node loses its Dogecoin work. That alert must not be blamed for the solo jobs.
+add_test(NAME world_search_rest COMMAND world_search --rest --seed 5)
 shoal_label_test(world_search_rest world_search)
 
 # A node forgets that it has sent away a device, which then stays off.
