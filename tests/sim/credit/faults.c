@@ -8,6 +8,7 @@
 
 #define FAULTY_LEVELS (6 * CREDIT_SLOT_LEVELS) // at least; the last round is completed
 #define RIPE_LEVELS   (3 * CREDIT_SLOT_LEVELS)
+#define LOST_MAX      5 // percent; a steady loss above it is a strike
 
 static const struct unit each = {"", 0}, percent = {"%", 2};
 
@@ -66,7 +67,7 @@ static double lost_percent(const struct search *search)
         all += share->weight;
         lost += sharechain_share_credit(chain, &share->id) == SHARE_CREDIT_FULL ? 0 : share->weight;
     }
-    return 100 * lost / all;
+    return lost > 0 ? 100 * lost / all : 0;
 }
 
 void scenario_search_credit(const struct scenario_run *run)
@@ -85,7 +86,8 @@ void scenario_search_credit(const struct scenario_run *run)
         play_round(search);
     ripen(search);
     const struct watch_totals totals = node_watch_totals(search->net);
-    report_value(run->report, "honest work without full credit", lost_percent(search), percent);
+    report_at_most(run->report, "honest work without full credit", lost_percent(search), percent,
+                   LOST_MAX);
     report_value(run->report, "most lost samples of a node", (double)totals.lost_most, each);
     report_at_most(run->report, "most strikes of a node", totals.strikes_most, each, 0);
     faulty_end(search);
