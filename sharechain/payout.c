@@ -36,6 +36,7 @@ struct split {
     const struct payout_spec *spec;
     struct payout_candidate *candidates;
     size_t rest_count; // candidates[0 .. rest_count) are not exact
+    unsigned shift;    // of step 1
     uint64_t total;    // C
     uint64_t rest;     // S
     uint64_t slots;    // m
@@ -64,9 +65,9 @@ static void normalise(struct split *split, const struct payout_weight *weights, 
     for (size_t i = 0; i < count; i++)
         sum = u256_add(&sum, &weights[i].weight);
     unsigned bits = u256_bit_length(&sum);
-    unsigned shift = bits > 56 ? bits - 56 : 0;
+    split->shift = bits > 56 ? bits - 56 : 0;
     for (size_t i = 0; i < count; i++) {
-        struct u256 shifted = u256_shift_right(&weights[i].weight, shift);
+        struct u256 shifted = u256_shift_right(&weights[i].weight, split->shift);
         uint64_t weight = u256_low_u64(&shifted);
         if (weight == 0)
             continue;
@@ -223,8 +224,8 @@ static enum payout_branch fill_plan(struct split *split)
     return PAYOUT_REST_HIT;
 }
 
-struct payout_plan *payout_plan_new(const struct payout_spec *spec,
-                                    const struct payout_weight *weights, size_t weights_count)
+static struct split make_split(const struct payout_spec *spec, const struct payout_weight *weights,
+                               size_t weights_count)
 {
     assert(spec->outputs_max >= 1 && spec->min_payout >= 1);
     struct split split = {.spec = spec};
@@ -238,7 +239,14 @@ struct payout_plan *payout_plan_new(const struct payout_spec *spec,
     normalise(&split, weights, weights_count);
     split.plan->branch = fill_plan(&split);
     free(split.candidates);
-    return split.plan;
+    split.candidates = NULL;
+    return split;
+}
+
+struct payout_plan *payout_plan_new(const struct payout_spec *spec,
+                                    const struct payout_weight *weights, size_t weights_count)
+{
+    return make_split(spec, weights, weights_count).plan;
 }
 
 struct payout_plan *payout_plan_hold(struct payout_plan *plan)
@@ -321,4 +329,55 @@ size_t payout_aux_outputs(const struct payout_plan *plan, uint64_t value,
     static const struct script unspendable = {.size = 1, .bytes = {0x6a}}; // OP_RETURN
     bool is_unpaid = own_script != NULL && own_script->size == 0;
     return payout_plan_outputs(plan, value, is_unpaid ? &unspendable : own_script, outputs);
+}
+
+// The expected number of winners, divided by the weight that takes part in the draw.
+static double chance_per_weight(const struct split *split)
+{
+    if (split->rest == 0)
+        return 0;
+    if (split->slots >= 1)
+        return (double)split->slots / (double)split->rest;
+    if (split->plan->exact_count == 0)
+        return 1 / (double)split->rest;
+    return (double)split->spec->subsidy / (double)split->total / (double)split->spec->min_payout;
+}
+
+static int compare_lines(const void *a, const void *b)
+{
+    const struct payout_line *left = a, *right = b;
+    return script_compare(&left->script, &right->script);
+}
+
+struct payout_line *payout_explain(const struct payout_spec *spec,
+                                   const struct payout_weight *weights, size_t weights_count,
+                                   uint64_t value)
+{
+    const struct split split = make_split(spec, weights, weights_count);
+    struct payout_line *lines = memory_new(weights_count, sizeof(*lines));
+    assert(split.total > 0);
+    for (size_t i = 0; i < weights_count; i++) {
+        struct u256 shifted = u256_shift_right(&weights[i].weight, split.shift);
+        uint64_t weight = u256_low_u64(&shifted);
+        lines[i] = (struct payout_line){.script = weights[i].script,
+                                        .outcome = PAYOUT_NOT_DRAWN,
+                                        .work = weights[i].weight,
+                                        .due_sats = proportion(value, weight, split.total),
+                                        .chance = (double)weight * chance_per_weight(&split)};
+    }
+    qsort(lines, weights_count, sizeof(*lines), compare_lines);
+    struct coinbase_output *outputs = memory_new(split.plan->count, sizeof(*outputs));
+    size_t count = payout_plan_outputs(split.plan, value, NULL, outputs);
+    for (size_t i = 0; i < count; i++) {
+        struct payout_line *line = bsearch(&(struct payout_line){.script = outputs[i].script},
+                                           lines, weights_count, sizeof(*lines), compare_lines);
+        assert(line != NULL);
+        line->paid_sats = outputs[i].amount;
+        line->outcome = i < split.plan->exact_count ? PAYOUT_EXACT : PAYOUT_DRAWN;
+        if (line->outcome == PAYOUT_EXACT)
+            line->chance = 1;
+    }
+    free(outputs);
+    payout_plan_release(split.plan);
+    return lines;
 }

@@ -63,4 +63,21 @@ size_t payout_plan_outputs(const struct payout_plan *plan, uint64_t coinbase_val
 size_t payout_aux_outputs(const struct payout_plan *plan, uint64_t value,
                           const struct script *own_script, struct coinbase_output *outputs);
 
+// The numbers are stored.
+enum payout_outcome { PAYOUT_NOT_DRAWN, PAYOUT_DRAWN, PAYOUT_EXACT, PAYOUT_OUTCOMES_COUNT };
+
+// What the split makes of one script's work.
+struct payout_line {
+    struct script script;
+    enum payout_outcome outcome;
+    struct u256 work;
+    uint64_t due_sats; // its part of the value, rounded down
+    uint64_t paid_sats;
+    double chance; // of an output, before the draw
+};
+// One line for each weight, by ascending script. Their sum must not be 0. Free the result.
+struct payout_line *payout_explain(const struct payout_spec *spec,
+                                   const struct payout_weight *weights, size_t weights_count,
+                                   uint64_t value);
+
 #endif

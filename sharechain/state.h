@@ -14,6 +14,7 @@
 //   best.c           the best link; recent work
 //   block_shares.c   the shares that meet the target of a block
 //   views.c          queries for reports
+//   breakdown.c      the work behind the payouts of a block
 //   serve.c          locators and skeletons for peers
 // Storage and history
 //   persist.c        writing to the store

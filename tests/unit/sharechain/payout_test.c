@@ -525,6 +525,43 @@ static void expected_pay_is_the_entitlement_when_one_takes_all(void **state)
     assert_expected_pay(weights, 4, spec_of(48, 51 * (uint64_t)COIN), PAYOUT_ONE_WINNER);
 }
 
+// The tolerance is five standard deviations at a chance of a half.
+static void assert_chances(const struct payout_weight weights[4], struct payout_spec spec)
+{
+    enum { DRAWS = 2500, TOLERANCE = 125 };
+    struct seeded seeded = {9};
+    double surplus[4] = {0};
+    for (int draw = 0; draw < DRAWS; draw++) {
+        spec.prev = seeded_hash(&seeded);
+        struct payout_line *lines = payout_explain(&spec, weights, 4, COIN);
+        uint64_t paid = 0, due = 0;
+        for (size_t i = 0; i < 4; i++) {
+            assert_int_equal(lines[i].paid_sats == 0, lines[i].outcome == PAYOUT_NOT_DRAWN);
+            surplus[i] += (lines[i].paid_sats > 0 ? 1 : 0) - lines[i].chance;
+            paid += lines[i].paid_sats;
+            due += lines[i].due_sats;
+        }
+        assert_int_equal(paid, COIN);
+        assert_in_range(due, COIN - 4, COIN);
+        free(lines);
+    }
+    for (size_t i = 0; i < 4; i++)
+        assert_true(surplus[i] > -TOLERANCE && surplus[i] < TOLERANCE);
+}
+
+static void explained_chance_is_the_frequency_of_an_output_in_each_branch(void **state)
+{
+    (void)state;
+    struct payout_weight weights[4] = {weight_of(0, 88), weight_of(1, 5), weight_of(2, 4),
+                                       weight_of(3, 3)};
+    for (size_t i = 0; i < 4; i++)
+        weights[i].weight = u256_shift_left(&weights[i].weight, 70);
+    assert_chances(weights, spec_of(4, 1));
+    assert_chances(weights, spec_of(3, 1));
+    assert_chances(weights, spec_of(4, 10 * (uint64_t)COIN));
+    assert_chances(weights, spec_of(4, 99 * (uint64_t)COIN));
+}
+
 static void empty_window_pays_the_own_script_everything(void **state)
 {
     (void)state;
@@ -585,6 +622,7 @@ int main(void)
         cmocka_unit_test(expected_pay_is_the_entitlement_when_outputs_are_few),
         cmocka_unit_test(expected_pay_is_the_entitlement_when_the_rest_is_dust),
         cmocka_unit_test(expected_pay_is_the_entitlement_when_one_takes_all),
+        cmocka_unit_test(explained_chance_is_the_frequency_of_an_output_in_each_branch),
         cmocka_unit_test(empty_window_pays_the_own_script_everything),
         cmocka_unit_test(held_plan_outlives_its_first_owner),
         cmocka_unit_test(subsidy_of_zero_draws_one_winner),
