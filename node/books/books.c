@@ -1,6 +1,8 @@
 #include "node/books/books.h"
 #include <stdio.h>
 #include "node/books/credited_days.h"
+#include "node/books/own_breakdowns.h"
+#include "node/books/payments/breakdowns.h"
 #include "node/coin/pow/target.h"
 
 // Limits of the statistics. The largest sites have about 100,000 machines. A worker takes 0.6 KB of
@@ -57,6 +59,9 @@ bool books_open(struct books *books, struct error *error)
     books->ledger = ledger_new(books->env, books->sharechain, books->store,
                                wall_seconds(net_loop_now(books->loop).wall));
     books->aux_book = aux_book_new(books->env, books->sharechain, books->store);
+    books->breakdowns = breakdowns_new();
+    books->own_breakdowns =
+        own_breakdowns_new(books->env, books->sharechain, books->store, books->miner_book);
     efficiency_open(&books->efficiency, books->store, now_of(books));
     books->timer = net_timer_new(books->loop, on_timer, books);
     return true;
@@ -69,6 +74,8 @@ void books_close(struct books *books)
         efficiency_save(&books->efficiency, now_of(books));
     }
     credited_days_free(books->credited_days);
+    own_breakdowns_free(books->own_breakdowns);
+    breakdowns_free(books->breakdowns);
     ledger_free(books->ledger);
     aux_book_free(books->aux_book);
     standings_free(books->standings);
@@ -134,6 +141,8 @@ void books_follow(struct books *books, const struct books_tips *tips, struct now
     follow_efficiency(books, book_clock_now(&books->clock, now));
     bool has_more = ledger_follow(books->ledger);
     aux_book_follow(books->aux_book, tips->aux_prev);
+    has_more |= own_breakdowns_follow(books->own_breakdowns, books->ledger,
+                                      book_clock_now(&books->clock, now));
     if (has_more || aux_book_has_more(books->aux_book))
         next = mono_min(next, mono_after(now.mono, STEP_MS));
     net_timer_start(books->timer, next);

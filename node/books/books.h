@@ -28,6 +28,8 @@ struct books {
     struct credited_days *credited_days;
     struct ledger *ledger;
     struct aux_book *aux_book;
+    struct breakdowns *breakdowns;
+    struct own_breakdowns *own_breakdowns;
     struct efficiency_book efficiency;
     // State
     double hashes_per_difficulty; // work of a share of difficulty 1

@@ -56,6 +56,7 @@ static const struct record_row kinds[RECORD_KINDS_COUNT] = {
     [RECORD_COINBASE_SEARCH] = KIND(STORE_META, "searched"),
     [RECORD_UNREAD] = KIND(STORE_META, "unread"),
     [RECORD_LOSS] = KIND(STORE_META, "lost"),
+    [RECORD_BREAKDOWN] = CARRIED(STORE_META, "breakdown", CARRY_BY_COIN),
     [RECORD_HANDED] = KIND(STORE_META, "handed"),
     [RECORD_BARRED] = KIND(STORE_META, "barred"),
     [RECORD_FIRSTS] = KIND(STORE_META, "firsts"),

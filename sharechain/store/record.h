@@ -46,6 +46,7 @@ enum record_kind {
     RECORD_COINBASE_SEARCH, // the same
     RECORD_UNREAD,          // books/payments/ledger_store.c
     RECORD_LOSS,            // the same
+    RECORD_BREAKDOWN,       // books/payments/breakdowns.c
     RECORD_HANDED,          // mining/daemons/blocks_handed.c
     RECORD_BARRED,          // mining/loans/borrower_bars.c
     RECORD_FIRSTS,          // mining/firsts.c

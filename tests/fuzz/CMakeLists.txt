@@ -54,7 +54,7 @@ shoal_fuzzer(sync_fuzz SOURCES sync_fuzz.c ${sync}/sync_toy.c ${sync}/sync_toy_m
 foreach(decoder proxy_header socks web_socket)
   shoal_fuzzer(${decoder}_fuzz SOURCES ${decoder}_fuzz.c LINKS shoal_io)
 endforeach()
-foreach(decoder http_fields notify_answer otlp_answer paid_marks work_log)
+foreach(decoder breakdown http_fields notify_answer otlp_answer paid_marks work_log)
   shoal_fuzzer(${decoder}_fuzz SOURCES ${decoder}_fuzz.c LINKS shoal_api)
 endforeach()
 shoal_fuzzer(device_reply_fuzz SOURCES device_reply_fuzz.c LINKS shoal_mining)

@@ -1,0 +1,29 @@
+// The breakdowns of blocks (sharechain/breakdown.h) that a node has at hand: the last few that were
+// requested, whole and in memory, and the lines of its own addresses, in the store for good.
+#ifndef SHOAL_NODE_BOOKS_PAYMENTS_BREAKDOWNS_H
+#define SHOAL_NODE_BOOKS_PAYMENTS_BREAKDOWNS_H
+
+#include "sharechain/breakdown.h"
+
+#define BREAKDOWN_SAVED_MAX 8192 // lines of one block
+
+struct breakdowns;
+
+struct breakdowns *breakdowns_new(void);
+void breakdowns_free(struct breakdowns *recent); // NULL is allowed
+// NULL if it is not in memory. The result is valid until the next breakdowns_add.
+const struct breakdown *breakdowns_find(const struct breakdowns *recent, enum coin coin,
+                                        const struct hash256 *share);
+// Takes over the lines, and displaces the oldest breakdown.
+const struct breakdown *breakdowns_add(struct breakdowns *recent, const struct breakdown *made);
+
+// Visitors have one budget together. A step of a tally costs 1, and so do a thousand lines.
+bool breakdowns_admit_visitor(struct breakdowns *recent, struct mono_time now);
+void breakdowns_charge_visitor(struct breakdowns *recent, size_t lines_count);
+
+void breakdowns_save(struct store *store, const struct hash256 *block, struct breakdown *own);
+// After FOUND_YES, the caller clears the breakdown; otherwise it is empty.
+MUST_USE enum found breakdowns_read(struct store *store, enum coin coin,
+                                    const struct hash256 *block, struct breakdown *own);
+
+#endif
