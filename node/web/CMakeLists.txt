@@ -4,7 +4,7 @@ set(files index.html manual_pages.js markdown.js page_manual.js remedies.js chec
   chart.js connect.js documents.js dom.js earnings.js efficiency.js
   feed.js forms.js health.js history_chart.js
   invitation.js link_picture.js notified.js page_history.js page_pool.js
-  page_block.js page_blocks.js page_chain.js page_miner.js
+  breakdown.js page_block.js page_blocks.js page_chain.js page_miner.js
   page_miners.js page_overview.js page_payments.js page_peers.js page_settings.js page_share.js
   page_standings.js page_worker.js pager.js parts.js patch.js power.js restore.js roles.js settings_lists.js
   daemon_steps.js settings_card.js settings_form.js settings_kinds.js settings_kinds_daemon.js

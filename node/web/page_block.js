@@ -1,4 +1,5 @@
-// One block: its state and its payouts.
+// One block: its state, its payouts, and the work behind them.
+import { breakdownPaths, makeBreakdown } from './breakdown.js';
 import { fateOf, fillFacts, isPaid, linkLink, makeCard, makeFacts, minerLink, paidCell, payeeCell,
          reversedId, setLead, shareLink, showProblem } from './parts.js';
 import { fillPlace, makeTablePlace } from './table.js';
@@ -6,7 +7,7 @@ import { ago, AUX_MONEY, count, counted, explorerLink, OWN_MONEY, percent } from
 
 const ROWS_SHOWN = 100;
 
-/** @param {Api['Block']} block */
+/** @param {{ is_aux?: boolean }} block */
 function moneyOf({ is_aux: isAux }) {
     return isAux ? AUX_MONEY : OWN_MONEY;
 }
@@ -61,14 +62,39 @@ function factsOf(document_, now) {
     ];
     if (block.is_link)
         rows.push({ label: 'Share-chain', words: 'its place there', href: linkLink(share) });
-    if (block.epoch)
-        rows.push(block.epoch.links === 0 ? { label: 'Pays', words: 'only its finder',
-                                              note: 'shared payouts had not started' } :
-            { label: 'Pays for', words: 'the pool’s recent work', href: linkLink(block.epoch.id) });
+    if (block.epoch?.links)
+        rows.push({ label: 'Pays for', words: 'the pool’s recent work',
+                    href: linkLink(block.epoch.id) });
     const explorer = explorerLink(moneyOf(document_), 'block', id);
     if (explorer !== null && isPaid(block))
         rows.push({ label: 'Block explorer', ...explorer });
     return rows;
+}
+
+/**
+ * For an old block, of which the node has only saved its own figures.
+ * @param {Api['Breakdown']} saved
+ * @returns {Fact[]}
+ */
+function savedFacts(saved) {
+    return [
+        { label: 'Height', words: count(saved.height), note: `hash ${saved.id}` },
+        { label: 'Found by', words: saved.finder.address ?? saved.finder.script,
+          href: minerLink(saved.finder.address) },
+        { label: 'Value', words: moneyOf(saved).amount(saved.value_sats) },
+    ];
+}
+
+/** @param {Api['Block']} block */
+function unknownWords({ is_from_chain: isFromChain }) {
+    return isFromChain ?
+        'The node has read this block from the coin’s chain, and knows only its payouts.' :
+        'This is a share of the pool, not a block of the coin.';
+}
+
+/** @param {string} id */
+function pathOf(id) {
+    return `blocks/${encodeURIComponent(id)}`;
 }
 
 /** @type {Page} */
@@ -80,31 +106,36 @@ export const block = {
         return !shown || height === undefined ? 'Block' :
             `Block ${count(height)} of ${moneyOf(shown).chain()}`;
     },
-    documents: (id) => ({ block: `blocks/${encodeURIComponent(id)}` }),
+    documents: (id, known, places) => ({
+        block: pathOf(id), ...breakdownPaths(pathOf(id), known, places) }),
 
     make(root, context) {
         const about = makeCard('about', 'Status');
         const outputs = makeCard('outputs', 'Payouts');
         const facts = makeFacts();
         about.body.append(facts);
-        root.append(about.card, outputs.card);
+        root.append(about.card);
+        const showBreakdown = makeBreakdown(root, context);
+        root.append(outputs.card);
         const place = makeTablePlace(outputs.body, 'Outputs of the block', outputColumns);
         return (documents) => {
-            const path = `blocks/${encodeURIComponent(context.parameter)}`;
-            showProblem(about, context.problem(path));
-            if (documents.block === null)
-                return;
-            const { found, pool } = documents.block;
-            const isKnown = found !== null || pool !== null;
-            setLead(about, isKnown ? '' : documents.block.is_from_chain ?
-                'The node has read this block from the coin’s chain, and knows only its payouts.' :
-                'This is a share of the pool, not a block of the coin.');
-            fillFacts(facts, isKnown ? factsOf(documents.block, context.now()) : []);
-            const money = moneyOf(documents.block);
-            setLead(outputs, (found ?? pool)?.place === 'orphaned' ?
+            const { block: shown, breakdown } = documents;
+            const path = pathOf(context.parameter);
+            const known = shown?.found ?? shown?.pool ?? null;
+            const warning = known?.place === 'orphaned' ?
                 'An orphaned block pays nothing. It would have paid:' :
-                (found ?? pool)?.loss ? 'A lost block pays nothing. It would have paid:' : '');
-            fillPlace(place, (documents.block.outputs ?? []).map((each) => ({ ...each, money })), {
+                known?.loss ? 'A lost block pays nothing. It would have paid:' : '';
+            showProblem(about, breakdown === null ? context.problem(path) : null);
+            setLead(about, shown && !known && !breakdown ? unknownWords(shown) : '');
+            fillFacts(facts, shown && known ? factsOf(shown, context.now()) :
+                breakdown ? savedFacts(breakdown) : []);
+            showBreakdown(documents, path, warning);
+            outputs.card.hidden = shown === null || Boolean(breakdown?.is_whole && breakdown.window);
+            if (shown === null)
+                return;
+            const money = moneyOf(shown);
+            setLead(outputs, warning);
+            fillPlace(place, (shown.outputs ?? []).map((each) => ({ ...each, money })), {
                 key: (output) => output.script, shownMax: ROWS_SHOWN,
                 empty: 'The payouts are no longer stored.' });
         };

@@ -15,6 +15,7 @@ interface Named {
     auxPayments: Api['Payments'];
     block: Api['Block'];
     blocks: Api['Blocks'];
+    breakdown: Api['Breakdown'];
     chain: Api['Chain'];
     choices: Api['Addresses'];
     config: Api['Config'];
@@ -32,6 +33,7 @@ interface Named {
     notified: Api['Notified'];
     own: Api['Address'];
     ownPayments: Api['Payments'];
+    ownBreakdown: Api['Breakdown'];
     payments: Api['Payments'];
     payouts: Api['Payouts'];
     peers: Api['Peers'];

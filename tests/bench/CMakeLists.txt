@@ -22,6 +22,8 @@ shoal_bench(header_bench SOURCES header_bench.c LINKS node_load share_maker)
 shoal_bench(report_bench
   SOURCES report_bench.c report_bench_farm.c ${CMAKE_SOURCE_DIR}/tests/support/idle_node.c
   LINKS shoal_node share_maker)
+shoal_bench(breakdown_bench SOURCES breakdown_bench.c ${CMAKE_SOURCE_DIR}/tests/support/idle_node.c
+  LINKS shoal_node share_maker)
 shoal_bench(stratum_bench
   SOURCES stratum_bench.c stratum_bench_v2.c ${CMAKE_SOURCE_DIR}/tests/support/deaf_stratum.c
   LINKS shoal_stratum PkgConfig::CRYPTO)

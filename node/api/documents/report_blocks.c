@@ -218,11 +218,16 @@ const struct report_document report_block_document = {
 struct found_page {
     enum coin coin;
     uint64_t limit;
-    size_t lost_total;
+    size_t lost_total, others_total;
     struct ledger_list blocks;
     size_t total, begin, end; // it is listed from the end
     uint64_t next;
 };
+
+static bool is_of_other_node(const struct ledger_block *block)
+{
+    return ledger_is_pool_block(block) && !block_is_found_here(block);
+}
 
 // from: number of the first block; 0: the newest.
 static struct found_page make_found_page(const struct ledger *ledger, enum coin coin, uint64_t from,
@@ -231,8 +236,10 @@ static struct found_page make_found_page(const struct ledger *ledger, enum coin 
     struct ledger_list blocks = ledger_found(ledger, coin), all = ledger_blocks(ledger, coin);
     struct found_page page = {
         .coin = coin, .limit = limit, .blocks = blocks, .total = blocks.count, .end = blocks.count};
-    for (size_t i = 0; i < all.count; i++)
+    for (size_t i = 0; i < all.count; i++) {
         page.lost_total += block_is_listed_as_lost(all.items[i]) ? 1 : 0;
+        page.others_total += is_of_other_node(all.items[i]) ? 1 : 0;
+    }
     while (from != 0 && page.end > 0 && blocks.items[page.end - 1]->find.number > from)
         page.end--;
     page.begin = page.end > limit ? page.end - (size_t)limit : 0;
@@ -362,18 +369,35 @@ static void put_lost(struct sink *sink, const void *parent)
     free(blocks);
 }
 
-static const struct column losses_columns[] = {
+static void put_others(struct sink *sink, const void *parent)
+{
+    const struct found_page *page = parent;
+    size_t count;
+    const struct ledger_block **blocks =
+        select_blocks(sink->context, page->coin, is_of_other_node, &count);
+    for (size_t i = 0; i < count && i < page->limit; i++) {
+        struct block_row row = make_pool_block(sink->context, blocks[count - 1 - i]);
+        SINK_PUT(sink, &row);
+    }
+    free(blocks);
+}
+
+static const struct column whole_pool_columns[] = {
+    COLUMN("others_total", found_page, others_total, COUNT,
+           "Blocks of the pool's other nodes that this node remembers."),
+    LIST("others", put_others, pool_block_schema,
+         "Up to `limit` of them, the highest first. `payouts/history` has all."),
     COLUMN("lost_total", found_page, lost_total, COUNT, "Lost blocks that this node remembers."),
     LIST("lost", put_lost, lost_schema,
          "Up to `limit` of them, whichever node found them: faults first, then the newest first."),
 };
-static const struct schema losses_schema = SCHEMA(found_page, losses_columns);
+static const struct schema whole_pool_schema = SCHEMA(found_page, whole_pool_columns);
 
 static const struct column own_columns[] = {
     COLUMN("total", found_page, total, COUNT, "Blocks that miners of this node have found."),
     LIST("blocks", put_found_blocks, found_schema, "The newest first."),
     COLUMN_NEXT(found_page, next),
-    INLINE_SELF(found_page, losses_schema),
+    INLINE_SELF(found_page, whole_pool_schema),
 };
 static const struct schema own_schema = SCHEMA(found_page, own_columns);
 
@@ -385,7 +409,7 @@ static const struct column aux_columns[] = {
     LIST("unseen", put_unseen, unseen_schema,
          "Payout addresses whose shares prove blocks that the auxiliary daemon of this node never "
          "received."),
-    INLINE_SELF(found_page, losses_schema),
+    INLINE_SELF(found_page, whole_pool_schema),
 };
 static const struct schema aux_schema = SCHEMA(found_page, aux_columns);
 
@@ -425,7 +449,7 @@ static const struct api_parameter blocks_parameters[] = {
 const struct report_document report_blocks_document = {
     .route = {.name = "blocks",
               .path = "blocks",
-              .summary = "Blocks found by miners of this node, the newest first, and lost blocks.",
+              .summary = "Blocks found by miners of this node and of other nodes, and lost blocks.",
               API_PARAMETERS(blocks_parameters),
               .schema = &blocks_schema},
     .life_ms = 250,

@@ -16,6 +16,7 @@ static const struct report_document *const documents[] = {
     &report_statement_csv_document, &report_work_document,
     &report_shares_document,        &report_share_document,
     &report_blocks_document,        &report_block_document,
+    &report_breakdown_document,     &report_evidence_document,
     &report_payouts_document,       &report_payouts_history_document,
     &report_luck_document,          &report_hashrate_document,
     &report_template_document,      &report_credits_document,

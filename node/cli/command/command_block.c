@@ -81,8 +81,9 @@ bool command_block_resolve(struct command_block *block, struct node_client *clie
     json_write_u64(node_client_request(client, "blocks"), "limit", FOUND_MAX);
     if (!take_answer(client, block, error))
         return false;
-    return block->hash[0] != '\0' || error_set(error,
-                                               "no block of this pool has the height %" PRId64
-                                               ": \"shoal blocks\" lists those found here",
-                                               block->height);
+    return block->hash[0] != '\0' ||
+           error_set(error,
+                     "no block of this pool has the height %" PRId64
+                     ": \"shoal blocks\" lists the newest; an old one may need its hash",
+                     block->height);
 }

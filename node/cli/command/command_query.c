@@ -284,6 +284,65 @@ static int print_document(const struct command_line *line, struct node_client *c
     return status;
 }
 
+// The documents of `shoal block`. An old block may have only one of them.
+struct block_answers {
+    struct json *block, *breakdown;
+    struct show_coins coins;
+};
+
+static int print_block_parts(const struct command_line *line, const struct block_answers *answers)
+{
+    struct json_value breakdown = json_root(answers->breakdown);
+    struct command_answer parts[3] = {{"breakdown_head", breakdown, NULL, &answers->coins},
+                                      {"breakdown", breakdown, NULL, &answers->coins}};
+    size_t count = 2;
+    if (answers->block != NULL) {
+        struct json_value block = json_root(answers->block);
+        bool is_whole = false;
+        json_to_bool(json_get(breakdown, "is_whole"), &is_whole);
+        if (json_is_object(json_get(block, "found")) || json_is_object(json_get(block, "pool")))
+            parts[0] = (struct command_answer){"block_head", block, NULL, &answers->coins};
+        if (!is_whole || json_is_null(json_get(breakdown, "window")))
+            parts[count++] = (struct command_answer){"block_outputs", block, NULL, &answers->coins};
+    }
+    int status = EXIT_OK;
+    for (size_t i = 0; i < count && status == EXIT_OK; i++)
+        status = command_print_answer(line, &parts[i]);
+    return status;
+}
+
+static int print_block(const struct command_line *line, struct node_client *client,
+                       const struct subject *subject)
+{
+    struct pages pages = {
+        .client = client, .command = "breakdown", .array = "payees", .subject = subject};
+    struct block_answers answers = {.coins = read_coins(client)};
+    struct error error;
+    int status;
+    buffer_init(&pages.whole, SHOWN_MAX);
+    if (gather_pages(&pages, &error))
+        answers.breakdown = node_client_parse(&pages.whole, &error);
+    if (answers.breakdown != NULL) {
+        write_subject(subject, "block", node_client_request(client, "block"));
+        answers.block = node_client_answer(client, &error);
+        status = print_block_parts(line, &answers);
+    } else {
+        status = print_document(line, client, "block", subject);
+        if (status == EXIT_OK)
+            printf("\nNo work is listed: %s.\n", error.text);
+    }
+    json_free(answers.block);
+    json_free(answers.breakdown);
+    buffer_clear(&pages.whole);
+    return status;
+}
+
+static bool takes_block(const struct command_line *line)
+{
+    return strcmp(line->command->name, "block") == 0 ||
+           strcmp(line->command->name, "evidence") == 0;
+}
+
 // `shoal address` without an argument. Most nodes have one address, which then needs no typing.
 static int print_own_address(const struct command_line *line, struct node_client *client)
 {
@@ -314,7 +373,7 @@ static bool find_subject(const struct command_line *line, struct node_client *cl
     struct command_worker *worker = &subject->worker;
     if (typed == NULL)
         return true;
-    if (strcmp(name, "block") == 0)
+    if (takes_block(line))
         return command_block_resolve(&subject->block, client, error);
     if (strcmp(name, "address") == 0)
         return command_worker_read_address(client, typed, worker, error);
@@ -340,6 +399,10 @@ static int print_subject(const struct command_line *line, struct node_client *cl
         return print_own_address(line, client);
     if (strcmp(name, "credits") == 0)
         return print_pages(name, client, "links", subject);
+    if (strcmp(name, "evidence") == 0)
+        return print_pages(name, client, "credits", subject);
+    if (strcmp(name, "block") == 0 && !command_line_has(line, "json"))
+        return print_block(line, client, subject);
     if (strcmp(name, "workers") == 0)
         return print_workers(line, client, subject);
     if (is_list && command_line_has(line, "json"))
@@ -351,8 +414,7 @@ int command_query(struct command_line *line)
 {
     struct error error;
     struct subject subject = {0};
-    if (strcmp(line->command->name, "block") == 0 &&
-        !command_block_read(line->arguments[0], &subject.block))
+    if (takes_block(line) && !command_block_read(line->arguments[0], &subject.block))
         return command_fail(EXIT_MISUSED,
                             "\"%.80s\" is neither a height nor a block hash of 64 hex digits, as "
                             "\"shoal blocks\" shows them",

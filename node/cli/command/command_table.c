@@ -217,18 +217,29 @@ const struct command command_table[] = {
      .examples = "# Save all recorded work for a database\n"
                  "shoal work --format plain > work.csv\n",
      .keys = COMMAND_KEYS_DATA, .options = command_work_options, .run = command_work},
-    {"blocks", COMMAND_GROUP_ASK, "", "list blocks found by this node's miners",
+    {"blocks", COMMAND_GROUP_ASK, "", "list the pool's blocks",
      .description =
-         "The newest come first; --json prints all blocks. Luck is the expected work for a "
-         "block divided by the work done for it: above 100 % is lucky.\n\n" JSON_HELP,
+         "The newest come first, with this node's solo blocks among them. Luck is the expected "
+         "work for a block divided by the work done for it: above 100 % is lucky. With --json, "
+         "\"blocks\" has all blocks of this node's miners, and \"others\" the newest of other "
+         "nodes.\n\n" JSON_HELP,
      .keys = COMMAND_KEYS_DATA, .options = json_option, .run = command_query},
-    {"block", COMMAND_GROUP_ASK, "BLOCK", "show the payouts of one block",
+    {"block", COMMAND_GROUP_ASK, "BLOCK", "show a block's payouts and the work behind them",
      .description =
          "BLOCK is its height, or its hash in 64 hex digits, as \"shoal blocks\" and block "
-         "explorers show them. The exit status is 1 if the node does not know the "
-         "block.\n\n" JSON_HELP,
+         "explorers show them. Each address is listed with its work, the amount due for it, its "
+         "payout, and its chance if it took part in the draw. --json prints only the block and "
+         "its payouts. The exit status is 1 if the node does not know the block.\n\n" JSON_HELP,
      .examples = "# Show what a block paid\n"
                  "shoal block 912345\n",
+     .keys = COMMAND_KEYS_DATA, .options = json_option, .run = command_query},
+    {"evidence", COMMAND_GROUP_ASK, "BLOCK", "print the credits behind a block, for a check",
+     .description =
+         "BLOCK is its height or hash. The output is always JSON. Save it as a file, from which "
+         "the script shoal-check-payout recomputes the block's payouts. The exit status is 1 if "
+         "the node has pruned the links that the block pays.",
+     .examples = "# Save the evidence for a block\n"
+                 "shoal evidence 912345 > block.json\n",
      .keys = COMMAND_KEYS_DATA, .options = json_option, .run = command_query},
     {"luck", COMMAND_GROUP_ASK, "", "compare the pool's blocks with the expected number",
      .description = "For the last day, the last week and all known history. At 100 %, the pool "

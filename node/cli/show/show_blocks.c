@@ -44,24 +44,59 @@ static void add_luck(struct text_table *table, struct json_value row, const stru
     text_table_set_key(table, show_get_double(row, "luck"));
 }
 
+// Only the finder's node knows the name of the worker.
+static void add_user(struct text_table *table, struct json_value row, const struct show_rows *rows)
+{
+    (void)rows;
+    text_table_add(table, json_exists(json_get(row, "user")) ? show_get_text(row, "user").value
+                                                             : show_get_payee(row).value);
+}
+
+static void add_node(struct text_table *table, struct json_value row, const struct show_rows *rows)
+{
+    (void)rows;
+    text_table_add(table, json_exists(json_get(row, "is_found_here")) ? "other" : "this");
+}
+
 static const struct show_cell blocks_layout[] = {
     {.member = "height"},
     {.member = "found_at"},
     {.member = "value_sats"},
     {.member = "place", .head = "state", .add = add_state},
     {.member = "luck", .fit = "~", .add = add_luck},
-    {.member = "user", .fit = "~="},
+    {.member = "number", .fit = "~<", .head = "node", .add = add_node},
+    {.member = "user", .fit = "~=", .add = add_user},
     {.member = "id", .fit = "="},
     {.member = NULL},
 };
 
+// Merges the blocks of this node with those of the others.
 struct text_table *show_blocks_table(struct json_value document, bool is_aux, const char *coin)
 {
-    struct show_rows rows = {.list =
-                                 json_get(is_aux ? json_get(document, "aux") : document, "blocks"),
-                             .now = show_get_number(document, "now"),
-                             .coin = coin};
-    return show_list_table(show_schema("blocks", "blocks"), blocks_layout, &rows);
+    struct json_value of_coin = is_aux ? json_get(document, "aux") : document;
+    struct show_rows rows = {
+        .list = json_get(of_coin, "blocks"), .now = show_get_number(document, "now"), .coin = coin};
+    struct show_list list = show_list_begin(show_schema("blocks", "blocks"), blocks_layout, &rows);
+    struct json_value own = json_first(rows.list), other = json_first(json_get(of_coin, "others"));
+    while (json_exists(own) || json_exists(other)) {
+        bool is_own = json_exists(own) &&
+                      (!json_exists(other) ||
+                       show_get_number(own, "height") >= show_get_number(other, "height"));
+        struct json_value *next = is_own ? &own : &other;
+        show_list_add(&list, *next, &rows);
+        *next = json_next(*next);
+    }
+    return list.table;
+}
+
+static void show_older(struct json_value of_coin, struct show_out *out)
+{
+    int64_t more =
+        show_get_number(of_coin, "others_total") - (int64_t)json_size(json_get(of_coin, "others"));
+    show_more(out, of_coin, "blocks", "older");
+    if (more > 0)
+        write_format(out->text, "and %" PRId64 " more from other nodes: see the Blocks page\n",
+                     more);
 }
 
 static void add_loss(struct text_table *table, struct json_value row, const struct show_rows *rows)
@@ -110,14 +145,14 @@ void show_blocks(struct json_value document, struct show_out *out)
     struct show_out whole = *out;
     whole.width = 0;
     show_table(&whole, show_blocks_table(document, false, out->coin), "No blocks found yet.\n");
-    show_more(out, document, "blocks", "older");
+    show_older(document, out);
     show_lost(document, false, &whole);
     struct json_value aux = json_get(document, "aux");
     if (!json_is_object(aux))
         return;
     write_format(out->text, "\n%s:\n", out->aux_name);
     show_table(&whole, show_blocks_table(document, true, out->aux_coin), "No blocks found yet.\n");
-    show_more(out, aux, "blocks", "older");
+    show_older(aux, out);
     struct json_value unseen = json_get(aux, "unseen");
     for (struct json_value v = json_first(unseen); json_exists(v); v = json_next(v))
         show_line(out, "never seen", "%s found by %s: not received by this node's %s full node",
@@ -217,24 +252,33 @@ void show_payouts(struct json_value document, struct show_out *out)
     show_payouts_of(aux, &aux_out);
 }
 
+void show_block_head(struct json_value document, struct show_out *out)
+{
+    bool is_found_here = json_is_object(json_get(document, "found"));
+    struct json_value block = json_get(document, is_found_here ? "found" : "pool");
+    struct show_out of_coin = show_get_bool(document, "is_aux") ? show_for_aux(out) : *out;
+    if (!json_is_object(block))
+        return;
+    show_line(out, "block", "%" PRId64 ", %s, %s", show_get_number(block, "height"),
+              json_is_present(json_get(block, "value_sats"))
+                  ? show_get_amount(block, "value_sats", &of_coin).value
+                  : "value unknown",
+              block_state(block).value);
+    if (is_found_here)
+        show_line(out, "found by", "%s", show_get_text(block, "user").value);
+    else
+        show_line(out, "found by", "%s, at another node", show_get_payee(block).value);
+}
+
+void show_block_outputs(struct json_value document, struct show_out *out)
+{
+    const char *coin = show_get_bool(document, "is_aux") ? out->aux_coin : out->coin;
+    write_text(out->text, "\n");
+    show_table(out, show_outputs_table(document, coin), "Its outputs are no longer stored.\n");
+}
+
 void show_block(struct json_value document, struct show_out *out)
 {
-    struct json_value found = json_get(document, "found"), epoch = json_get(found, "epoch");
-    struct show_out aux_out = show_for_aux(out);
-    if (show_get_bool(document, "is_aux"))
-        out = &aux_out;
-    if (json_is_object(found)) {
-        show_line(out, "block", "%" PRId64 ", %s, %s", show_get_number(found, "height"),
-                  show_get_amount(found, "value_sats", out).value, block_state(found).value);
-        show_line(out, "found by", "%s", show_get_text(found, "user").value);
-    }
-    if (show_get_number(epoch, "links") > 0)
-        show_line(out, "pays for", "the work of %s up to link %" PRId64,
-                  show_get_count(epoch, "links", "link").value, show_get_number(epoch, "height"));
-    else if (json_is_object(epoch))
-        show_line(out, "pays", "only the finder: shared payouts had not started");
-    if (json_is_array(json_get(document, "outputs")))
-        show_table(out, show_outputs_table(document, out->coin), NULL);
-    else
-        write_text(out->text, "This node stores no share with this hash.\n");
+    show_block_head(document, out);
+    show_block_outputs(document, out);
 }

@@ -124,6 +124,11 @@ void show_statement(struct json_value document, struct show_out *out);
 void show_blocks(struct json_value document, struct show_out *out);
 void show_block(struct json_value document, struct show_out *out);
 void show_payouts(struct json_value document, struct show_out *out);
+void show_block_head(struct json_value document, struct show_out *out);
+void show_block_outputs(struct json_value document, struct show_out *out);
+// In show_breakdown.c. The head stands in for that of a block that the ledger has dropped.
+void show_breakdown_head(struct json_value document, struct show_out *out);
+void show_breakdown(struct json_value document, struct show_out *out);
 // In show_pool.c.
 void show_daemons(struct json_value document, struct show_out *out);
 void show_template(struct json_value document, struct show_out *out);

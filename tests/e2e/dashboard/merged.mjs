@@ -169,6 +169,21 @@ async function judgePayments(watched, scene) {
     check('a sum is divided among the workers', true);
 }
 
+async function judgeOldBlock(watched, { id }) {
+    const change = (document) => Object.assign(document, document.document !== 'breakdown' ? {} : {
+        is_whole: false,
+        payees: [{ ...document.payees[0], outcome: 'not_drawn', amount_sats: '0',
+                   chance: 0.123 }] });
+    await watched.goTo('blocks');
+    await watched.whileChanged(change, async () => {
+        await watched.goTo(`block/${id}`);
+        await watched.checkText('an address that was not drawn sees its chance', '#breakdown',
+                                (text) => text.includes('12.3'));
+        check('without its links, a block still lists all outputs',
+              await watched.page.locator('#outputs').isVisible());
+    });
+}
+
 async function judgeCommands(scene) {
     const { data } = scene.node;
     const payouts = (await shoal('payouts', '--data', data)).out;
@@ -248,6 +263,11 @@ export async function judgeMerged(browser) {
     await part('the self-check', () => judgeSelfCheck(watched));
     await part('commands', () => judgeCommands(scene));
     const { aux: { blocks: [block] } } = await scene.node.ask('blocks');
+    await watched.goTo(`block/${block.id}`);
+    await watched.checkText('a block shows the work behind each payout', '#breakdown', (text) =>
+        ['ana', 'ben'].every((name) => text.includes(scene.auxAddress(name).slice(-6))) &&
+        /hashes.*aux coins.*exact/s.test(text));
+    await part('an old block', () => judgeOldBlock(watched, block));
     for (const name of ['', 'miners', 'pool', 'blocks', `block/${block.id}`,
                         `payments/${scene.address('p2wpkh')}`,
                         ...['p2wpkh', 'p2pkh'].map((kind) => `miner/${scene.address(kind)}`)]) {

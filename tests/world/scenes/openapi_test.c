@@ -350,6 +350,8 @@ WORLD_TEST(wrong_value_gets_a_problem_as_described)
         {"shares/" NO_HASH, "id", 404},
         {"links/" NO_HASH, "id", 404},
         {"blocks/" NO_HASH, "id", 404},
+        {"blocks/" NO_HASH "/breakdown", "id", 404},
+        {"blocks/" NO_HASH "/evidence", "id", 404},
         {"addresses/%3Cb%3E%22%27", "address", 400},
         {"shares?address=1A1zP1eP5QGefi2DMPTfTL5SLmv7DivfNa", "address", 400},
     };

@@ -258,7 +258,7 @@ static void one_of_anything_is_singular(void **state)
         {"template", "{\"template\":{\"transactions\":1,\"sigops\":1,\"grains\":1,"
                      "\"coinbase\":{\"outputs\":1}}}"},
         {"payouts", "{\"upcoming\":{\"links\":1}}"},
-        {"block", "{\"found\":{\"epoch\":{\"links\":1}}}"},
+        {"breakdown", "{\"window\":{\"links\":1,\"addresses\":1}}"},
         {"blocks", "{\"total\":1}"},
     };
     regex_t plural;
