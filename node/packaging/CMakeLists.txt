@@ -60,6 +60,21 @@ install(CODE "
   set(docs \"${CMAKE_INSTALL_DOCDIR}\")
   include(\"${CMAKE_CURRENT_SOURCE_DIR}/link_readme.cmake\")")
 
+# The check of payouts is a part of the protocol's second implementation. Python follows the
+# command's link to find the modules.
+set(second ${CMAKE_SOURCE_DIR}/tests/vectors/second)
+install(PROGRAMS ${second}/check_payout DESTINATION ${data}/shoal/check COMPONENT check)
+foreach(module basics coin objects payout pool)
+  install(FILES ${second}/${module}.py DESTINATION ${data}/shoal/check COMPONENT check)
+endforeach()
+file(RELATIVE_PATH check ${CMAKE_INSTALL_FULL_BINDIR} ${CMAKE_INSTALL_FULL_DATAROOTDIR}/shoal/check)
+file(CREATE_LINK ${check}/check_payout ${made}/shoal-check-payout SYMBOLIC)
+install(FILES ${made}/shoal-check-payout DESTINATION ${CMAKE_INSTALL_BINDIR} COMPONENT check)
+install(FILES ${made}/shoal-check-payout.1.gz DESTINATION ${CMAKE_INSTALL_MANDIR}/man1)
+file(CREATE_LINK shoal.1.gz ${made}/shoal-check-payout.1.gz SYMBOLIC)
+file(MAKE_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
+file(CREATE_LINK ${second}/check_payout ${CMAKE_BINARY_DIR}/bin/shoal-check-payout SYMBOLIC)
+
 set(CPACK_GENERATOR DEB)
 set(CPACK_PACKAGE_NAME shoal)
 set(CPACK_PACKAGE_CONTACT "${SHOAL_CONTACT}")
@@ -80,6 +95,7 @@ set(CPACK_DEBIAN_FILE_NAME shoal.deb) # replaces an older one
 set(CPACK_DEBIAN_PACKAGE_SECTION net)
 set(CPACK_DEBIAN_PACKAGE_PRIORITY optional)
 set(CPACK_DEBIAN_PACKAGE_DEPENDS "adduser, ca-certificates, init-system-helpers (>= 1.52), tzdata")
+set(CPACK_DEBIAN_PACKAGE_SUGGESTS python3) # for shoal-check-payout
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
 # An update of the system must not bring a library with which the node refuses to start.
 string(APPEND CPACK_DEBIAN_PACKAGE_DEPENDS ", liblmdb0 (<< ${SHOAL_LMDB_BELOW})")
