@@ -61,6 +61,7 @@ static struct job *hold_job(struct channel *channel)
                                           .payee = &channel->payee,
                                           .team = &channel->team,
                                           .is_solo = slice_solo_of(channel).is_apart,
+                                          .is_fixed = channel->vardiff.is_fixed,
                                           .hashrate = channel_hashrate(channel),
                                           .difficulty_min = assign_grain_minimum(channel)};
     request.needs_solo = request.is_solo && !device_fits_work(channel, work);

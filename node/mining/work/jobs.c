@@ -1,4 +1,5 @@
 #include "node/mining/work/jobs.h"
+#include "node/coin/pow/target.h"
 #include "node/mining/work/merged.h"
 #include "node/mining/work/solo.h"
 #include "node/mining/swarm/swarm.h"
@@ -6,6 +7,10 @@
 // While this node needs a share that proves its work, one job in this many carries the node tag
 // instead of the miner's team.
 #define JOBS_PER_PROOF 8
+// On regtest, a miner beyond one of these gets its own difficulty. They are the same limit at the
+// default rate of shares.
+#define REGTEST_LINKS_PER_SECOND 4
+#define REGTEST_LINKS_PER_SHARE  16
 
 // A job that proves this node's work ignores the rest of its address: a small node beside large
 // ones would wait too long for a share.
@@ -19,6 +24,19 @@ static uint8_t choose_shift(const struct node_work *work, const struct mint *min
         wish.window_links = work->parts.window_links;
     }
     return grain_shift_choose(work->core->pool, mint, &wish);
+}
+
+// Every share of regtest is a block, which no surge may drop. Only a harder job stops a flood.
+static bool floods_regtest(const struct chain_params *chain, const struct mint *mint,
+                           const struct stratum_job_request *request)
+{
+    if (chain->bits_rule != BITS_CONSTANT)
+        return false;
+    const struct u256 hashes = target_work(&mint->link_target);
+    double difficulty = target_to_difficulty(&mint->link_target, pow_algorithm(chain->pow));
+    return request->difficulty_min > REGTEST_LINKS_PER_SHARE * difficulty ||
+           (!request->is_fixed &&
+            request->hashrate > REGTEST_LINKS_PER_SECOND * u256_to_double(&hashes));
 }
 
 struct payee jobs_payee(const struct node_workbase *base, const struct payee *payee)
@@ -72,6 +90,8 @@ bool jobs_commitment(struct node_work *work, const struct stratum_job_request *r
     mint_grain_target(mint, commitment->grain_shift, &commitment->grain_target);
     commitment->surge_shift = surge_job_shift(&work->surge, &commitment->grain_target,
                                               net_loop_now(work->core->loop).mono);
+    if (floods_regtest(work->core->pool->chain, mint, request))
+        commitment->surge_shift = UINT8_MAX;
     commitment->link_target = mint->link_target;
     commitment->time_max = mint->header_time_max;
     commitment->is_fast = is_fast;

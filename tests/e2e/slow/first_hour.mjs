@@ -1,4 +1,4 @@
-// The first miner of an empty public pool, with a phone and one Bitaxe: the setup, mining at the
+// The first miner of an empty public pool, with a phone and one device: the setup, mining at the
 // old pool, a daemon that syncs, and a second node without one. Both nodes are behind routers.
 import { createHmac } from 'node:crypto';
 import { addressOf } from '../lib/addresses.mjs';
@@ -15,17 +15,36 @@ import { MockPool } from '../lib/mock_pool.mjs';
 import { relay } from '../lib/relay.mjs';
 import { enterInternet } from '../lib/routers.mjs';
 import { choosePool, enterCode, enterOldPool, judgeHeight, startNode } from '../lib/setup.mjs';
-import { SteadyMiner } from '../lib/steady_miner.mjs';
+import { StratumMiner } from '../lib/stratum.mjs';
 
 const CHAIN = 'bitcoincash-regtest';
 const RPC_PORT = 18443;
 // Of the coin, from the anchor until the pool finds one. Regtest halves the subsidy every 150
 // blocks, so many more would leave less than the smallest payout.
 const BLOCKS = 2100;
-const HASHES_PER_BLOCK = 2;
+const HASHRATE = 2000;
 const { address } = addressOf(CHAIN, 'p2pkh', 'owner');
 
 const reason = await enterInternet(import.meta.url);
+
+// It hashes all the time, sends every share, and never reconnects.
+class Device extends StratumMiner {
+    static async start(settings) {
+        const miner = new Device(Number(settings['Stratum Port']),
+                                 { user: settings.User, hashesPerSecond: HASHRATE });
+        await miner.connect();
+        miner.begunAt = Date.now();
+        miner.mine();
+        return miner;
+    }
+
+    /** Hashes a second, by the targets of the accepted shares. */
+    hashrate() {
+        const work =
+            this.accepted().reduce((sum, { target }) => sum + 2 ** 256 / Number(target), 0);
+        return 1000 * work / (Date.now() - this.begunAt);
+    }
+}
 
 // A daemon in its first sync. It admits only the login in its configuration.
 class NewDaemon extends SyncingDaemon {
@@ -59,7 +78,7 @@ async function setUp({ watched, owner, oldPool }, code) {
     await fillConnect(watched, { address });
     const settings = await readSettings(watched);
     await owner.home.borrow(Number(settings['Stratum Port']));
-    const miner = await SteadyMiner.start(settings);
+    const miner = await Device.start(settings);
     await checkReached('the miner gets work at once', 5, () => miner.job !== null);
     await waitForMiner(watched, 'The first share is accepted');
     await judgeScreen(watched, 'hour-04-first-share');
@@ -72,7 +91,8 @@ async function readFigures({ page }) {
     const texts = await page.$$eval('.figure:visible', (all) =>
         all.map(({ children: [label, value] }) => [label.textContent, value.textContent]));
     return Object.fromEntries(texts.map(([label, text]) =>
-        [label, parseFloat(text.replace('just now', '0').replace(/[\s#]/g, ''))]));
+        [label, parseFloat(text.replace('just now', '0').replace(/[\s#]/g, '')) *
+                (text.includes('kH/s') ? 1000 : 1)]));
 }
 
 /** The page must have exactly these figures.
@@ -129,14 +149,17 @@ async function installDaemon(story) {
     await judgeAtOldPool(story, 'hour-08-synced', 'done done done active waiting');
 }
 
-// On regtest, each share is a block.
+// On regtest, each share is a block. A hashrate says nothing about the income per day there.
 async function poolFigures({ miner, coin }) {
-    const blocks = await coin.rpc.call('getblockcount') - BLOCKS;
+    let paid = 0;
+    for (let height = await coin.rpc.call('getblockcount'); height > BLOCKS; height--) {
+        const hash = await coin.rpc.call('getblockhash', height);
+        paid += (await coin.rpc.call('getblock', hash, 2)).tx[0].vout[0].value;
+    }
     const coins = (await coin.rpc.call('getblocktemplate', {})).coinbasevalue / 1e8;
     return { ...minerFigures(miner), Miners: [1], Nodes: [2], 'Your place': [1],
              'Pool hashrate': about(miner.hashrate(), 0.2),
-             'Per day': about(miner.hashrate() * 86400 / HASHES_PER_BLOCK * coins),
-             'Next payment': about(coins, 0.01), 'Paid this month': about(blocks * coins, 0.01) };
+             'Next payment': about(coins, 0.01), 'Paid this month': about(paid, 0.01) };
 }
 
 async function meetSecondNode(story, dht) {
@@ -160,9 +183,16 @@ async function meetSecondNode(story, dht) {
 
 async function judgeWork({ miner, oldPool, coin }) {
     check('the miner has never lost its connection', !miner.connection.isClosed);
-    await checkReached('each of its shares has reached the old pool or the chain', WAIT_S,
-        async () => await coin.rpc.call('getblockcount') - BLOCKS + oldPool.accepted().length ===
-                    miner.shares.length);
+    miner.stop();
+    await miner.allAnswered();
+    // Of two shares on one block, only the first extends the chain.
+    const inPool = miner.shares.slice(oldPool.accepted().length);
+    const heights = new Set(inPool.map(({ prevHeight }) => prevHeight));
+    checkEqual('each of its shares is accepted', miner.accepted().length, miner.shares.length);
+    await checkReached('they have reached the old pool or the chain', WAIT_S,
+        async () => await coin.rpc.call('getblockcount') - BLOCKS === heights.size);
+    check('no job of the pool floods it with blocks',
+          inPool.every(({ target }) => 2 ** 256 / Number(target) > HASHRATE / 2));
     miner.connection.close();
 }
 
@@ -173,7 +203,7 @@ await script('first_hour', async () => {
         setClock(USUAL_DAY_S); // before the fast blocks
     const dht = await startDht();
     const oldPool =
-        await new MockPool({ difficulty: HASHES_PER_BLOCK / 2 ** 32, jobSeconds: 20 }).listen();
+        await new MockPool({ difficulty: 2 * HASHRATE / 2 ** 32, jobSeconds: 20 }).listen();
     const coin = await Devchain.make('coin', ['--cash']);
     await coin.start();
     // By default, the miner would leave the old pool after five minutes.

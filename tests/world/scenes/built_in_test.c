@@ -82,6 +82,39 @@ WORLD_TEST(node_of_a_built_in_pool_mines_solo_until_it_has_a_peer)
     world_until(world, inbox_count(hook, "\"solved\"") == 1, 2 * MINUTE);
 }
 
+// Returns the blocks of the last minute.
+static int64_t hash_in_regtest_pool(struct world *world, const struct rig_options *options)
+{
+    struct scene scene = prepare(world, "bitcoincash-regtest");
+    shoal_start(scene.node);
+    struct shoal *peer = start_peer(&scene);
+    struct rig *rig = rig_new(scene.node, options);
+    assert_true(rig_connect(rig));
+    world_until(world, rig_has_job(rig), MINUTE);
+    int64_t before = 0;
+    for (int second = 0; second < 180; second++) {
+        if (second == 120)
+            before = coin_daemon_height(scene.daemon);
+        assert_true(rig_difficulty(rig) > 0.9e-6); // a link has 5e-10
+        rig_mine(rig, 15000);
+        world_advance(world, SECOND);
+    }
+    assert_true(node_height(peer) > 0);
+    return coin_daemon_height(scene.daemon) - before;
+}
+
+WORLD_TEST(regtest_job_follows_the_hashrate_of_its_miner)
+{
+    const struct rig_options options = {.name = "ana", .has_vardiff = true};
+    assert_in_range(hash_in_regtest_pool(world, &options), 1, 45);
+}
+
+WORLD_TEST(regtest_job_has_the_fixed_difficulty_of_its_miner)
+{
+    const struct rig_options options = {.name = "ana", .password = "d=0.00001"};
+    assert_in_range(hash_in_regtest_pool(world, &options), 1, 45);
+}
+
 WORLD_TEST(lone_node_finds_its_solo_block_after_a_restore)
 {
     coin_daemon_set_history(world, HISTORY_SHORT); // a first start reads all of it
