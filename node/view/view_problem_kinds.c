@@ -30,7 +30,7 @@ static const struct problem_kind_row kinds[PROBLEM_KINDS_COUNT] = {
                       .cost = COST_NONE},
     [PROBLEM_CLOCK] = {"clock", "The clock is wrong", "The clock is right again", SUBJECT_CLOCK,
                        .cost = COST_NONE},
-    [PROBLEM_NO_DAEMON] = {"daemon", "Your full node is not working", "A full node is ready again",
+    [PROBLEM_NO_DAEMON] = {"daemon", "Your full node is not working", "A full node works again",
                            SUBJECT_SOURCE, .cost = COST_WORK, .action = &check_daemon,
                            .aux_code = "aux_daemon", .aux_action = &check_aux_daemon,
                            .is_failed_daemon = true},

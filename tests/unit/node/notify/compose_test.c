@@ -248,10 +248,10 @@ static void problem_is_told_with_the_advice_of_the_dashboard(void **state)
     event.code = "aux_daemon";
     pool.aux_chain = NULL; // the pool has changed since the problem began
     assert_true(compose_message(&event, &pool, NULL, &message));
-    assert_string_equal(message.title, "Solved: A full node is ready again");
+    assert_string_equal(message.title, "Solved: A full node works again");
     pool.aux_chain = aux_chain_by_name("dogecoin");
     assert_true(compose_message(&event, &pool, NULL, &message));
-    assert_string_equal(message.title, "Solved for Dogecoin: A full node is ready again");
+    assert_string_equal(message.title, "Solved for Dogecoin: A full node works again");
     for (enum problem_kind kind = 0; kind < PROBLEM_KINDS_COUNT; kind++) {
         event.code = view_problem_code(kind, COIN_OWN);
         assert_true(compose_message(&event, &pool, NULL, &message));
