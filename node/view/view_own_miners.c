@@ -24,8 +24,9 @@ bool view_address_change(const struct view *view, struct error *text)
     const struct home_address *home = &view->mining->miners.home;
     const struct config *config = view->config;
     char known[IP_TEXT_SIZE], present[IP_TEXT_SIZE];
-    // With these settings, miners do not use the address of this machine or container.
-    if (!home->is_lost || config->stratum_address[0] != '\0' ||
+    // With these settings, miners do not use the address of this machine or container, or may have
+    // moved to another node of their site.
+    if (!home->is_lost || config->node_name[0] != '\0' || config->stratum_address[0] != '\0' ||
         config->stratum_listen_proxied.count > 0 || view_own_miners(view).mining > 0)
         return false;
     ip_to_text(&home->known, known);

@@ -16,7 +16,8 @@ static void on_share_checked(void *context, const struct stratum_checked_share *
     struct net_connection *connection = miners_connection(miners, checked->channel);
     if (connection != NULL && checked->verdict == STRATUM_ACCEPTED && !checked->is_guest) {
         net_connection_prefer(connection);
-        miners->home.has_share = true;
+        const struct net_address *peer = net_connection_peer(connection);
+        miners->home.has_share |= !peer->is_unix && !ip_is_loopback(&peer->ip);
     }
     for (size_t i = 0; i < COINS_COUNT && checked->is_own && checked->share != NULL; i++)
         self_check_offer(miners->coins[i].check, checked->share, checked->is_guest);
