@@ -114,9 +114,10 @@ static int read_path(struct cookie *cookie)
 
 static void describe_search(struct cookie *cookie, char paths[][COOKIE_PATH_SIZE])
 {
-    error_set(&cookie->error,
-              "a program on port %u needs a password, and no cookie file fits (tried",
-              (unsigned)cookie->params->rpc_port);
+    error_set(
+        &cookie->error,
+        "the program at port %u on this machine needs a password, and no cookie file fits (tried",
+        (unsigned)cookie->params->rpc_port);
     for (size_t i = 0; i < LOCAL_OWN_COOKIE; i++) {
         const char *shown = is_configuration(paths[i]) ? strrchr(paths[i], '/') + 1 : paths[i];
         error_append(&cookie->error, "%s %.*s", i == 0 ? "" : ",", i == 0 ? 100 : 50, shown);
