@@ -52,8 +52,8 @@ void view_backend(const struct view *view, enum coin coin, struct backend *backe
     if (local->is_absent && (has_begun_sync(view, coin) || has_worked(view, coin)))
         error_set(&local->error,
                   "%s no longer runs at %s: start it again, as a service that starts with the "
-                  "machine; if it has moved, enter its URL (set %s)",
-                  chain->daemon_product, local->url, local_config_key(chain));
+                  "machine; if it has moved, enter its URL in Settings",
+                  chain->daemon_product, local->url);
     else if (local->state == DAEMON_DOWN && view_daemon_is_foreign(view, coin, local))
         error_set_code(
             &local->error, local->error.code,

@@ -118,16 +118,17 @@ async function judgeGone(scene, watched) {
 }
 
 async function judgeGap(scene, watched) {
-    for (const [cause, creditedAt, isShown] of [['joined_later', null, false],
-                                                ['joined_later', 1, true], ['no_blocks', null, true]]) {
+    for (const [cause, creditedAt, isShown] of [
+        ['joined_later', null, false], ['joined_later', 1, true], ['no_blocks', null, true]]) {
         const text = `A note for ${cause} ${creditedAt}.`;
         const change = byName({
             address: (miner) => Object.assign(miner.credited, { last_share_at: creditedAt }),
             payments: (document) => Object.assign(document, {
-                total: 0, related: [], unconfirmed: [], notes: [{ text }], gaps: [{ cause, text }] }) });
+                total: 0, related: [], unconfirmed: [], notes: [{ text }],
+                gaps: [{ cause, text }] }) });
         await watched.whileChanged(change, async () => {
             await watched.goTo(`payments/${scene.address('p2wpkh')}`);
-            await watched.checkText(`the gap ${cause} is ${isShown ? 'shown' : 'hidden before credit'}`,
+            await watched.checkText(`the gap ${cause} is ${isShown ? 'shown' : 'hidden'}`,
                                     '#sums', (all) => all.includes(text) &&
                                         all.includes('a gap') === isShown);
         });
