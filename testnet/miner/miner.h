@@ -36,4 +36,10 @@ struct miner {
     int wake_fd; // an eventfd, written when dirty_count changes from 0
 };
 
+// True once the limit of --blocks is reached. The caller holds the lock.
+static inline bool miner_has_all_blocks(const struct miner *miner)
+{
+    return miner->settings->blocks > 0 && miner->stats.blocks >= miner->settings->blocks;
+}
+
 #endif

@@ -428,8 +428,9 @@ static bool is_over(struct miner_sockets *network)
     double seconds = (double)(network->now_ms - network->started_ms) / 1000;
     pthread_mutex_lock(&network->miner->lock);
     uint64_t accepted = network->miner->stats.accepted;
+    bool has_all_blocks = miner_has_all_blocks(network->miner);
     pthread_mutex_unlock(&network->miner->lock);
-    return (settings->seconds > 0 && seconds >= settings->seconds) ||
+    return has_all_blocks || (settings->seconds > 0 && seconds >= settings->seconds) ||
            (settings->shares > 0 && accepted >= settings->shares);
 }
 

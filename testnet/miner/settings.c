@@ -50,6 +50,8 @@ static const struct option options[] = {
      .value_name = "N", .help = "total hashes per second, such as 2M; 0: unlimited"},
     {"shares", OPTION_COUNT, FIELD(shares), .max = 1000000000000, .fallback = "0",
      .value_name = "N", .help = "stop after this number of accepted shares; 0: never"},
+    {"blocks", OPTION_COUNT, FIELD(blocks), .max = 1000000000000, .fallback = "0",
+     .value_name = "N", .help = "stop after sending exactly this number of blocks; 0: never"},
     {"seconds", OPTION_NUMBER, FIELD(seconds), .max = 1000000000, .fallback = "0",
      .value_name = "N", .help = "stop after this time; 0: never"},
     {"report", OPTION_NUMBER, FIELD(report), .max = 86400, .fallback = "10",

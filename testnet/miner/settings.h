@@ -33,6 +33,7 @@ struct miner_settings {
     bool is_extended;  // these are extended channels
     uint64_t hashrate; // total of all threads; 0: unlimited
     uint64_t shares;   // stop after this number of accepted shares; 0: never
+    uint64_t blocks;   // stop after sending this number of blocks; 0: never
     double seconds;    // stop after this time; 0: never
     double report;     // seconds between reports; 0: only at the end
     bool is_json;

@@ -96,7 +96,7 @@ static void work_on(struct miner *miner, struct scanner *scanner, size_t client,
         pthread_mutex_lock(&miner->lock);
         done += looked_at;
         miner->stats.hashes += looked_at;
-        for (size_t i = 0; i < hits.count; i++)
+        for (size_t i = 0; i < hits.count && !miner_has_all_blocks(miner); i++)
             miner_client_found(miner->clients[client], task, &hits.hits[i], clock_mono_ns() / 1000);
         if (hits.count > 0)
             wake_network(miner, client);
