@@ -1,0 +1,78 @@
+"""Runs one command line, and turns failures and signals into an exit status."""
+
+import io
+import os
+import shlex
+import signal
+import sys
+from argparse import Namespace
+from contextlib import nullcontext, suppress
+
+from . import arguments, commands, life, listing
+from .errors import Failure
+from .processes import SIGNALS
+from .state import Cluster, check_up, holder_of, locked, read_state
+from .story import Story
+
+
+def print_start(cluster: Cluster) -> None:
+    listing.print_urls(cluster)
+    if cluster.folder != life.default_folder():
+        print(f"Select this cluster: export TESTNET_DATA={shlex.quote(str(cluster.folder))}")
+    print('Try "testnet/run status", "testnet/run kill 1" or "testnet/run down". --help has more.')
+
+
+def run_demo(options: Namespace) -> None:
+    cluster = life.up(options)
+    holder = holder_of(cluster.folder)
+    try:
+        story = Story(cluster)
+        with suppress(KeyboardInterrupt):
+            print_start(cluster)
+            story.introduce()
+            story.follow(options.seconds)
+        if holder.is_running():
+            story.conclude()
+    finally:
+        if holder.is_running():  # else another command takes it down
+            life.down(cluster.folder, options.timeout)
+
+
+def run_command(options: Namespace) -> None:
+    folder = life.folder_of(options)
+    if options.command == "down":
+        life.down(folder, options.timeout)
+        return
+    check_up(folder)
+    with locked(folder, options.timeout) if options.run in commands.CHANGING else nullcontext():
+        check_up(folder)
+        options.run(Cluster(folder, read_state(folder), options.timeout), options)
+
+
+def main() -> int:
+    for number in SIGNALS:
+        if number != signal.SIGHUP or signal.getsignal(number) != signal.SIG_IGN:  # under nohup
+            signal.signal(number, signal.default_int_handler)
+    # Unlike Python's SIG_IGN, a handler does not pass to the programs of `logs` and `shoal`.
+    signal.signal(signal.SIGPIPE, lambda *_: None)
+    if isinstance(sys.stdout, io.TextIOWrapper):
+        sys.stdout.reconfigure(line_buffering=True)
+    try:
+        options = arguments.parse()
+        if options.command:
+            run_command(options)
+        elif options.detach:
+            print_start(life.up(options))
+        else:
+            run_demo(options)
+    except KeyboardInterrupt:
+        return 128 + signal.SIGINT
+    except BrokenPipeError:
+        os._exit(128 + signal.SIGPIPE)  # a normal exit would write the rest
+    except (Failure, OSError) as error:
+        print(f"testnet/run: {error}", file=sys.stderr)
+        return error.status if isinstance(error, Failure) else 1
+    return 0
+
+
+sys.exit(main())

@@ -1,0 +1,183 @@
+"""Brings a whole cluster up, and takes it down."""
+
+import os
+import re
+import shutil
+import signal
+import tempfile
+from argparse import Namespace
+from contextlib import suppress
+from pathlib import Path
+
+from . import build, listing, miners, network, ports
+from .coins import COINS
+from .daemons import daemons_of
+from .errors import Failure, Misuse, NotYet
+from .nodes import nodes_of
+from .processes import BIN, SIGNALS, TOP, Process, output, stop
+from .state import STATE, Cluster, State, holder_of, locked, read_state
+
+MAINLINE = TOP / "testnet/mainline.py"
+TEMPORARY = ".temporary-testnet"  # this file marks a directory that `down` removes
+PATH_BYTES_MAX = 107 - len("/node16/control.sock")  # the limit of a Unix socket
+OWN_PROCESS = re.compile(r"ports|mainline|coin|coin-peer|aux-coin|node\d*|miner-(\d+|on-demand)")
+
+
+def default_folder() -> Path:
+    return Path(tempfile.gettempdir()).resolve() / f"shoal-testnet-{os.getuid()}"
+
+
+def folder_of(options: Namespace) -> Path:
+    folder: Path = options.data or default_folder()
+    if os.path.lexists(folder) and not folder.is_dir():
+        raise Misuse(f"{folder} is not a directory: name one with --data")
+    if folder.exists() and folder.lstat().st_uid != os.getuid():
+        raise Failure(f"{folder} belongs to another user: name another directory with --data")
+    if len(bytes(folder)) > PATH_BYTES_MAX:
+        raise Misuse(f"{folder} is longer than {PATH_BYTES_MAX} bytes: use a shorter --data")
+    return folder
+
+
+def running_in(folder: Path) -> list[Process]:
+    names = [path.stem for path in folder.glob("*.pid") if OWN_PROCESS.fullmatch(path.stem)]
+    return [process for name in names if (process := Process(folder, name)).is_running()]
+
+
+def empty(folder: Path) -> None:
+    """Keeps the directory itself, which is the lock."""
+    for path in folder.iterdir():
+        if path.is_dir():
+            shutil.rmtree(path)
+        else:
+            path.unlink()
+
+
+def plan(folder: Path, options: Namespace) -> State:
+    """Refuses options that do not fit the chains in the directory."""
+    hashrate = options.hashrate or COINS[options.chain].hashrate
+    if (folder / "pool").exists():
+        found = re.search(r"^chain = (\S+)", (folder / "pool").read_text(errors="replace"), re.M)
+        if not found or found[1] not in COINS:
+            raise Failure(f"{folder / 'pool'} is not the pool of a testnet: use another --data")
+        coin = COINS[found[1]]
+        if found[1] != options.chain:
+            raise Failure(f"--data {folder}: its pool runs only {coin.chosen}")
+        before = read_state(folder).hashrate if (folder / STATE).exists() else coin.hashrate
+        if before != hashrate:
+            raise Failure(f"--data {folder}: its pool runs only with --hashrate {before}")
+    return State(
+        chain=options.chain,
+        hashrate=hashrate,
+        nodes=options.nodes,
+        daemon_program=str(options.daemon) if options.daemon else None,
+        home_addresses=options.home_addresses,
+        is_verbose=options.verbose,
+    )
+
+
+def prepare_programs(options: Namespace) -> None:
+    lists = ["build", "web", *(["strangers"] if options.strangers else [])]
+    build.prepare([] if options.no_install else lists, not options.no_build)
+    for name in build.PROGRAMS:
+        if not (BIN / name).exists():
+            raise Failure(f"{BIN / name} is missing: leave out --no-build")
+
+
+def make_pool(cluster: Cluster) -> None:
+    flags = ["--name=testnet", f"--chain={cluster.state.chain}", *cluster.pace.pool_flags()]
+    flags += [f"--{key}={value}" for key, value in daemons_of(cluster)[0].settings().items()]
+    if cluster.coin.is_merged:
+        flags.append("--aux-chain=devchain-aux")
+    output([BIN / "shoal", "pool", "new", *flags, cluster.folder / "pool"], cluster.timeout_s)
+
+
+def start_mainline(cluster: Cluster) -> str:
+    process = Process(cluster.folder, "mainline")
+    process.log.write_text("")
+    process.start([MAINLINE])
+
+    def read_address() -> str:
+        process.check()
+        if found := re.search(r"^ready (\S+)\n", process.log.read_text(), re.M):
+            return found[1]
+        raise NotYet(f"see {process.log}")
+
+    return cluster.wait_for("the mainline DHT", read_address)
+
+
+def start_all(cluster: Cluster, options: Namespace) -> None:
+    cluster.state.port_offset = ports.reserve(holder_of(cluster.folder))
+    cluster.save()
+    for daemon in daemons_of(cluster):
+        daemon.start()
+    if not (cluster.folder / "pool").exists():
+        make_pool(cluster)
+    if options.strangers:
+        cluster.state.rendezvous_node = start_mainline(cluster)
+        cluster.save()
+    nodes = nodes_of(cluster)
+    for i, node in enumerate(nodes):
+        node.process.log.write_text("")
+        node.set_program(BIN / "shoal")
+        node.start(nodes[:i])
+    network.apply_groups(cluster)  # the last run may have ended in a split
+    for node in nodes:
+        cluster.wait_for(node.name, node.serving_status)
+    listing.publish(cluster)
+    if not options.no_miners and not options.hashrate:
+        miners.start(cluster)
+
+
+def up(options: Namespace) -> Cluster:
+    folder = folder_of(options)
+    options.home_addresses = ports.home_addresses() if options.lan else []
+    prepare_programs(options)
+    if not options.data and not options.detach and running_in(folder):
+        folder = Path(tempfile.mkdtemp(prefix="shoal-testnet."))
+    folder.mkdir(0o700, parents=True, exist_ok=True)
+    with locked(folder, options.timeout):
+        if running_in(folder):
+            raise Failure(
+                f'a cluster is already running in {folder}: end it with "testnet/run down", '
+                "or give the new one another --data"
+            )
+        if not options.data:
+            empty(folder)
+            (folder / TEMPORARY).touch()
+        cluster = Cluster(folder, plan(folder, options), options.timeout)
+        try:
+            start_all(cluster, options)
+        except BaseException:
+            stop_all(folder)
+            raise
+    return cluster
+
+
+def ignore_signals() -> None:
+    for number in SIGNALS:
+        signal.signal(number, signal.SIG_IGN)
+
+
+def stop_all(folder: Path) -> None:
+    ignore_signals()
+    for prefix in ("miner", "node", ""):
+        stop(process for process in running_in(folder) if process.name.startswith(prefix))
+    (folder / listing.FILE).unlink(missing_ok=True)
+    if (folder / TEMPORARY).exists():
+        shutil.rmtree(folder)
+
+
+def down(folder: Path, timeout_s: float) -> None:
+    """Needs no state, so it also clears up after a crash."""
+    ignore_signals()
+    holder = holder_of(folder)
+    if not holder.pid_file.exists():
+        print(f"No cluster is running in {folder}.")
+        return
+    stop([holder])  # ends the waits of other commands
+    with suppress(FileNotFoundError), locked(folder, timeout_s):
+        stop_all(folder)
+    if folder.exists():
+        print(f"Stopped. The next start with --data {folder} continues its chains.")
+    else:
+        print(f"Stopped and removed {folder} (--data DIR keeps the chains).")

@@ -1,0 +1,98 @@
+"""The built-in miners: they run all the time, or find single blocks on demand."""
+
+import time
+from typing import NamedTuple
+
+from .coins import AUXILIARY
+from .daemons import daemons_of
+from .errors import Failure, NotYet
+from .network import await_agreement, peers_of
+from .nodes import Node, nodes_of
+from .processes import BIN, Command, Process, stop
+from .state import Cluster
+
+ON_DEMAND_SPEED = 5  # times the cluster's hashrate
+LEAD_MAX_S = 10  # of the best link's time before a block; nodes hold back links that lead by 60 s
+
+
+class Owner(NamedTuple):
+    name: str
+    team: str  # two teams give the page of standings some content
+    part: float  # of the hashrate
+    scheme: str
+
+
+OWNERS = [
+    Owner("ana", "reef", 3 / 6, "stratum+tcp"),
+    Owner("ben", "reef", 2 / 6, "stratum2+tcp"),
+    Owner("cho", "atoll", 1 / 6, "stratum+tcp"),
+]
+
+
+def password_of(cluster: Cluster, owner: Owner) -> str:
+    return f"doge={AUXILIARY[owner.name]}" if cluster.coin.is_merged else "x"
+
+
+def command_of(owner: Owner, nodes: list[Node], hashrate: float, options: str = "") -> Command:
+    cluster = nodes[0].cluster
+    flags = [word for node in nodes for word in ("--url", f"{owner.scheme}://{node.stratum}")]
+    flags += ["--user", f"{cluster.coin.addresses[owner.name]}.{owner.name}@{owner.team}"]
+    flags += ["--password", password_of(cluster, owner) + options]
+    flags += ["--hashrate", str(max(1, round(hashrate)))]
+    return [BIN / "miner", *flags, *(["--scrypt"] if cluster.coin.is_scrypt else [])]
+
+
+def check_processor(cluster: Cluster) -> None:
+    if not cluster.pace.suits_processor:
+        raise Failure("a processor is too slow for the --hashrate of this cluster: use the device")
+
+
+def processes_of(cluster: Cluster) -> list[Process]:
+    """At least one for each owner and for each node."""
+    count = max(len(OWNERS), cluster.state.nodes)
+    return [Process(cluster.folder, f"miner-{i}") for i in range(count)]
+
+
+def are_running(cluster: Cluster) -> bool:
+    return any(process.is_running() for process in processes_of(cluster))
+
+
+def start(cluster: Cluster) -> None:
+    check_processor(cluster)
+    nodes, processes = nodes_of(cluster), processes_of(cluster)
+    stop(processes)
+    owners = [OWNERS[i % len(OWNERS)] for i in range(len(processes))]
+    for i, (owner, process) in enumerate(zip(owners, processes)):
+        first = i % len(nodes)  # it fails over to the others
+        hashrate = cluster.state.hashrate * owner.part / owners.count(owner)
+        process.start(command_of(owner, nodes[first:] + nodes[:first], hashrate))
+
+
+def mine_block(node: Node) -> None:
+    """The owners take turns. Returns when the node's group builds on the block."""
+    cluster = node.cluster
+    check_processor(cluster)
+    daemon, group = daemons_of(cluster)[0], [node, *peers_of(node)]
+    process = Process(cluster.folder, "miner-on-demand")
+
+    def check_clock() -> None:
+        if node.ask("status")["tip"]["time"] > time.time() + LEAD_MAX_S:
+            raise NotYet("the share-chain is ahead of it")
+
+    def check_found() -> None:
+        if process.is_running():
+            raise NotYet(f"the miner has not found one; see {process.log}")
+        if daemon.height() <= height:
+            raise NotYet(f'the daemon has not accepted it; see "testnet/run logs {node.number}"')
+
+    cluster.wait_for("the clock", check_clock)
+    await_agreement(cluster, group)
+    height = daemon.height()
+    owner, hashrate = OWNERS[height % len(OWNERS)], ON_DEMAND_SPEED * cluster.state.hashrate
+    command = command_of(owner, [node], hashrate, f",d={cluster.pace.link_difficulty:.12f}")
+    try:
+        process.start([*command, "--blocks", "1", "--seconds", str(cluster.timeout_s + 1)])
+        cluster.wait_for("a block", check_found)
+    finally:
+        stop([process])
+    await_agreement(cluster, group)

@@ -1,0 +1,99 @@
+"""Splits and joins the nodes, and waits until they agree.
+
+A split needs no firewall: each node bans the addresses of the other groups, and so closes the
+connections that it has dialled. Inbound ones all come from 127.0.0.1, so both sides need their ban.
+"""
+
+from .daemons import daemons_of
+from .errors import Failure, NotRunning, NotYet
+from .nodes import Node, running_nodes
+from .ports import NODES_MAX, peer_host
+from .state import Cluster
+
+BAN_S = 365 * 86400
+NUMBERS = range(1, NODES_MAX + 1)
+
+
+def running_groups(cluster: Cluster) -> list[list[Node]]:
+    nodes = running_nodes(cluster)
+    groups = cluster.state.groups or [list(NUMBERS)]
+    found = [[node for node in nodes if node.number in group] for group in groups]
+    return [group for group in found if group]
+
+
+def numbers_beside(node: Node) -> list[int]:
+    """The node's group, including stopped nodes."""
+    for group in node.cluster.state.groups or [list(NUMBERS)]:
+        if node.number in group:
+            return group
+    raise Failure(f'{node.name} is in no group of the split: run "testnet/run heal" first')
+
+
+def peers_of(node: Node) -> list[Node]:
+    numbers = set(numbers_beside(node)) - {node.number}
+    return [other for other in running_nodes(node.cluster) if other.number in numbers]
+
+
+def banned_by(node: Node) -> set[int]:
+    addresses = {ban["address"] for ban in node.ask("peers")["bans"]}
+    return {number for number in NUMBERS if peer_host(number) in addresses}
+
+
+def call_peers(node: Node) -> None:
+    """A node forgets banned peers for minutes, but asks its seeds at once when they change."""
+    for seeds in (list[Node](), peers_of(node)):
+        node.write_seeds(seeds)
+        node.ask("config/reload")
+
+
+def check_connected(group: list[Node]) -> None:
+    peers = {
+        node.ask("dht")["own"]["node_id"]: {
+            peer["node_id"] for peer in node.ask("peers")["peers"] if peer["is_open"]
+        }
+        for node in group
+    }
+    reached = {min(peers)}
+    for _ in group:
+        reached = reached.union(*(peers.get(each, ()) for each in reached))
+    if not reached >= peers.keys():
+        raise NotYet(f"nodes {[node.number for node in group]} are not all connected")
+
+
+def apply_groups(cluster: Cluster) -> None:
+    """Makes the bans of the running nodes fit the cluster's groups."""
+    named = {number for group in cluster.state.groups for number in group}
+    changed = []
+    for node in running_nodes(cluster):
+        banned, wanted = banned_by(node), named - set(numbers_beside(node))
+        for number in wanted - banned:
+            node.ask("peers/ban", address=peer_host(number), seconds=BAN_S, reason="testnet split")
+        if banned != wanted:
+            changed.append((node, banned - wanted))
+    for node, freed in changed:
+        for number in freed:
+            node.ask("peers/unban", address=peer_host(number))
+    for node, _ in changed:
+        call_peers(node)
+    for group in running_groups(cluster):
+        cluster.wait_for("the nodes to connect", lambda: check_connected(group))
+
+
+def check_agreement(nodes: list[Node], block: str) -> None:
+    statuses = [node.serving_status() for node in nodes]
+    for node, status in zip(nodes, statuses):
+        if status["tip"]["id"] != statuses[0]["tip"]["id"]:
+            raise NotYet(f"{node.name} and {nodes[0].name} have different best links")
+        if status["job"]["prev"] != block:
+            raise NotYet(f"{node.name} does not work on the daemon's best block")
+        if status["job"]["link_height"] != status["tip"]["height"] + 1:
+            raise NotYet(f"{node.name} does not work on its best link")
+
+
+def await_agreement(cluster: Cluster, nodes: list[Node]) -> None:
+    if not nodes:
+        raise NotRunning('no node is running: use "testnet/run start 1"')
+    daemon = daemons_of(cluster)[0]
+    cluster.wait_for(
+        "the nodes to agree", lambda: check_agreement(nodes, daemon.call("getbestblockhash"))
+    )

@@ -1,0 +1,206 @@
+// The cluster of testnet/run, as an ordinary user: the recipes of its page, each command, wrong
+// input, a real full node, and the ports for a device. slow/demo has the run in the foreground.
+import { execFileSync } from 'node:child_process';
+import { chmodSync, cpSync, existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync }
+    from 'node:fs';
+import { createServer } from 'node:net';
+import { join } from 'node:path';
+import { MissingProgram, WAIT_S, check, checkEqual, checkReached, part, script, skip, waitFor }
+    from '../lib/checks.mjs';
+import { enterOwnNetwork } from '../lib/netns.mjs';
+import { BIN, TOP, findProgram, isAlive, runCommand } from '../lib/processes.mjs';
+import { StratumMiner } from '../lib/stratum.mjs';
+
+const PAGE = readFileSync(join(TOP, 'docs/development/testnet.md'), 'utf8');
+const HOME = '/mnt'; // of this script's own mounts; the user may be unable to read the checkout
+const HOME_IP = '192.168.77.20';
+const [FAILED, MISUSED, NOT_RUNNING] = [1, 2, 3];
+const AS_BUILT = '--no-install --no-build';
+
+const reason = await enterOwnNetwork(import.meta.url);
+const system = (line) => execFileSync('sh', ['-ec', line], { encoding: 'utf8' });
+const processes = () => readdirSync('/proc').filter((pid) => /^\d+$/.test(pid) && isAlive(pid));
+
+function install() {
+    system(`ip link set lo up; mount -t tmpfs tmpfs ${HOME}`);
+    cpSync(join(TOP, 'testnet'), join(HOME, 'testnet'), { recursive: true });
+    for (const name of ['shoal', 'devchain', 'miner'])
+        cpSync(join(BIN, name), join(HOME, 'build/bin', name));
+    mkdirSync(join(HOME, 'tmp'));
+    chmodSync(join(HOME, 'tmp'), 0o1777);
+    system(`chmod -R a+rX ${HOME}`);
+}
+
+// In the namespace of an ordinary user, root is that user, and no other exists.
+function shell(lines) {
+    const isMapped = /\s1\n$/.test(readFileSync('/proc/self/uid_map', 'utf8'));
+    const user = isMapped ? ['--bounding-set=-all']
+                          : ['--reuid=65534', '--regid=65534', '--clear-groups'];
+    return runCommand('setpriv',
+        [...user, 'sh', '-ec', lines.replaceAll('--detach', `--detach ${AS_BUILT}`)],
+        { cwd: HOME, timeoutMs: 300000,
+          env: { HOME, TMPDIR: join(HOME, 'tmp'), TESTNET_DATA: '', SHOAL_SECRET: 'of another' } });
+}
+
+async function output(lines) {
+    const { code, out, error } = await shell(lines);
+    if (code !== 0)
+        throw new Error(`status ${code} of ${lines}: ${out}${error}`);
+    return out;
+}
+
+const run = (...commands) => output(commands.map((words) => `testnet/run ${words}`).join('\n'));
+const ask = async (words) => JSON.parse(await run(`${words} --json`));
+const column = async (key) => (await ask('status')).nodes.map((node) => node[key]).join();
+const portOf = (url) => Number(new URL(url).port);
+const recipe = (title) => new RegExp(`# ${title}\n.*?\`\`\`sh\n(.*?)\`\`\``, 's').exec(PAGE)[1];
+
+async function refuses(words, status, named) {
+    const { code, error } = await shell(`testnet/run ${words}`);
+    check(`"${words}" ends with ${status}, and names ${named}`,
+          code === status && error.startsWith('testnet/run: ') && error.includes(named),
+          `${code}: ${error}`);
+}
+
+async function tryRecipes() {
+    const follow = (title) =>
+        output(`trap 'testnet/run down; echo "$TESTNET_DATA"' EXIT\n${recipe(title)}`);
+    check('a miner fails over', /\bmine\b/.test(await follow('Test a miner')));
+    check('an API client has its data', await follow('Test an API client'));
+    const data = (await follow('Watch a partition heal')).trim().split('\n').at(-1);
+    const [left, right, healed] = ['left', 'right', 'healed'].map((name) =>
+        readFileSync(join(data, name), 'utf8').match(/^\w{64}$/gm));
+    check('each side of the split had shares of its own',
+          left.some((id) => !right.includes(id)) && right.some((id) => !left.includes(id)));
+    check('no credit is lost', [...left, ...right].every((id) => healed.includes(id)));
+}
+
+async function tryNodes() {
+    await run('--detach --nodes 3 --hashrate 100k', 'mine', 'stop 1');
+    const { nodes } = await ask('status');
+    process.kill(nodes[1].pid);
+    await checkReached('nodes stay down, and the others up', WAIT_S, async () =>
+        await column('state').then((states) => /^stopped,stopped,(serving|waiting)$/.test(states)));
+    await refuses('upgrade 1', NOT_RUNNING, 'start 1');
+    const port = portOf(nodes[0].stratum_url);
+    const squatter = createServer().listen(port, '127.0.0.1');
+    await refuses('start 1', FAILED, String(port));
+    squatter.close();
+    await refuses('start 1 --program false', FAILED, 'node.log');
+    await run('start 1', 'start 2', 'add', 'wait');
+    checkEqual('they return, and one is added', await column('peers'), '3,3,3,3');
+    check('a log is printed', (await run('logs 4')).includes('"event":"serving miners"'));
+
+    const other = join(HOME, 'other-shoal');
+    cpSync(join(HOME, 'build/bin/shoal'), other);
+    await refuses('upgrade 3 --program false', FAILED, 'shoal');
+    await run(`upgrade 3 --program ${other}`);
+    const { pid } = (await ask('status')).nodes[2];
+    checkEqual('an upgrade runs the other program',
+               (await output(`readlink /proc/${pid}/exe`)).trim(), other);
+    await run('kill 3');
+    await checkReached('the new process belongs to the cluster', WAIT_S, () => !isAlive(pid));
+
+    await run('start 3', 'split 1,2 3,4', 'mine', 'kill 4', 'start 4');
+    checkEqual('a split outlasts a restart', await column('peers'), '1,1,1,1');
+    await refuses('wait --timeout 1', FAILED, 'node 3');
+    await refuses('add', FAILED, 'heal');
+    await refuses('split 1,2 2,3,4', MISUSED, 'once');
+    await run('stop 3', 'stop 4', 'heal', 'start 4', 'wait');
+    check('a node that has missed the healing joins, too', true);
+}
+
+async function tryDaemon() {
+    await run('--detach --hashrate 100k', 'mine 2 --outside', 'fault garbage');
+    await refuses('wait --timeout 1', FAILED, 'daemon');
+    await run('fault off', 'stop daemon', 'start daemon', 'mine');
+    checkEqual('the daemon continues its chain', (await ask('status')).daemon.height, 3);
+    await refuses('reorg 9', FAILED, '3 blocks');
+    for (const [command, miners] of [['resume', '3'], ['pause', '0']]) {
+        await run(command);
+        await checkReached(`${command}: ${miners} miners`, WAIT_S, async () =>
+            await column('miners') === miners);
+    }
+}
+
+async function tryDirectories() {
+    await refuses('status', NOT_RUNNING, '--detach');
+    for (const words of ['--nodes 17', '--hashrate fast', '--daemon none', '--cash --merged',
+                         '--lan status', 'dance'])
+        await refuses(words, MISUSED, words.split(' ')[0]);
+    const second = '--data "tmp/a b"';
+    await Promise.all([run('--detach --no-miners'), run(`--detach --hashrate 100k ${second}`)]);
+    await refuses('--detach', FAILED, 'down');
+    await refuses('stop 2', MISUSED, '"2"');
+    await run(`mine ${second}`, `down ${second}`);
+    checkEqual('two clusters are separate', (await ask('status')).daemon.height, 0);
+
+    for (const name of ['ports', 'node']) // as after a reboot, the number of another process
+        writeFileSync(join(HOME, `tmp/a b/${name}.pid`), await column('pid'));
+    await refuses(`status ${second}`, NOT_RUNNING, 'a b');
+    await refuses(`--detach --cash ${second}`, FAILED, '--cash');
+    await refuses(`--detach ${second}`, FAILED, '--hashrate 100000');
+    await run(`down ${second}`, `--detach --hashrate 100k ${second}`);
+    checkEqual('stale files harm no other process', await column('state'), 'serving');
+    check('a kept directory continues', (await ask(`status ${second}`)).nodes[0].link_height > 0);
+    writeFileSync(join(HOME, 'tmp/a b/state.json'), '{');
+    await refuses(`status ${second}`, FAILED, 'state.json');
+    const data = await column('data');
+    await run(`down ${second}`, 'down');
+    check('a temporary directory is removed', !existsSync(data));
+}
+
+async function tryFullNode(name, program) {
+    if (program === undefined)
+        throw new MissingProgram(`${name} is not installed`);
+    const mined = await output(recipe('A real full node').replace('litecoind', program));
+    const { daemon } = await ask('status');
+    const answer = await fetch(daemon.rpc_url, {
+        method: 'POST',
+        headers: { Authorization: `Basic ${readFileSync(daemon.cookie, 'base64')}` },
+        body: JSON.stringify({ method: 'getblock', params: [mined.trim().slice(-64), 2] }) });
+    const paid = (await answer.json()).result.tx[0].vout.filter(({ value }) => value > 0)
+        .map(({ scriptPubKey }) => scriptPubKey.address ?? scriptPubKey.addresses[0]);
+    checkEqual(`a block of ${name} pays all miners`, paid.sort().join(),
+               Object.values(daemon.addresses).sort().join());
+    await refuses('fault hang', MISUSED, 'kill daemon');
+    await run('reorg 2', 'stop daemon', 'start daemon', 'mine');
+    checkEqual('it reorganises and restarts', (await ask('status')).daemon.height,
+               daemon.height + 2);
+}
+
+async function tryDevice() {
+    await refuses('--detach --lan', FAILED, '--lan');
+    system(`ip link add home type veth peer name router; ip link set home up
+            ip address add ${HOME_IP}/24 dev home; ip address add 203.0.113.7/24 dev router`);
+    await output(`${recipe('A real device').trim()} --detach`);
+    const { nodes: [{ lan_stratum_urls: [url] }], daemon } = await ask('status');
+    const open = system('ss -Htuln').trim().split('\n').map((line) => line.split(/\s+/)[4]);
+    checkEqual('only Stratum is open, and only to the home network',
+               open.filter((place) => !place.startsWith('127.')).join(), new URL(url).host);
+    const bitaxe = new StratumMiner(portOf(url),
+        { host: HOME_IP, user: daemon.addresses.ana, agent: 'bitaxe/BM1370/v2.9.0' });
+    await bitaxe.connect();
+    await waitFor('a job', WAIT_S, () => bitaxe.job !== null);
+    check('a Bitaxe gets a share in 2 to 10 seconds',
+          bitaxe.difficulty >= 512 && bitaxe.difficulty <= 2800, String(bitaxe.difficulty));
+    bitaxe.connection.close();
+    await refuses('mine', FAILED, '--hashrate');
+}
+
+await script('testnet', async () => {
+    if (reason !== '')
+        return skip('the cluster', reason);
+    install();
+    const before = processes().join();
+    for (const [name, story] of Object.entries({
+        recipes: tryRecipes, nodes: tryNodes, daemon: tryDaemon, directories: tryDirectories,
+        litecoind: () => tryFullNode('litecoind', findProgram('litecoind')),
+        bitcoind: () => tryFullNode('bitcoind', process.env.SHOAL_BITCOIND),
+        device: tryDevice })) {
+        await part(name, story);
+        await run('down');
+        await checkReached(`${name}: no process is left`, WAIT_S, () =>
+            processes().join() === before);
+    }
+});
