@@ -49,10 +49,15 @@ def run_command(options: Namespace) -> None:
         options.run(Cluster(folder, read_state(folder), options.timeout), options)
 
 
+def interrupt(*_: object) -> None:
+    life.ignore_signals()  # a second one would end the clean-up
+    raise KeyboardInterrupt
+
+
 def main() -> int:
     for number in SIGNALS:
         if number != signal.SIGHUP or signal.getsignal(number) != signal.SIG_IGN:  # under nohup
-            signal.signal(number, signal.default_int_handler)
+            signal.signal(number, interrupt)
     # Unlike Python's SIG_IGN, a handler does not pass to the programs of `logs` and `shoal`.
     signal.signal(signal.SIGPIPE, lambda *_: None)
     if isinstance(sys.stdout, io.TextIOWrapper):

@@ -152,6 +152,12 @@ class Story:
             time.sleep(TURN_S)
 
     def conclude(self) -> None:
+        try:
+            self.print_parts()
+        except Failure:
+            print("\nThe table of work and coins is missing, because the daemon does not answer.")
+
+    def print_parts(self) -> None:
         self.note_work()
         columns = {"work": sum(self.work.values(), Counter[str]()) - self.earlier_work}
         counts = []
