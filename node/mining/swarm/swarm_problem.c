@@ -220,10 +220,10 @@ static struct swarm_problem suspect_secret(const struct swarm *swarm, struct swa
         return problem;
     if (swarm->contact.has_new_secret)
         problem.secret_advice = "The secret of this node has changed, and no member has connected "
-                                "since. Each one needs the new invitation. If they have it: ";
+                                "since. Each one needs the new invitation. ";
     else if (swarm->membership.is_private)
-        problem.secret_advice = "The pool's secret may have changed: ask a member for the new "
-                                "invitation. If it is unchanged: ";
+        problem.secret_advice = "The pool's secret may have changed: first ask a member for a new "
+                                "invitation. ";
     if (problem.secret_advice != NULL && problem.text == swarm->unreachable_text)
         problem.text = swarm_rendezvous_text(RENDEZVOUS_NONE_REACHABLE);
     return problem;
