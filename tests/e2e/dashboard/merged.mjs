@@ -173,14 +173,27 @@ async function judgeOldBlock(watched, { id }) {
     const change = (document) => Object.assign(document, document.document !== 'breakdown' ? {} : {
         is_whole: false,
         payees: [{ ...document.payees[0], outcome: 'not_drawn', amount_sats: '0',
-                   chance: 0.123 }] });
+                   chance: 0.12 }] });
     await watched.goTo('blocks');
     await watched.whileChanged(change, async () => {
         await watched.goTo(`block/${id}`);
         await watched.checkText('an address that was not drawn sees its chance', '#breakdown',
-                                (text) => text.includes('12.3'));
+                                (text) => /\b12\s%/.test(text));
         check('without its links, a block still lists all outputs',
               await watched.page.locator('#outputs').isVisible());
+    });
+}
+
+async function judgeCrowdedBlock(watched, { node }, { id }) {
+    const change = (document) => Object.assign(document,
+        document.document === 'breakdown' && document.is_whole ? { total: 150, next: 100 } : {});
+    await watched.until('the node to save its figures', () =>
+        node.ask('breakdown', { id, payees: 'own' }).catch(() => false));
+    await watched.goTo('blocks');
+    await watched.whileChanged(change, async () => {
+        await watched.goTo(`block/${id}`);
+        await watched.checkText('own addresses stand above a list of several pages',
+                                '#own-breakdown', (text) => text.includes('aux coins'));
     });
 }
 
@@ -281,6 +294,7 @@ export async function judgeMerged(browser) {
             await watched.judgeLayout(`two coins, “${name}”, ${width} pixels`);
         }
     }
+    await part('a crowded block', () => judgeCrowdedBlock(watched, scene, block));
     await part('connecting', () => judgeConnecting(watched, scene));
     watched.judgeQuiet('two coins');
     await part('a lost daemon', () => judgeLostDaemon(scene, watched));
