@@ -79,10 +79,10 @@ export function makeBreakdown(root, context) {
     const own = makeCard('own-breakdown', 'This node’s addresses');
     const all = makeCard('breakdown', 'Work and payouts');
     const facts = makeFacts();
-    all.body.append(facts);
     const ownPlace = makeTablePlace(own.body, 'Work and payouts of this node’s addresses', columns);
     const place = makeTablePlace(all.body, 'Work and payout of each address', columns);
     const pager = makePager(all.body, 'payees', 'Pages of addresses');
+    all.body.prepend(facts);
     root.append(own.card, all.card);
     return (documents, block, warning) => {
         const { breakdown, ownBreakdown = null, block: shown } = documents;

@@ -279,7 +279,7 @@ export async function judgeMerged(browser) {
     await watched.goTo(`block/${block.id}`);
     await watched.checkText('a block shows the work behind each payout', '#breakdown', (text) =>
         ['ana', 'ben'].every((name) => text.includes(scene.auxAddress(name).slice(-6))) &&
-        /hashes.*aux coins.*exact/s.test(text));
+        /links 1 to \d.*hashes.*aux coins.*exact/s.test(text));
     await part('an old block', () => judgeOldBlock(watched, block));
     for (const name of ['', 'miners', 'pool', 'blocks', `block/${block.id}`,
                         `payments/${scene.address('p2wpkh')}`,
