@@ -112,7 +112,7 @@ function fillEntry(entry, { name, label }, { values, labels, hints, options }) {
     setFieldHint(entry.input, hints?.[name] ?? '');
     if (options?.[name] !== undefined)
         fillChoice(entry, options[name], values[name]);
-    else if (entry.stored !== values[name])
+    else if (entry.stored !== values[name] && valueOf(entry) !== values[name])
         setValue(entry, values[name]);
     entry.stored = values[name];
 }
@@ -132,7 +132,7 @@ export class CardForm {
         this.wrong = ''; // the field that the last problem named
         for (const entry of this.entries.values()) {
             entry.place.addEventListener('input', () => {
-                entry.isChosen = true;
+                entry.isChosen = !isFirstStart; // whose state has the answers as its values
                 if (entry.input.hasAttribute('aria-invalid'))
                     setFieldProblem(entry.input, '');
             });

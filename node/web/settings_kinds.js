@@ -11,7 +11,7 @@ import { publicNode } from './settings_kinds_public.js';
 import { PASSWORD, hasProxy, lines, valueOf } from './settings_values.js';
 
 /** @typedef {import('./settings_form.js').CardState} CardState */
-/** @typedef {import('./setup.js').Start} Start */
+/** @typedef {import('./setup_state.js').Start} Start */
 /**
  * @typedef {{ settings: Api['Settings'], config: Api['Config'], status: Api['Status'],
  *     dht?: Known['dht'] }} Sources

@@ -5,8 +5,8 @@ import { PASSWORD, valueOf } from './settings_values.js';
 import { count } from './units.js';
 
 /** @typedef {import('./settings_kinds.js').CardKind} CardKind */
-/** @typedef {import('./setup.js').Daemon} Daemon */
-/** @typedef {import('./setup.js').Start} Start */
+/** @typedef {import('./setup_state.js').Daemon} Daemon */
+/** @typedef {import('./setup_state.js').Start} Start */
 
 const NONE = { value: 'none', words: 'No full node yet' };
 const BORROWING = 'Only if another node lends.';

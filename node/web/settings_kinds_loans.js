@@ -3,7 +3,7 @@
 import { lines, valueOf } from './settings_values.js';
 import { counted } from './units.js';
 
-/** @typedef {import('./setup.js').Start} Start */
+/** @typedef {import('./setup_state.js').Start} Start */
 
 const RISK = 'A lender chooses the transactions, and can spoil or withhold a block.';
 const LENDERS = `The node id or an invitation of a node whose owner you trust. ${RISK}`;

@@ -83,7 +83,7 @@ function withLocks(values, locked, isOn) {
     return { ...values, ...Object.fromEntries(off.map(({ name }) => [name, '0'])) };
 }
 
-/** @param {import('./setup.js').Start} start @returns {Option[]} That of a configured daemon. */
+/** @param {import('./setup_state.js').Start} start @returns {Option[]} That of a configured daemon. */
 function configuredOptions({ daemon, public: { coins } }) {
     if (daemon === undefined)
         return [];
@@ -95,7 +95,7 @@ function configuredOptions({ daemon, public: { coins } }) {
         { value: 'public', words: chain, note: 'It has no public pool.', isOff: true }];
 }
 
-/** @param {import('./setup.js').Start} start @param {Values} typed @returns {Option[]} */
+/** @param {import('./setup_state.js').Start} start @param {Values} typed @returns {Option[]} */
 function firstOptions(start, { more }) {
     const isFixed = start.daemon !== undefined && start.locked.some(({ key }) => key === 'daemon');
     return [...configuredOptions(start), ...(isFixed ? [] : publicOptions(start, more === '1')),

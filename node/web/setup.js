@@ -1,121 +1,58 @@
 // The page of the first start (node/setup): shows cards of Settings (settings_kinds.js) on a few
 // screens, and starts the node with all of them. setup_running.js continues from there.
+//
+// Each event changes `inputs` and calls draw(), which shows their state (setup_state.js).
 import { BASE_HEADER, byId, make, partOf, setText } from './dom.js';
 import { makeRestore } from './restore.js';
-import { KINDS, movedPage } from './settings_kinds.js';
-import { auxCoinOf, chainOf, describeDaemon, offeredAuxDaemons, offeredDaemons }
-    from './settings_kinds_daemon.js';
+import { movedPage } from './settings_kinds.js';
+import { keep, readKept, withoutSecrets } from './setup_kept.js';
 import { followLinks } from './setup_links.js';
 import { showOdds } from './setup_odds.js';
 import { showRunning } from './setup_running.js';
 import { beginScreens, currentScreen, showScreen } from './setup_screens.js';
+import { STEPS, cardOf, ifUsable, stateOf } from './setup_state.js';
 import { Step, showOutcome } from './setup_step.js';
 
 const TYPING_MS = 200; // without input before the node checks a field
 
-/** @typedef {{ detail: string, card?: string, field?: string | null }} Fault */
-/** @typedef {{ chain: string, aux_coin: string, program: string, product: string, port: number }} AuxCoin */
-/**
- * The coin of a public pool. title: null on a test chain. block_work: hashes for an average block.
- * @typedef {{ title: string | null, algorithm: string, block_work: number, port: number,
- *     product: string }} Coin
- */
+/** @typedef {import('./setup_state.js').Fault} Fault */
 
-/**
- * @typedef {object} Daemon
- * @property {string} url
- * @property {string} cookie - Path of its cookie file; '' for none.
- * @property {string | null} chain - Null if it is unknown.
- * @property {string | null} program
- * @property {string | null} product - The name under which it is published.
- * @property {string | null} size_option - A line that its configuration file needs.
- * @property {boolean} is_accepted - It needs no other user and password.
- * @property {number} height
- * @property {boolean} is_syncing
- * @property {number} block_work - Hashes for an average block; 0: unknown.
- * @property {number} block_work_height - The block that this figure is from.
- * @property {AuxCoin | null} aux - The second coin of new pools on its chain.
- * @property {AuxCoin | null} public_aux - That of the public pool.
- * @property {string | null} problem - Null if the daemon is usable.
- * @property {boolean} [needs_lender] - Its chain allows no empty blocks.
- * @property {boolean} [isConfigured]
- */
-
-/**
- * @typedef {object} Pool
- * @property {string} name
- * @property {string} chain
- * @property {string} product - Of its daemon.
- * @property {AuxCoin | null} aux
- * @property {boolean} needs_lender - One of its coins allows no empty blocks.
- * @property {string | null} becomes_public - What others see of a node that joins; null: nothing.
- */
-
-/**
- * The answer of setup/find, and from `device` on what the page has learned since.
- * @typedef {object} Start
- * @property {boolean} has_account
- * @property {Pool} [pool] - The configured one.
- * @property {{ chains: string[], aux: Record<string, AuxCoin | null>, needs_lender: string[],
- *     coins: Record<string, Coin>, becomes_public: string }} public - The built-in pools.
- * @property {boolean} has_peers - The node has seeds or rendezvous, or is the first of its pool.
- * @property {boolean} has_seeds - It needs no rendezvous for that.
- * @property {string} proxy - The configured one; '' for none.
- * @property {string} proxy_public - As `becomes_public`, behind a proxy.
- * @property {boolean} has_secret
- * @property {boolean} has_rendezvous
- * @property {boolean} has_maker - The configured pool is an invitation that names its maker.
- * @property {(Omit<AuxCoin, 'chain'> & { coin: string })[]} merged
- * @property {Daemon} [daemon] - The configured one.
- * @property {Daemon[]} [found] - Those on the node's machine.
- * @property {string} aux_url - Of the configured daemon of the second coin; '' for none.
- * @property {Daemon[]} found_aux
- * @property {{ key: string, reason: string }[]} locked
- * @property {Record<string, { port: number, free: number }>} ports - By the names of the fields.
- * @property {string} device - Its id in connect_devices.js.
- * @property {Daemon | null} known - The daemon of the answers, once its program is known.
- * @property {Daemon | null} knownAux - The same of the second coin, once it has answered a test.
- * @property {boolean} hasProxy - A proxy is chosen or configured.
- * @property {boolean} isFounder - A new pool is chosen.
- * @property {boolean} hasNoDaemon - "No daemon yet" is chosen for the first coin.
- * @property {string | null} publicName - Of the public pool, if it is chosen by its name.
- * @property {Pool & { is_private: boolean, has_maker: boolean } | null} invited - The pool of the
- *     typed invitation.
- * @property {boolean} isPrivate - The pool has a secret.
- * @property {boolean} trustsMaker - Of the invitation.
- * @property {boolean} wouldBorrow - The answer about the first daemon asks for that.
- * @property {boolean} wouldBorrowAux
- */
-
-/** @type {HTMLFormElement} */
-const answers = byId('answers');
+/** @type {HTMLInputElement} */
+const codeField = byId('code');
 /** @type {HTMLButtonElement} */
 const finishButton = byId('finish');
-const steps = KINDS.filter(({ first }) => first !== undefined).map((kind) => new Step(kind));
-const stepOf = (/** @type {string | undefined} */ name) => steps.find(({ kind }) => kind.name === name);
-const [accountStep, minerStep, poolStep, proxyStep, daemonStep, auxStep, oddsStep, portsStep] =
-    /** @type {Step[]} */ (
-        ['account', 'miner', 'pool', 'proxy', 'daemon', 'aux-daemon', 'chances', 'ports'].map(stepOf));
-const becomesPublic = make('p', { class: 'field-hint', id: 'becomes-public', role: 'status', hidden: '' });
+const steps = Object.fromEntries(STEPS.map((kind) => [kind.name, new Step(kind, takeAnswer)]));
+const becomesPublic = make('p', { class: 'field-hint', id: 'becomes-public', role: 'status' });
 const odds = make('div', { id: 'odds', role: 'status' });
-const links = followLinks(steps);
-let code = '';
+const links = followLinks(Object.values(steps));
+const kept = readKept();
+/** @type {import('./setup_state.js').Inputs} */
+const inputs = { survey: null, answers: kept?.answers ?? {}, replies: {}, faults: [], wrong: {} };
 let knowsOfAccount = false; // the owner was told that the node has one
-/** @type {Start} */
-let start;
-let describedInvitation = ''; // the text whose pool the page shows
-/** @type {string | undefined} The choice of the daemon that start.known is about. */
-let knownPlace;
 let typingTimer = 0;
-let hashrateTimer = 0;
-/** @type {number | null} */
-let typedHashrate = null;
-/** @type {Promise<void> | null} The node runs one test at a time. */
-let testing = null;
-let reading = Promise.resolve(); // of the hashrate, which may begin a test
+let checks = Promise.resolve();
+
+function draw() {
+    if (currentScreen() === 'running')
+        return;
+    const state = stateOf(inputs);
+    for (const [name, step] of Object.entries(steps))
+        step.draw(state.steps[name], inputs.survey?.locked ?? []);
+    becomesPublic.hidden = state.becomesPublic === '';
+    setText(becomesPublic, state.becomesPublic && `What becomes public: ${state.becomesPublic}`);
+    showOdds(odds, state.odds);
+    if (currentScreen() !== 'code')
+        keep({ code: codeField.value, screen: currentScreen(), answers: withoutSecrets(inputs.answers,
+            state.start.invited?.is_private === false ? state.steps.pool.typed.invitation : undefined) });
+}
+
+/** @param {string} card */
+function typedIn(card) {
+    return stateOf(inputs).steps[card].typed;
+}
 
 function headers() {
-    return { ...BASE_HEADER, authorization: `Bearer ${code}` };
+    return { ...BASE_HEADER, authorization: `Bearer ${codeField.value.replace(/[^0-9a-z]/gi, '')}` };
 }
 
 /**
@@ -135,202 +72,127 @@ async function request(task, body) {
     }
 }
 
-/** @param {Step[]} some @returns {Promise<{ cards: Record<string, Values> }>} */
-async function requestOf(some) {
+/** @param {string[]} names @returns {Promise<{ cards: Record<string, Values> }>} */
+async function bodyOf(names) {
+    const state = stateOf(inputs);
     /** @type {Record<string, Values>} */
     const cards = {};
-    for (const { kind: { name, sentAs = name, body }, form } of some) {
+    for (const { name, sentAs = name, body } of names.map((each) => steps[each].kind)) {
+        const { typed } = state.steps[name];
         if (sentAs !== null)
-            cards[sentAs] = { strangers: '0', ...cards[sentAs],
-                              ...await (body?.(form.typed(), start) ?? form.typed()) };
+            cards[sentAs] = { strangers: '0', ...cards[sentAs], ...await (body?.(typed, state.start) ?? typed) };
     }
     return { cards };
 }
 
-/** @param {Step} step @param {Daemon[]} offered @returns {Daemon | null} */
-function chosenDaemon({ form }, offered) {
-    return offered[Number(form.typed().place || -1)] ?? null;
+/** @param {string[]} cards */
+function clearFaults(cards) {
+    inputs.faults = inputs.faults.filter((fault) => !cards.includes(cardOf(fault)));
 }
 
-/** @param {Daemon | null} daemon */
-function ifUsable(daemon) {
-    return daemon?.problem === null ? daemon : null;
-}
-
-function showPublic() {
-    const isPublic = start.publicName !== null || poolStep.form.typed().choice === 'public';
-    const text = isPublic ? start.public.becomes_public :
-        (start.pool ?? start.invited)?.becomes_public ?? '';
-    becomesPublic.hidden = text === '' && !start.hasProxy;
-    setText(becomesPublic, becomesPublic.hidden ? '' :
-        `What becomes public: ${start.hasProxy ? start.proxy_public : text}`);
-}
-
-/** @param {Step} step - Of a daemon. */
-function asksToBorrow(step) {
-    step.show(start);
-    const { place, borrow } = step.form.typed();
-    return place === 'none' || borrow === '1';
-}
-
-function show() {
-    minerStep.show(start);
-    start.device = minerStep.form.typed().device;
-    proxyStep.show(start);
-    const { use = start.proxy === '' ? '0' : '1' } = proxyStep.form.typed(); // unless it is locked
-    start.hasProxy = use === '1';
-    poolStep.show(start); // the daemons depend on its choice
-    const { choice = '', secret, trust } = poolStep.form.typed();
-    start.isFounder = choice === 'new';
-    start.publicName = /^pool (.*)/.exec(choice)?.[1] ?? null;
-    start.isPrivate = start.has_secret || Boolean(start.invited?.is_private || secret);
-    start.trustsMaker = trust === '1';
-    daemonStep.show(start);
-    if (daemonStep.form.typed().place !== knownPlace)
-        forgetDaemon();
-    start.hasNoDaemon = knownPlace === 'none';
-    [start.wouldBorrow, start.wouldBorrowAux] = [daemonStep, auxStep].map(asksToBorrow);
-    steps.forEach((step) => step.show(start));
-    showPublic();
-    showOdds(odds, {
-        isNew: start.isFounder, hashrate: typedHashrate,
-        daemon: ifUsable(start.known), auxCoin: start.known && (auxCoinOf(start)?.aux_coin ?? null),
-        auxDaemon: start.knownAux ?? ifUsable(chosenDaemon(auxStep, offeredAuxDaemons(start))) });
-}
-
-/** @param {Fault} fault @returns {Step | undefined} The card that can show it. */
-function stepAtFault({ card, field }) {
-    const step = steps.find(({ kind, form }) => card !== undefined && kind.sentAs === card &&
-                                                form.entries.has(field ?? '')) ?? stepOf(card);
-    return step?.card.hidden ? undefined : step;
-}
-
-/** @param {Fault} fault - Shown at its field, else in its card, else beside the last button. */
-function showFault(fault) {
-    const { detail, field } = fault;
-    const step = stepAtFault(fault);
-    if (step === undefined) {
-        showOutcome(byId('outcome'), detail);
-        return;
+/**
+ * Shows each at its field, else in its card, else beside the last button.
+ * @param {Fault[]} faults
+ * @returns {Step | undefined} The first card that has one.
+ */
+function addFaults(faults) {
+    const { steps: states } = stateOf(inputs);
+    const placed = faults.filter((fault) => states[cardOf(fault)]?.content);
+    for (const fault of placed) {
+        inputs.faults.push(fault);
+        inputs.wrong[cardOf(fault)] = fault.field ?? '';
+        steps[cardOf(fault)].unfold();
     }
-    step.form.wrong = field ?? ''; // may reveal the field
-    show();
-    step.showProblem(field ?? '', detail);
+    for (const { detail } of faults.filter((fault) => !placed.includes(fault)))
+        showOutcome(byId('outcome'), detail);
+    draw();
+    return Object.values(steps).find(({ kind }) => placed.map(cardOf).includes(kind.name));
 }
 
-// A daemon that the node has found tells its program, and so the second coin, even before it has
-// a password.
-function forgetDaemon() {
-    knownPlace = daemonStep.form.typed().place;
-    showOutcome(daemonStep.outcome, '');
-    start.known = chosenDaemon(daemonStep, offeredDaemons(start));
-    if (start.known?.program === null)
-        start.known = null;
+/**
+ * Has the node check the answers of some cards.
+ * @param {string} task @param {string[]} cards @param {object} body
+ * @returns {Promise<Fault[]>} None if the answers have changed meanwhile.
+ */
+async function check(task, cards, body) {
+    const { steps: asked } = stateOf(inputs);
+    const replies = cards.map((card) => {
+        const { subject } = asked[card], last = inputs.replies[card];
+        const stays = last?.subject === subject || card === 'chances';
+        return inputs.replies[card] = { ...(stays ? last : {}), subject, isPending: true };
+    });
+    clearFaults(cards);
+    draw();
+    const { document, problems } = await request(task, body);
+    replies.forEach((reply) => Object.assign(reply, { document, isPending: false }));
+    draw();
+    const { steps: now } = stateOf(inputs);
+    return problems.filter((fault) => now[cardOf(fault)]?.subject === asked[cardOf(fault)]?.subject);
 }
 
-/** @param {Daemon | undefined} daemon - It has answered the test. */
-function showTested(daemon) {
-    const wanted = chainOf(start);
-    const isOther = daemon !== undefined && wanted !== undefined && daemon.chain !== wanted;
-    if (isOther)
-        showOutcome(daemonStep.outcome, `This is ${daemon.product} on ${daemon.chain}, but your pool ` +
-            `is on ${wanted}. Choose another full node or none, or go back and change the pool`);
-    else
-        showOutcome(daemonStep.outcome, daemon ? describeDaemon(daemon) : '', 'ok');
+/** The node runs one test at a time. @param {() => Promise<void>} run */
+function inTurn(run) {
+    checks = checks.then(run, run);
+    return checks;
 }
 
-async function runTest() {
+async function testDaemons() {
     // Without a first daemon, the pool decides which second one is right.
-    const tested = [proxyStep, daemonStep, auxStep, ...(start.hasNoDaemon ? [poolStep] : [])];
-    tested.forEach((step) => step.clearProblems());
-    showOutcome(daemonStep.outcome, 'Connecting …', 'idle');
-    const { document, problems } = await request('test', await requestOf(tested));
-    showTested(document?.daemon);
-    showOutcome(auxStep.outcome, document?.aux_daemon ? describeDaemon(document.aux_daemon) : '', 'ok');
-    start.known = document?.daemon ?? start.known;
-    start.knownAux = document?.aux_daemon ?? null;
-    show();
-    problems.forEach(showFault);
-    revealFirst(problems);
-    testing = null;
-}
-
-function test() {
-    testing ??= runTest();
+    const sent = ['proxy', 'daemon', 'aux-daemon', ...(stateOf(inputs).start.hasNoDaemon ? ['pool'] : [])];
+    clearFaults(sent);
+    addFaults(await check('test', ['daemon', 'aux-daemon'], await bodyOf(sent)))?.reveal();
 }
 
 async function testProxy() {
-    await testing;
-    proxyStep.clearProblems();
-    showOutcome(proxyStep.outcome, 'Connecting …', 'idle');
-    const { document, problems } = await request('proxy', await requestOf([proxyStep]));
-    showOutcome(proxyStep.outcome, document?.result ?? '', 'ok');
-    problems.forEach(showFault);
+    addFaults(await check('proxy', ['proxy'], await bodyOf(['proxy'])));
 }
 
-/** @returns {Promise<Pool | undefined>} The pool, if the invitation is valid and still chosen. */
-async function describeInvitation() {
+async function readInvitation() {
     clearTimeout(typingTimer);
-    const { invitation } = poolStep.form.typed();
-    const { document, problems } = await request('invitation', { invitation });
-    if (invitation !== poolStep.form.typed().invitation)
-        return undefined;
-    start.invited = document ? { ...document, ...document.pool } : null;
-    describedInvitation = document ? invitation : '';
-    poolStep.clearProblems();
-    showOutcome(poolStep.outcome, document ? `Invitation to the ${document.is_private ?
-        'private ' : ''}pool “${document.pool.name}”, on ${document.pool.chain}` : '', 'ok');
-    show();
-    problems.forEach(showFault);
-    return document?.pool;
-}
-
-function forgetInvitation() {
-    clearTimeout(typingTimer);
-    describedInvitation = '';
-    start.invited = null;
-    /** @type {HTMLInputElement} */ (byId('trust')).checked = false; // it was about another maker
-    showOutcome(poolStep.outcome, '');
-    show();
-    if (poolStep.form.typed().invitation)
-        typingTimer = setTimeout(describeInvitation, TYPING_MS);
+    addFaults(await check('invitation', ['pool'], { invitation: typedIn('pool').invitation }));
 }
 
 /** @param {boolean} isFinal - The field was left, so a text that is not a hashrate is an error. */
 async function readHashrate(isFinal) {
-    const { hashrate = '' } = oddsStep.form.typed();
-    const { document, problems } = hashrate.trim() === '' ? { document: undefined, problems: [] } :
-        await request('hashrate', { hashrate });
-    if (hashrate !== oddsStep.form.typed().hashrate)
+    const { hashrate = '' } = typedIn('chances');
+    if (hashrate.trim() === '')
         return;
-    typedHashrate = document?.hashrate ?? null;
-    show();
+    const faults = await check('hashrate', ['chances'], { hashrate });
     if (isFinal)
-        problems.forEach(showFault);
+        addFaults(faults);
     // The odds need the difficulties, which the daemons report.
-    const { url, password } = daemonStep.form.typed();
-    if (typedHashrate !== null && ((ifUsable(start.known) === null && (url || password)) ||
-                                   (start.knownAux === null && auxStep.form.typed().password)))
-        test();
+    const { start: { known, knownAux } } = stateOf(inputs);
+    const { url, password } = typedIn('daemon');
+    if (faults.length === 0 && ((ifUsable(known) === null && (url || password)) ||
+                                (knownAux === null && typedIn('aux-daemon').password)))
+        await testDaemons();
 }
 
-/** @param {Fault[]} faults @returns {Step | undefined} The first card that has one. */
-function revealFirst(faults) {
-    const first = steps.find((step) => faults.some((fault) => stepAtFault(fault) === step));
-    first?.reveal();
-    return first;
+/** @param {string} card @param {Field} field @returns {string[]} Cards whose faults it may solve. */
+function affectedBy(card, { name, type }) {
+    if (name === 'borrow')
+        return [];
+    return [...(type === 'choice' || card.endsWith('daemon') ? [card] : []),
+            ...(type === 'choice' || name === 'trust' || name === 'urls' ? ['templates'] : []),
+            ...(card === 'daemon' || name === 'choice' ? ['pool', 'daemon'] : [])];
 }
 
-/** @param {Fault[]} faults */
-function showFaults(faults) {
-    const count = faults.filter(stepAtFault).length;
-    showOutcome(byId('outcome'), count === 1 ? 'One answer needs a correction' :
-        `${count} answers need a correction`);
-    faults.forEach(showFault);
-    const first = partOf(revealFirst(faults)?.card ?? answers,
-                         '[aria-invalid], .outcome[data-tone="bad"]:not(:empty)');
-    first.scrollIntoView({ block: 'center' });
-    first.focus({ preventScroll: true });
+/** @param {string} card @param {Field} field @param {unknown} value */
+function takeAnswer(card, field, value) {
+    const { name } = field;
+    inputs.answers[card] = { ...inputs.answers[card], [name]: value };
+    inputs.faults = inputs.faults.filter((fault) => cardOf(fault) !== card || fault.field !== name);
+    clearFaults(affectedBy(card, field));
+    if (name === 'invitation' || name === 'choice') {
+        delete inputs.answers.pool.trust; // it was about another maker
+        clearTimeout(typingTimer);
+        if (typedIn('pool').invitation)
+            typingTimer = setTimeout(readInvitation, TYPING_MS);
+    } else if (name === 'hashrate') {
+        clearTimeout(typingTimer);
+        typingTimer = setTimeout(() => inTurn(() => readHashrate(false)), TYPING_MS);
+    }
+    draw();
 }
 
 /**
@@ -338,17 +200,68 @@ function showFaults(faults) {
  *     what becomes public.
  */
 async function isPoolKnown() {
-    const { invitation } = poolStep.form.typed();
-    if (invitation === undefined || (invitation !== '' && invitation === describedInvitation))
+    if (typedIn('pool').invitation === undefined || stateOf(inputs).start.invited !== null)
         return true;
-    const pool = await describeInvitation();
-    if (pool !== undefined && (pool.becomes_public === null || start.hasProxy))
+    await readInvitation();
+    const { invited, hasProxy } = stateOf(inputs).start;
+    if (invited !== null && (invited.becomes_public === null || hasProxy))
         return true;
-    poolStep.reveal();
-    if (pool !== undefined)
+    steps.pool.reveal();
+    if (invited !== null)
         showOutcome(byId('outcome'), 'Read above what becomes public, then continue', 'idle');
     byId('invitation').scrollIntoView({ block: 'center' });
     return false;
+}
+
+/** @returns {Promise<boolean>} True if a test shows only now that the full node still syncs. */
+async function bringsQuestion() {
+    const isAsked = () => stateOf(inputs).steps['fall-back'].content !== null;
+    const wasAsked = isAsked();
+    await inTurn(async () => {
+        if (ifUsable(stateOf(inputs).start.known) === null && 'password' in typedIn('daemon'))
+            await testDaemons();
+    });
+    return !wasAsked && isAsked();
+}
+
+/** @param {Fault[]} faults */
+function showRefusal(faults) {
+    showOutcome(byId('outcome'), faults.length === 1 ? 'One answer needs a correction' :
+        `${faults.length} answers need a correction`);
+    const step = addFaults(faults);
+    step?.reveal();
+    const first = partOf(step?.card ?? byId('answers'),
+                         '[aria-invalid], .outcome[data-tone="bad"]:not(:empty)');
+    first.scrollIntoView({ block: 'center' });
+    first.focus({ preventScroll: true });
+}
+
+/** @param {Parameters<showRunning>[0]} answers */
+function leave(answers) {
+    links.end();
+    showRunning(answers);
+    keep(null);
+}
+
+async function finish() {
+    showOutcome(byId('outcome'), 'Checking your answers …', 'idle');
+    clearTimeout(typingTimer);
+    if (await bringsQuestion()) {
+        showOutcome(byId('outcome'), 'Your full node still syncs, so there is one more question', 'idle');
+        byId('has_pool').scrollIntoView({ block: 'center' });
+        return;
+    }
+    inputs.faults = [];
+    draw();
+    const { problems } = await request('finish', await bodyOf(Object.keys(steps)));
+    if (problems.length > 0) {
+        showRefusal(problems);
+        return;
+    }
+    const { isFounder, hasProxy, device, ports } = stateOf(inputs).start;
+    const { account: name, account_password: password } = typedIn('account');
+    leave({ account: { name, password }, isFounder: isFounder && !hasProxy, device,
+            moved: movedPage(typedIn('ports'), { http_port: String(ports.http_port.port) }) });
 }
 
 /** @param {SubmitEvent} event */
@@ -358,141 +271,80 @@ async function goOn(event) {
     if (finishButton.disabled || screen === 'restore' || !await isPoolKnown())
         return;
     showOutcome(byId('outcome'), '');
-    if (screen === 'pool')
+    if (screen === 'pool') {
         showScreen('work');
-    else
-        await finish();
-}
-
-/** @returns {Promise<boolean>} True if a test shows only now that the full node still syncs. */
-async function bringsQuestion() {
-    const { card } = /** @type {Step} */ (stepOf('fall-back'));
-    const wasAsked = !card.hidden;
-    await reading;
-    if (ifUsable(start.known) === null && 'password' in daemonStep.form.typed())
-        test();
-    await testing;
-    return !wasAsked && !card.hidden;
-}
-
-async function finish() {
+        return;
+    }
     finishButton.disabled = true;
-    showOutcome(byId('outcome'), 'Checking your answers …', 'idle');
-    clearTimeout(hashrateTimer);
-    if (await bringsQuestion()) {
-        finishButton.disabled = false;
-        showOutcome(byId('outcome'), 'Your full node still syncs, so there is one more question', 'idle');
-        byId('has_pool').scrollIntoView({ block: 'center' });
-        return;
-    }
-    steps.forEach((step) => step.clearProblems());
-    const { problems } = await request('finish', await requestOf(steps));
-    finishButton.disabled = false;
-    if (problems.length > 0) {
-        showFaults(problems);
-        return;
-    }
-    const { account: name = '', account_password: password = '' } = accountStep.form.typed();
-    links.end();
-    showRunning({ account: { name, password }, isFounder: start.isFounder && !start.hasProxy,
-                  device: start.device,
-                  moved: movedPage(portsStep.form.typed(),
-                                   { http_port: String(start.ports.http_port.port) }) });
-}
-
-/** @param {Event} event */
-function followInput({ target }) {
-    const input = /** @type {HTMLInputElement} */ (target);
-    const step = steps.find(({ card }) => card.contains(input));
-    if (input.name === 'borrow') { // the daemon stays the same
-        show();
-        return;
-    }
-    if (input.type === 'radio' || step === daemonStep || step === auxStep)
-        step?.clearProblems();
-    if (input.type === 'radio' || ['trust', 'urls'].includes(input.name)) // other ways to work
-        stepOf('templates')?.clearProblems();
-    if (step === daemonStep) // the pool may have had another coin
-        poolStep.clearProblems();
-    if (input.name === 'kind' && knownPlace !== undefined)
-        daemonStep.clearProblems();
-    if (step === proxyStep)
-        showOutcome(proxyStep.outcome, '');
-    if (step === daemonStep)
-        forgetDaemon();
-    if (step === auxStep)
-        start.knownAux = null;
-    if (input.id === 'hashrate') {
-        clearTimeout(hashrateTimer);
-        hashrateTimer = setTimeout(() => { reading = readHashrate(false); }, TYPING_MS);
-    }
-    if (input.id === 'invitation' || input.name === 'kind')
-        forgetInvitation();
-    show();
-}
-
-/** @param {Start} found */
-function showSteps(found) {
-    start = { ...found, device: '', known: null, knownAux: null, invited: null,
-              hasProxy: false, isFounder: false, hasNoDaemon: false, publicName: null,
-              isPrivate: false, trustsMaker: false, wouldBorrow: false, wouldBorrowAux: false };
-    show();
-    if (start.daemon !== undefined && daemonStep.form.typed().place === undefined) {
-        start.known = ifUsable(start.daemon);
-        showOutcome(daemonStep.outcome, describeDaemon(start.daemon), start.known ? 'ok' : 'bad');
-    }
-    show();
+    await finish().finally(() => { finishButton.disabled = false; });
 }
 
 /** @param {boolean} isRestore - A backup has its accounts. @returns {Promise<Fault[]>} */
 async function checkCode(isRestore) {
-    const { document, problems } = await request('find', {});
-    if (problems.length > 0)
-        return problems;
-    if (start === undefined)
-        showSteps(document);
-    return isRestore ? [] : (await request('account', await requestOf([accountStep]))).problems;
+    const { document = null, problems } = await request('find', {});
+    inputs.survey ??= document;
+    return problems.length > 0 || isRestore ? problems :
+        check('account', ['account'], await bodyOf(['account']));
+}
+
+// After a reload, the owner continues on the same screen, unless an earlier one lacks a secret.
+async function resume() {
+    const { invitation, secret } = typedIn('pool');
+    if (invitation)
+        await readInvitation();
+    showScreen('pool');
+    if (kept?.screen === 'work' && invitation !== '' && secret !== '' && !typedIn('proxy').proxy)
+        showScreen('work');
+    if (kept !== null)
+        kept.screen = 'pool';
+    inTurn(() => readHashrate(false));
 }
 
 /** @param {SubmitEvent} event */
 async function enter(event) {
     event.preventDefault();
     const isRestore = event.submitter === byId('to-restore');
-    code = /** @type {HTMLInputElement} */ (byId('code')).value.replace(/[^0-9a-z]/gi, '');
     showOutcome(byId('code-outcome'), 'Checking …', 'idle');
     const problems = await checkCode(isRestore);
     showOutcome(byId('code-outcome'), problems.find(({ field }) => !field)?.detail ?? '');
-    problems.filter(({ field }) => field).forEach(showFault);
+    addFaults(problems.filter(({ field }) => field));
     if (problems.length > 0)
         return;
-    if (!knowsOfAccount && !isRestore && start.has_account && accountStep.form.typed().account_password) {
+    if (!knowsOfAccount && !isRestore && inputs.survey?.has_account && typedIn('account').account_password) {
         knowsOfAccount = true;
         showOutcome(byId('code-outcome'), 'This node has an account already. Empty the password to ' +
             'keep the old one, or continue to set this one', 'idle');
         return;
     }
-    showScreen(isRestore ? 'restore' : 'pool');
+    if (isRestore)
+        showScreen('restore');
+    else
+        await resume();
     links.follow();
 }
 
 byId('code-form').addEventListener('submit', enter);
 byId('restore').append(makeRestore({
-    path: 'setup/restore', headers, proxy: () => proxyStep.form.typed().proxy,
+    path: 'setup/restore', headers, proxy: () => typedIn('proxy').proxy,
     onDone: (note) => {
         setText(byId('restored'), note);
         byId('restored').hidden = false;
-        links.end();
-        showRunning({ account: { name: '', password: '' } });
+        leave({ account: { name: '', password: '' } });
     } }));
-answers.prepend(...steps.map(({ card }) => card));
-byId('code-buttons').before(accountStep.card);
-accountStep.show(/** @type {any} */ (undefined));
-beginScreens();
-daemonStep.addTest('test', test);
-auxStep.addTest('test-aux', test);
-proxyStep.addTest('test-proxy', testProxy);
-poolStep.body.append(becomesPublic);
-oddsStep.body.append(odds);
-answers.addEventListener('submit', goOn);
-answers.addEventListener('input', followInput);
-byId('hashrate').addEventListener('change', () => { reading = readHashrate(true); });
+byId('answers').prepend(...Object.values(steps).map(({ card }) => card));
+byId('answers').addEventListener('submit', goOn);
+byId('code-buttons').before(steps.account.card);
+byId('hashrate').addEventListener('change', () => {
+    clearTimeout(typingTimer);
+    inTurn(() => readHashrate(true));
+});
+steps.daemon.addTest('test', () => inTurn(testDaemons));
+steps['aux-daemon'].addTest('test-aux', () => inTurn(testDaemons));
+steps.proxy.addTest('test-proxy', () => inTurn(testProxy));
+steps.pool.body.append(becomesPublic);
+steps.chances.body.append(odds);
+beginScreens(draw);
+if (kept !== null) {
+    codeField.value = kept.code;
+    showOutcome(byId('code-outcome'), 'Your answers are kept, except passwords. Enter those again', 'idle');
+}

@@ -2,7 +2,7 @@
 import { algorithmOf } from './connect_devices.js';
 import { average, hashrate } from './units.js';
 
-/** @typedef {import('./setup.js').Start} Start */
+/** @typedef {import('./setup_state.js').Start} Start */
 /** @typedef {import('./settings_form.js').Option} Option */
 
 /** @type {Record<string, { name: string, small: number }>} small: H/s of one miner for the home. */

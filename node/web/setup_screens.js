@@ -11,6 +11,7 @@ const TITLES = { code: 'Set up this node', pool: 'Your miner and its coin', work
                  restore: 'Restore a backup', running: 'Your node' };
 /** @type {Screen} */
 let current = 'code';
+let onChange = () => {};
 
 export function currentScreen() {
     return current;
@@ -20,6 +21,7 @@ export function currentScreen() {
 function draw(screen) {
     const number = ORDER.indexOf(screen) + 1;
     current = screen;
+    onChange();
     byId('main').dataset.screen = screen;
     for (const part of document.querySelectorAll('[data-screens]'))
         part.classList.toggle('is-away', !part.matches(`[data-screens~="${screen}"]`));
@@ -38,11 +40,13 @@ export function showScreen(screen) {
     draw(screen);
 }
 
-export function beginScreens() {
+/** @param {() => void} follow - Called for each screen, including the first. */
+export function beginScreens(follow) {
+    onChange = follow;
     history.replaceState({ screen: current, page: performance.timeOrigin }, '');
     draw(current);
     byId('back').addEventListener('click', () => showScreen(current === 'work' ? 'pool' : 'code'));
-    // The answers of the entries before a reload are gone.
+    // The entries from before a reload would skip the password.
     addEventListener('popstate', ({ state }) => {
         if (state?.page === performance.timeOrigin && current !== 'running')
             draw(state.screen);

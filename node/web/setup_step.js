@@ -1,6 +1,7 @@
 // The frame of a card (settings_kinds.js) on the page of the first start: a question, or a fold
 // for a card that most owners leave as it is.
 import { make, setText, setTone } from './dom.js';
+import { setFieldProblem } from './field_notes.js';
 import { makeOutcome } from './forms.js';
 import { makeCard, makeFold, setLead, setTitle } from './parts.js';
 import { setMessage } from './remedies.js';
@@ -20,8 +21,11 @@ export function showOutcome(outcome, text, tone = 'bad') {
 }
 
 export class Step {
-    /** @param {import('./settings_kinds.js').CardKind} kind */
-    constructor(kind) {
+    /**
+     * @param {import('./settings_kinds.js').CardKind} kind
+     * @param {(card: string, field: Field, value: unknown) => void} onAnswer
+     */
+    constructor(kind, onAnswer) {
         this.kind = kind;
         this.form = new CardForm(kind, true);
         this.fold = kind.isFolded ? makeFold(kind.name, kind.name) : null;
@@ -34,6 +38,9 @@ export class Step {
         this.buttons = make('p', { class: 'buttons', hidden: '' });
         this.form.element.append(this.buttons, this.outcome);
         this.body.append(this.form.element);
+        for (const field of kind.fields)
+            this.form.entries.get(field.name)?.place.addEventListener('input', () =>
+                onAnswer(kind.name, field, this.form.typed()[field.name]));
     }
 
     /** The button is shown while the card has something to test. @param {string} id @param {() => void} run */
@@ -43,24 +50,29 @@ export class Step {
         this.buttons.append(button);
     }
 
-    /** @param {import('./setup.js').Start} start - Undefined on the screen of the code. */
-    show(start) {
-        const state = this.form.show((typed, wrong) => this.kind.first?.(start, typed, wrong) ?? null,
-                                     start?.locked ?? []);
-        this.card.hidden = state === null;
-        if (state === null)
+    /**
+     * @param {import('./setup_state.js').StepState} state
+     * @param {{ key: string, reason: string }[]} locked
+     */
+    draw({ content, typed, problems, outcome }, locked) {
+        this.form.fill(content, locked);
+        this.card.hidden = content === null;
+        if (content === null)
             return;
-        if ((state.isOpen ?? false) !== this.wasOpen) {
+        if ((content.isOpen ?? false) !== this.wasOpen) {
             this.wasOpen = !this.wasOpen;
             this.fold?.card.toggleAttribute('open', this.wasOpen);
         }
-        setTitle(this.parts, state.title);
-        setLead(this.parts, state.lead);
+        setTitle(this.parts, content.title);
+        setLead(this.parts, content.lead);
         if (this.fold !== null)
-            setText(this.fold.note,
-                    state.note ?? Object.values({ ...state.values, ...this.form.typed() }).join(', '));
-        const { password, proxy } = this.form.typed();
-        this.buttons.hidden = (password ?? proxy) === undefined || !this.buttons.hasChildNodes();
+            setText(this.fold.note, content.note ?? Object.values(content.values).join(', '));
+        for (const [name, { input }] of this.form.entries) {
+            if (name in problems || input.hasAttribute('aria-invalid'))
+                setFieldProblem(input, sentenceOf(problems[name] ?? ''));
+        }
+        showOutcome(this.outcome, outcome.text, outcome.tone);
+        this.buttons.hidden = (typed.password ?? typed.proxy) === undefined || !this.buttons.hasChildNodes();
     }
 
     // Goes to its screen.
@@ -72,18 +84,5 @@ export class Step {
 
     unfold() {
         this.fold?.card.setAttribute('open', '');
-    }
-
-    /** @param {string} field @param {string} text */
-    showProblem(field, text) {
-        this.unfold();
-        if (!this.form.showProblem(field, sentenceOf(text)))
-            showOutcome(this.outcome, text);
-    }
-
-    clearProblems() {
-        this.form.clearProblems();
-        if (this.outcome.dataset.tone === 'bad')
-            showOutcome(this.outcome, '');
     }
 }

@@ -88,6 +88,10 @@ async function fault(watched, field, wanted) {
     check(`${field}: “${wanted}”`, true);
 }
 
+function stored({ page }) {
+    return page.evaluate(() => JSON.stringify(globalThis.sessionStorage));
+}
+
 async function judgeScreen(watched, what, schemes) {
     await judgeLook(watched, what, schemes);
     await judgeHeight(watched, what);
@@ -142,6 +146,24 @@ async function judgeRecommendation(watched) {
     check('the browser’s “back” keeps the answers', (await chosen()).includes('cash-regtest'));
 }
 
+async function judgeReload(watched) {
+    const { page } = watched;
+    const readAnswers = () => page.$$eval('#answers :is(input, select, textarea)', (all) =>
+        all.filter((one) => one.type !== 'password' && one.closest('[hidden]') === null)
+            .map(({ name, value, checked }) => `${name}=${value} ${checked}`).join());
+    await enterDaemon(watched, { url: `ana:${ADMIN_PASSWORD}@127.0.0.1:1` });
+    await page.check('#found [value="none"]');
+    await page.fill('#upstream-password', ADMIN_PASSWORD);
+    const answers = await readAnswers();
+    await page.reload();
+    await page.reload();
+    check('the browser stores no password', !(await stored(watched)).includes(ADMIN_PASSWORD));
+    await page.fill('#new-password', ADMIN_PASSWORD);
+    await page.press('#new-password', 'Enter');
+    await page.locator('#main[data-screen="work"]').waitFor();
+    checkEqual('a reload keeps the screen and the other answers', await readAnswers(), answers);
+}
+
 // The owner has no full node, and mines Bitcoin so far.
 async function judgeNewcomer(browser) {
     const old = await new MockPool({ difficulty: 1e-9 }).listen();
@@ -162,7 +184,9 @@ async function judgeNewcomer(browser) {
     await finish(watched);
     await fault(watched, 'upstream-user', 'that your miner has at this pool');
     await page.fill('#upstream-user', ` ${user} `);
+    await judgeReload(watched);
     await startNode(watched);
+    checkEqual('the end of the setup removes the stored answers', await stored(watched), '{}');
     await fillConnect(watched,
                       { address: addressOf('bitcoincash-regtest', 'p2pkh', 'new').address });
     const miner = new StratumMiner(3341, { user: (await readSettings(watched)).Username });
@@ -222,7 +246,7 @@ async function judgeOdds(watched) {
     await page.click('#test');
     await outcome(watched, 'daemon', 'Bitcoin Core on bitcoin, but your pool is on bitcoincash');
     await choosePool(watched, 'pool bitcoin');
-    await enterDaemon(watched, { url: '127.0.0.1:8555', ...RPC });
+    await enterDaemon(watched, { url: '127.0.0.1:8555', ...RPC, user: 'untested' });
     await page.click('#finish');
     await watched.waitForText('#outcome', 'still syncs, so there is one more question');
     await judgeHeight(watched, 'a full node that syncs');
@@ -465,6 +489,7 @@ async function judgeInvited(browser, first, invitation) {
     await page.press('#invitation', 'Control+V');
     await outcome(watched, 'pool', 'Invitation to the private pool “my-home”, on devchain');
     check('nothing becomes public', await page.isHidden('#becomes-public'));
+    check('the browser does not store its secret', !(await stored(watched)).includes(invitation));
     await judgeCause(watched);
     await checkReached('a second person joins a private pool in a browser, by pasting one value',
                        WAIT_S, async () => (await node.report('peers')).peers.length === 1);
@@ -753,6 +778,7 @@ async function judgePublicPool(browser) {
     // In one step, before the page has checked the invitation.
     await page.locator('#invitation').evaluate((field, text) => {
         field.value = text;
+        field.dispatchEvent(new Event('input', { bubbles: true }));
         field.form.requestSubmit();
     }, OTHER_INVITATION);
     await watched.waitForText('#outcome', 'Read above what becomes public');

@@ -1,0 +1,42 @@
+// Keeps the answers of the first start over a reload, in the storage of this tab. Browsers write
+// that to disk, so it gets no password.
+import { STEPS } from './setup_state.js';
+
+const KEY = `setup ${location.pathname}`;
+
+/** @typedef {{ code: string, screen: string, answers: Record<string, Values> }} Kept */
+
+/** @param {Kept | null} kept - Null removes it. */
+export function keep(kept) {
+    try {
+        if (kept === null)
+            sessionStorage.removeItem(KEY);
+        else
+            sessionStorage.setItem(KEY, JSON.stringify(kept));
+    } catch {
+        // The browser allows no storage.
+    }
+}
+
+/** @returns {Kept | null} */
+export function readKept() {
+    try {
+        return JSON.parse(sessionStorage.getItem(KEY) ?? 'null');
+    } catch {
+        return null;
+    }
+}
+
+/**
+ * A URL may contain a password, and an invitation the secret of its pool.
+ * @param {Kept['answers']} answers
+ * @param {string} [harmless] - An invitation that is known to have no secret.
+ * @returns {Kept['answers']}
+ */
+export function withoutSecrets(answers, harmless) {
+    const isPlain = (/** @type {unknown} */ value) =>
+        typeof value === 'string' && (value === harmless || !/:.*@|shoal1\w{20}/i.test(value));
+    return Object.fromEntries(STEPS.map(({ name: card, fields }) => [card, Object.fromEntries(fields
+        .filter(({ name, type }) => type !== 'password' && isPlain(answers[card]?.[name]))
+        .map(({ name }) => [name, answers[card][name]]))]));
+}
