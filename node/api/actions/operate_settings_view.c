@@ -11,6 +11,7 @@
 #include "node/io/daemon/local.h"
 #include "node/io/daemon/own_login.h"
 #include "node/io/pool/pool_earlier.h"
+#include "node/mining/trial/trial_daemon.h"
 #include "sharechain/pool/pool_built_in.h"
 
 struct settings_files {
@@ -31,7 +32,7 @@ struct settings_daemon_row {
     const char *coin, *program, *url, *user, *cookie;
     const char *product, *product_url, *namesake, *problem;
     char configuration[2 * CONFIG_TEXT_SIZE], file[3 * LOCAL_WORD_SIZE];
-    uint16_t port, disk_gb;
+    uint16_t port, spare_port, disk_gb;
     bool has_password, is_sought;
     size_t count;
 };
@@ -40,6 +41,9 @@ static const struct column daemon_columns[] = {
     COLUMN("coin", settings_daemon_row, coin, TEXT, "Name of its coin or test chain."),
     COLUMN("program", settings_daemon_row, program, TEXT, NULL),
     COLUMN("usual_port", settings_daemon_row, port, COUNT, NULL),
+    COLUMN("spare_port", settings_daemon_row, spare_port, COUNT,
+           "RPC port for an installation beside `namesake`. The place `local` tries it first.",
+           .null = IF_ZERO),
     COLUMN("url", settings_daemon_row, url, TEXT, "Without user and password; empty: none is set."),
     COLUMN("user", settings_daemon_row, user, TEXT, NULL),
     COLUMN("has_password", settings_daemon_row, has_password, BOOL, NULL),
@@ -92,6 +96,7 @@ static void put_daemon(struct sink *sink, const struct settings_view *view,
                                       .namesake = local_namesake(chain),
                                       .disk_gb = chain->daemon_disk_gb,
                                       .port = chain->rpc_port,
+                                      .spare_port = trial_daemon_spare_port(chain),
                                       .url = login.url,
                                       .user = login.user,
                                       .has_password = login.password[0] != '\0',

@@ -7,6 +7,8 @@
 #include "node/io/daemon/lineage.h"
 #include "node/io/daemon/local.h"
 
+#define SPARE_PORT_DISTANCE 100
+
 static bool is_usual_port(const struct chain_params *chain, const char *url)
 {
     const struct url parts = url_split(url);
@@ -83,11 +85,16 @@ bool trial_daemon_detect(const struct pool_daemon *daemon, struct trial_daemon *
     return false;
 }
 
-bool trial_daemon_find(const struct chain_params *chain, const char *data,
-                       struct trial_daemon *found)
+uint16_t trial_daemon_spare_port(const struct chain_params *chain)
+{
+    return local_namesake(chain) == NULL ? 0 : (uint16_t)(chain->rpc_port + SPARE_PORT_DISTANCE);
+}
+
+static bool find_at(uint16_t port, const struct chain_params *chain, const char *data,
+                    struct trial_daemon *found)
 {
     *found = (struct trial_daemon){.chain = NULL};
-    local_url(chain, found->url);
+    snprintf(found->url, sizeof(found->url), "http://127.0.0.1:%u", (unsigned)port);
     struct pool_daemon daemon = {.url = found->url};
     bool is_good = trial_daemon_check(&daemon, chain, found);
     if (is_good || !found->state.is_reached)
@@ -112,6 +119,15 @@ bool trial_daemon_find(const struct chain_params *chain, const char *data,
     }
     found->chain = chain;
     return true;
+}
+
+// The spare port comes first: early in its sync, the namesake passes for this chain, too.
+bool trial_daemon_find(const struct chain_params *chain, const char *data,
+                       struct trial_daemon *found)
+{
+    uint16_t spare = trial_daemon_spare_port(chain);
+    return (spare != 0 && find_at(spare, chain, data, found) && found->state.is_accepted) ||
+           find_at(chain->rpc_port, chain, data, found);
 }
 
 bool trial_daemon_is_usual(const char *data, const char *url, const char *cookie)

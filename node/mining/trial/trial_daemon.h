@@ -23,7 +23,9 @@ bool trial_daemon_check_pool(const struct pool_daemon *daemon, const struct pool
                              struct trial_daemon *found);
 // The same for a daemon whose chain is unknown.
 bool trial_daemon_detect(const struct pool_daemon *daemon, struct trial_daemon *found);
-// Looks for a daemon of this chain on this machine, with its usual port and cookie file. False if
+// The RPC port of a daemon beside its namesake (local.h), which has the usual one; 0: it has none.
+uint16_t trial_daemon_spare_port(const struct chain_params *chain);
+// Looks for a daemon of this chain on this machine, at these ports and with a cookie file. False if
 // nothing listens there; found->error is set if the daemon needs a user and a password, or if it
 // has accepted the node and is not usable, for example because it runs another coin.
 // data: the data directory.
