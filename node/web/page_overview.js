@@ -125,7 +125,7 @@ export const overview = {
         const [own, pool, health, history] = [makeOwn(), makePool(), makeHealth(), makeHistory()];
         const [checklist, mining, efficiency] = [makeChecklist(), makeMining(), makeEfficiency()];
         const left = make('div', { class: 'stack' }, mining.fleet, own.card);
-        root.append(verdict, checklist.card, connect.card, mining.rate, efficiency.card,
+        root.append(verdict, checklist.card, mining.rate, connect.card, efficiency.card,
                     make('div', { class: 'split' }, left, mining.best), pool.card, history.card,
                     health.card);
         return (documents) => {
