@@ -7,6 +7,7 @@ set(files index.html manual_pages.js markdown.js page_manual.js remedies.js chec
   breakdown.js page_block.js page_blocks.js page_chain.js page_miner.js
   page_miners.js page_overview.js page_payments.js page_peers.js page_settings.js page_share.js
   page_standings.js page_worker.js pager.js parts.js patch.js power.js restore.js roles.js settings_lists.js
+  daemon_service.js factory_users.js
   daemon_steps.js settings_card.js settings_form.js settings_kinds.js settings_kinds_daemon.js
   settings_kinds_pool.js settings_values.js setup_step.js setup_links.js setup_state.js setup_kept.js
   settings_notifications.js setup.css setup.html setup.js table.js theme_choice.js units.js

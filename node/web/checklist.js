@@ -1,6 +1,7 @@
 // The checklist of a new node. The node words its steps, and sends none once it is done.
 import { ADD_FALL_BACK } from './banners.js';
 import { make, rebuild, setText, syncChildren } from './dom.js';
+import { factoryWarning } from './factory_users.js';
 import { makeFold } from './parts.js';
 
 /** @typedef {Api['ChecklistStep']} Step */
@@ -15,14 +16,16 @@ function actionOf({ code, state }, { upstream }) {
         { words: 'Show me how', href: '#/settings/daemon' } : null;
 }
 
-/** @param {Step} step @param {Link | null} link */
-function* stepChildren({ state, title, text, percent }, link) {
+/** @param {Step} step @param {Link | null} link @param {string} warning */
+function* stepChildren({ state, title, text, percent }, link, warning) {
     yield make('strong', {}, make('span', { class: 'for-readers' }, STATE_WORDS[state]),
                percent === null ? title : `${title}: ${percent}\u00a0%`);
     if (percent !== null)
         yield make('progress', { max: '100', value: String(percent), 'aria-label': title });
     if (text !== '')
         yield make('p', {}, text);
+    if (warning !== '')
+        yield make('p', { class: 'field-hint', 'data-tone': 'warn' }, warning);
     if (link !== null)
         yield make('a', { class: 'button', href: link.href }, link.words);
 }
@@ -44,7 +47,7 @@ export function makeChecklist() {
             update(item, step) {
                 const link = actionOf(step, status);
                 item.dataset.state = step.state;
-                rebuild(item, [step, link], () => stepChildren(step, link));
+                rebuild(item, [step, link], () => stepChildren(step, link, factoryWarning(step.text)));
             } });
     };
     return { card, show };

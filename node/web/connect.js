@@ -24,9 +24,9 @@ export function makeConnect(device = '') {
  * Keeps the card current; call it about once a second.
  * @param {Connect} parts
  * @param {Api['Status']['stratum']} stratum
- * @param {boolean} [isWanted] - If false, the card stays only while a visitor uses it.
+ * @param {boolean} isWanted - If false, the card stays only while a visitor uses it.
  */
-export async function fillConnect(parts, stratum, isWanted = !stratum.is_paused) {
+export async function fillConnect(parts, stratum, isWanted) {
     parts.card.hidden = stratum.port === null || !(isWanted || parts.form?.isInUse);
     if (parts.card.hidden)
         return;

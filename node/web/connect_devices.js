@@ -37,11 +37,13 @@
  * @property {boolean} [needsAuthority] - Its TLS refuses self-signed certificates.
  * @property {number} [userMax] - Bytes of the longest user name that its firmware keeps.
  * @property {Limit} [limit]
+ * @property {string | null} [secondPool] - Its name in the device, if unusual; null: it has none.
  * @property {(wish: Wish) => Setting[]} settings
  */
 
 /** @type {Record<Protocol, string>} */
 export const PROTOCOLS = { v1: 'Stratum V1', tls: 'Stratum V1 with TLS', v2: 'Stratum V2' };
+const ADVANCED = 'Under Show Advanced Options.';
 const SCHEMES = { v1: 'stratum+tcp', tls: 'stratum+ssl', v2: 'stratum2+tcp' };
 
 /** @param {Wish} wish */
@@ -79,20 +81,21 @@ function axeSettings(wish, userLabel) {
 /** @param {Wish} wish @returns {Setting[]} */
 function bitaxeSettings(wish) {
     const settings = axeSettings(wish, 'User');
-    if (wish.hasCashAddr)
-        settings.push({ ...choice('Decode Coinbase Tx', 'off'), note: 'Otherwise it shows ' +
-            'Bitcoin’s unit and addresses, and “no share in the reward” even when you are paid.' });
     if (wish.protocol === 'v2')
         settings.push({ ...choice('SV2 Channel Type', 'Standard Channels'),
                         note: 'A Bitaxe Max has only Extended Channels.' },
                       { label: 'SV2 Authority Pubkey', value: wish.key },
                       choice('Require Authentication', 'on'));
-    if (wish.protocol !== 'tls')
-        return settings;
-    const security = { ...choice('Connection Security', wish.certificate === null ?
-        'TLS (System certificate)' : 'TLS (Custom CA certificate)'), note: 'Under Advanced Options.' };
-    return [...settings, security,
-            ...(wish.certificate === null ? [] : [{ label: 'Certificate', value: wish.certificate }])];
+    const tls = wish.certificate === null ? 'TLS (System certificate)' : 'TLS (Custom CA certificate)';
+    if (wish.protocol !== 'v2')
+        settings.push({ ...choice('Connection Security', wish.protocol === 'tls' ? tls : 'No TLS'),
+                        note: ADVANCED });
+    if (wish.protocol === 'tls' && wish.certificate !== null)
+        settings.push({ label: 'Certificate', value: wish.certificate });
+    if (wish.hasCashAddr)
+        settings.push({ ...choice('Decode Coinbase Tx', 'off'),
+                        note: `${ADVANCED} It misreads the payouts of this coin.` });
+    return settings;
 }
 
 /** @param {Wish} wish @returns {Setting[]} */
@@ -149,14 +152,14 @@ function cpuminerSettings(wish) {
 /** @type {Device[]} */
 const DEVICES = [
     { id: 'bitaxe', name: 'Bitaxe', algorithm: 'sha256d', protocols: ['v1', 'tls', 'v2'],
-      settings: bitaxeSettings },
+      secondPool: 'Fallback Pool', settings: bitaxeSettings },
     { id: 'nerdaxe', name: 'NerdAxe, NerdQAxe', algorithm: 'sha256d', protocols: ['v1', 'tls', 'v2'],
       limit: { subject: 'With Stratum V2, this device is', protocol: 'v2', withSegwit: 34,
                withoutSegwit: 44 },
-      needsAuthority: true, settings: nerdAxeSettings },
+      needsAuthority: true, secondPool: 'Fallback Stratum Pool', settings: nerdAxeSettings },
     { id: 'nerdminer', name: 'NerdMiner', algorithm: 'sha256d', protocols: ['v1'], userMax: 79,
       limit: { subject: 'A NerdMiner is', withSegwit: 2, withoutSegwit: 3 },
-      settings: nerdMinerSettings },
+      secondPool: null, settings: nerdMinerSettings },
     { id: 'antminer', name: 'Antminer S', algorithm: 'sha256d', protocols: ['v1'],
       limit: { subject: 'An S11 to S19 with stock firmware is', withSegwit: 13, withoutSegwit: 18,
                isPresumed: true },
@@ -175,9 +178,20 @@ const DEVICES = [
       settings: urlSettings },
     { id: 'braiins', name: 'Braiins OS', algorithm: 'sha256d', protocols: ['v1', 'v2'],
       settings: urlSettings },
-    { id: 'cpuminer', name: 'cpuminer', protocols: ['v1'], settings: cpuminerSettings },
+    { id: 'cpuminer', name: 'cpuminer', protocols: ['v1'], secondPool: null, settings: cpuminerSettings },
     { id: 'other', name: 'Another device', protocols: ['v1', 'tls', 'v2'], settings: otherSettings },
 ];
+
+/**
+ * A device changes to its second pool whenever the node is off or has no work.
+ * @param {Device} device @param {Wish} wish
+ * @returns {Setting[]}
+ */
+export function settingsOf({ settings, secondPool = 'Second and third pool' }, wish) {
+    return secondPool === null ? settings(wish) :
+        [...settings(wish), { ...choice(secondPool, 'Your old pool, or the same values'),
+                              note: 'A factory setting there pays a stranger.' }];
+}
 
 /** @param {string} [algorithm] - Undefined: any. */
 export function devicesFor(algorithm) {

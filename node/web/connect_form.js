@@ -1,10 +1,11 @@
 // The form of "Connect your miner": addresses and device in, the values for its settings out, and
 // below them its progress up to the first share. The node checks the addresses (document "connect").
 import { isOnThisMachine } from './connect.js';
-import { devicesFor, limitAdvice, PROTOCOLS, protocolsOf, userOf } from './connect_devices.js';
+import { devicesFor, limitAdvice, PROTOCOLS, protocolsOf, settingsOf, userOf } from './connect_devices.js';
 import { copy } from './copy.js';
 import { send } from './documents.js';
-import { make, partOf, rebuild } from './dom.js';
+import { make, partOf, rebuild, setText } from './dom.js';
+import { factoryWarning } from './factory_users.js';
 import { setFieldHint, setFieldProblem } from './field_notes.js';
 import { makeField } from './forms.js';
 import { keepAddress, keptAddress, minerLink } from './parts.js';
@@ -17,6 +18,9 @@ const IDLE_MS = 4000;
 const COPIED_MS = 2000;
 const ADDRESS_MAX = 255; // bytes, as in the API
 const WORKER_MAX = 63;
+const HOME_IP = /^(10\.\d+|172\.(1[6-9]|2\d|3[01])|192\.168)\.\d+\.\d+$/;
+const VPN_IP = /^100\.(6[4-9]|[7-9]\d|1[01]\d|12[0-7])\./; // Tailscale
+const CONTAINER_IP = /^(172\.(1[7-9]|2\d|3[01])|10\.8[89])\./; // the defaults of Docker and podman
 
 /** @typedef {import('./connect_devices.js').Setting} Setting */
 /** @typedef {import('./connect_devices.js').Protocol} Protocol */
@@ -26,6 +30,28 @@ const WORKER_MAX = 63;
 /** @param {string} text */
 function sizeOf(text) {
     return new TextEncoder().encode(text).length;
+}
+
+/**
+ * A name may serve only the browser, as that of a proxy or a VPN does, so the node's address in a
+ * home network comes first.
+ * @param {Api['Connect']} answer @param {string} protocol
+ */
+function usualHost({ own_ip: ownIp, certificate }, protocol) {
+    const page = location.hostname, own = ownIp ?? '';
+    if (isOnThisMachine() || page.endsWith('.onion'))
+        return own;
+    const isPlainIp = /^[\d.]+$/.test(page) && !VPN_IP.test(page);
+    const needsName = protocol === 'tls' && certificate === null;
+    return isPlainIp || needsName || !HOME_IP.test(own) || CONTAINER_IP.test(own) ? page : own;
+}
+
+/** @param {string} host */
+function hostAdvice(host) {
+    if (host === '' || (CONTAINER_IP.test(host) && host !== location.hostname))
+        return 'Enter the IP address of the node’s machine, not that of a container.';
+    return HOME_IP.test(host) ? 'Reserve this address in your router.' :
+        'If it cannot reach this host, enter the node’s IP address.';
 }
 
 /** @param {Setting} setting */
@@ -51,7 +77,8 @@ function refusalStep({ has_address: hasAddress, device, user, peer, reason, ...c
     const outcome = coinbase.is_diverted ? 'works for the fall-back pool' : 'was refused';
     const offer = coinbase.is_presumed ? ' To try it anyway, see “Refused miners” under Workers.' : '';
     return { tone: 'bad', note: facts,
-             text: `${hasAddress ? 'Your' : 'A'} miner ${outcome}. ${sentence(reason)}${offer}` };
+             text: `${hasAddress ? 'Your' : 'A'} miner ${outcome}. ${sentence(reason)}${offer} ` +
+                 factoryWarning(user ?? '') };
 }
 
 /**
@@ -67,7 +94,8 @@ function* stepsOf(answer, stratum, hasValues) {
         return;
     if (stratum.is_paused) {
         yield { tone: 'idle', text: 'Miners get no work now',
-                note: 'If your miner has a pool, leave it there until this node has work.' };
+                note: 'Expect no share yet. Your miner uses its second pool meanwhile, so check that ' +
+                    'the user there is yours.' };
         return;
     }
     if (answer.is_aux_refused && answer.aux_address !== null) {
@@ -78,16 +106,18 @@ function* stepsOf(answer, stratum, hasValues) {
     }
     if (connections === 0) {
         yield { tone: 'idle', text: 'Waiting for your miner',
-                note: 'Save the values, and restart the device if it asks for that.' };
+                note: 'Save the values, and restart it. If nothing appears within a minute, check host, ' +
+                    'port and user: the node cannot see a miner that calls another port.' };
         return;
     }
     yield { tone: 'ok', text: connections === 1 ? 'Your miner is connected' :
-        `${counted(connections, 'miner')} are connected` };
+        `${counted(connections, 'miner')} are connected`,
+            note: connections === 1 ? '' : 'Give each its own name, or the node cannot report that one has stopped.' };
     if (shares === 0) {
         yield { tone: 'idle', text: 'Waiting for its first share' };
         return;
     }
-    yield { tone: 'ok', text: 'The first share is accepted: your miner works',
+    yield { tone: 'ok', text: 'The first share is accepted',
             links: [[`./${minerLink(address)}`, 'Open its page']] };
     yield { tone: 'idle', text: 'Get a message if it stops',
             links: [['./#/settings/notifications', 'Set up notifications']] };
@@ -118,26 +148,28 @@ function* auxFields({ aux_name: name, aux_beginnings: beginnings }) {
                `Mine without a ${name} address, and give up these coins`);
 }
 
-/** @param {Api['Connect']} pool @param {string} chosen - Id of a device, which is not asked again. */
-function makeFields(pool, chosen) {
+/**
+ * @param {Api['Connect']} pool
+ * @param {string} chosen - Id of a device, which is not asked again.
+ * @param {number} connected - Miners so far, for the proposed name.
+ */
+function makeFields(pool, chosen, connected) {
     const devices = devicesFor(pool.algorithm);
     const isChosen = devices.some(({ id }) => id === chosen);
     const device = makeField({ name: 'device', label: 'Device', value: isChosen ? chosen : undefined,
                                options: devices.map(({ id, name }) => [id, name]) });
     const options = make('div', { class: 'form' }, ...(isChosen ? [device] : []),
-        makeField({ name: 'worker', label: 'Name of the device (optional)', optional: true }),
         makeField({ name: 'protocol', label: 'Protocol', options: [] }),
         makeField({ name: 'mode', label: 'Pool or solo', options: [
             ['pool', 'Pool: share all blocks'], ['solo', 'Solo: own blocks only']] }));
     const form = make('form', { class: 'form', autocomplete: 'off', novalidate: '' },
-        makeWideField({ name: 'address', label: `Your ${pool.coin_name} address`, value: keptAddress() },
-                      `It begins with ${pool.address_beginnings}. Blocks pay it directly.`),
+        makeWideField({ name: 'address', label: `Your ${pool.coin_name} address`, value: keptAddress() }, ''),
         ...auxFields(pool), ...(isChosen ? [] : [device]),
-        makeWideField({ name: 'host', label: 'Address of this node in your network',
-                        value: pool.own_ip ?? '' },
-                      'If the node runs in a container, enter the IP address of its host.'),
+        makeField({ name: 'worker', label: 'Device name', value: `miner${connected + 1}`, optional: true }),
+        makeField({ name: 'host', label: 'Node’s address' }),
+        make('p', { class: 'field-hint', id: 'host-advice' }),
         make('details', { class: 'field is-wide' },
-             make('summary', {}, isChosen ? 'Device, name, protocol, solo' : 'Name, protocol, solo'),
+             make('summary', {}, isChosen ? 'Device, protocol, solo' : 'Protocol, solo'),
              options));
     for (const input of form.querySelectorAll('input'))
         input.autocapitalize = 'none';
@@ -219,7 +251,7 @@ export class ConnectForm {
 
     /** @param {Api['Connect']} answer */
     begin(answer) {
-        this.form = makeFields(answer, this.device);
+        this.form = makeFields(answer, this.device, this.stratum?.sessions_authorized ?? 0);
         this.form.addEventListener('submit', (event) => event.preventDefault());
         this.form.addEventListener('input', () => {
             this.isInUse = true;
@@ -247,6 +279,9 @@ export class ConnectForm {
         /** @param {string} name @param {string | null} problem */
         const check = (name, problem) => this.check(name, sizeOf(this.text(name)) > ADDRESS_MAX ?
             'this is too long for an address' : problem);
+        setFieldHint(partOf(this.root, '[name="address"]'),
+                     `It begins with ${answer.address_beginnings}. Blocks pay it directly.`,
+                     factoryWarning(this.text('address')));
         check('address', answer.address_problem);
         check('aux_address', answer.aux_problem ?? null);
         const aux = isGivenUp ? 'none' : answer.aux_address;
@@ -257,18 +292,18 @@ export class ConnectForm {
     }
 
     /**
-     * The host of the page, unless miners cannot reach the node by it: then the form asks.
+     * @param {Api['Connect']} answer
      * @param {Stratum} stratum
-     * @returns {string | null} Null if the answer is missing or wrong.
+     * @returns {string | null} Null if the host is missing or wrong.
      */
-    checkHost(stratum) {
-        const isAsked = stratum.host === null &&
-            (isOnThisMachine() || location.hostname.endsWith('.onion'));
-        const row = this.field('host')?.parentElement;
-        if (row)
-            row.hidden = !isAsked;
-        const host = (isAsked ? this.text('host') : stratum.host ?? location.hostname)
-            .replace(/^\[|\]$/g, '');
+    checkHost(answer, stratum) {
+        // A field shows its default until the visitor edits it.
+        const field = /** @type {HTMLInputElement} */ (this.field('host'));
+        const usual = stratum.host ?? usualHost(answer, this.text('protocol'));
+        if (field.defaultValue !== usual)
+            field.defaultValue = usual;
+        const host = this.text('host').replace(/^\[|\]$/g, '');
+        setText(partOf(this.root, '#host-advice'), `Give each device its own name. ${hostAdvice(host)}`);
         const isValid = /^([\w.-]+|[\da-f.]*:[\da-f.]*:[\da-f:.]*)$/i.test(host);
         this.check('host', isValid || host === '' ? null :
             'enter only an IP address or a host name, such as 192.168.1.20');
@@ -291,7 +326,7 @@ export class ConnectForm {
     /** @param {Api['Connect']} answer @param {Stratum} stratum @returns {Setting[]} */
     settings(answer, stratum) {
         const device = this.showDevice(answer);
-        const host = this.checkHost(stratum);
+        const host = this.checkHost(answer, stratum);
         // Values for an earlier address must not stay on the page.
         const options = this.answeredPath === this.path() ? this.checkAddresses(answer) : null;
         if (options === null || host === null || stratum.port === null)
@@ -305,7 +340,7 @@ export class ConnectForm {
         const fits = sizeOf(this.worker()) <= WORKER_MAX &&
             sizeOf(userOf(wish)) < (device.userMax ?? Infinity);
         return this.check('worker', fits ? null : 'this name is too long: shorten or remove it') ?
-            device.settings(wish) : [];
+            settingsOf(device, wish) : [];
     }
 
     /** @param {Api['Connect']} answer @param {Stratum} stratum @returns {Generator<string>} */
@@ -313,8 +348,6 @@ export class ConnectForm {
         if (answer.is_local_only && stratum.host === null)
             yield 'This node accepts only miners on its own machine, because stratum-listen has ' +
                 'a local address.';
-        else if ((stratum.host ?? location.hostname).endsWith('.local'))
-            yield 'If the device cannot find this host name, enter the IP address of the node.';
         if (answer.aux_address && !answer.has_aux_daemon)
             yield `This node has no ${answer.aux_name} full node, so its miners earn no ` +
                 `${answer.aux_name}: set aux-daemon.`;

@@ -351,7 +351,8 @@ export const miners = {
         return (documents) => {
             const now = context.now();
             const mayAct = hasRole(context.role(), 'operator');
-            fillConnect(connect, documents.status.stratum);
+            const { stratum, checklist } = documents.status; // a new node may have no work for days
+            fillConnect(connect, stratum, !stratum.is_paused || checklist.length > 0);
             workers.show(documents.workers, { now, mayAct });
             showProblem(byAddress, context.problem(pathAt(ADDRESSES, context.places, 'addresses')));
             showProblem(connections,

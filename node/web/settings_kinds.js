@@ -3,6 +3,7 @@
 // (setup.js). The cards of daemons, loans, proxy, pool and public node have files of their own.
 import { isReadable } from './connect.js';
 import { devicesFor } from './connect_devices.js';
+import { factoryWarning } from './factory_users.js';
 import { auxDaemon, daemon } from './settings_kinds_daemon.js';
 import { needsLender, templates } from './settings_kinds_loans.js';
 import { odds, pool, seeds } from './settings_kinds_pool.js';
@@ -123,7 +124,7 @@ const account = {
 };
 
 /** @param {Start} start @param {Values} typed @returns {CardState | null} */
-function oldPoolState(start, { has_pool: hasPool }) {
+function oldPoolState(start, { has_pool: hasPool, user }) {
     const isInvited = !start.isFounder && start.publicName === null &&
         (start.isPrivate || start.trustsMaker);
     if (!(start.hasNoDaemon || start.known?.is_syncing) || (isInvited && start.wouldBorrow) ||
@@ -142,7 +143,8 @@ function oldPoolState(start, { has_pool: hasPool }) {
         labels: { urls: 'Pool host or URL', user: 'User', password: 'Password (optional)' },
         hints: { has_pool: hasPool === '0' ? without :
                      'Copy these from your miner’s settings, even if they are for another coin.',
-                 user: 'The pool credits this user with the work of all your miners.' } };
+                 user: 'It must be yours: the pool pays this user for all your miners.' },
+        warnings: { user: factoryWarning(user) } };
 }
 
 /** @type {CardKind} */
@@ -157,16 +159,17 @@ const fallBack = {
              { key: 'upstream-password', name: 'password', id: 'upstream-password', label: 'Password',
                ...PASSWORD },
              { key: 'upstream-share', name: 'share', label: 'Split: percent of the time for these pools' }],
-    state({ config }) {
+    state({ config }, typed) {
         const urls = valueOf(config, 'upstream-url');
+        const user = valueOf(config, 'upstream-user');
         const share = valueOf(config, 'upstream-share');
         return {
             title: 'Fall-back pools', note: urls === '' ? 'none' : String(urls.split(', ').length),
             lead: 'While the node has no work of its own, its miners work for ' +
-                (urls === '' ? 'a fall-back pool. None is set.' : `${urls}.`) +
+                (urls === '' ? 'a fall-back pool. None is set.' : `${urls}, as the user ${user}.`) +
                 (share === '0' ? '' : ` Otherwise they do so for ${share} % of their time.`),
-            values: { urls: lines(urls), user: valueOf(config, 'upstream-user'), password: '',
-                      share },
+            values: { urls: lines(urls), user, password: '', share },
+            warnings: { user: factoryWarning(typed.user ?? user) },
             hints: {
                 urls: 'For example stratum+tcp://solo.example.org:3333. The first is preferred.',
                 user: '{address} and {worker} stand for those of each miner.',
@@ -215,7 +218,7 @@ const hosts = {
         values: { http_hosts: lines(valueOf(config, 'http-host')),
                   stratum_address: valueOf(config, 'stratum-address') },
         hints: { http_hosts: 'For example pool.example.org. IP addresses always work.',
-                 stratum_address: 'HOST, HOST:PORT or :PORT. Empty: the host of this page.' } }),
+                 stratum_address: 'HOST, HOST:PORT or :PORT. Empty: the node’s IP address, or the host of this page.' } }),
 };
 
 /** @type {CardKind} */

@@ -34,7 +34,7 @@ export function describeDaemon(
     { product, chain, height, is_syncing: isSyncing, size_option: option, problem }) {
     return problem ?? `Your ${product ?? 'full node'} answers: ${chain}, block ${count(height)}` +
         (isSyncing ? '; it still downloads the chain' : '') +
-        (option === null ? '' : `. Its configuration needs ${option}, so that all its blocks fit`);
+        (option === null ? '' : `. Check that its configuration has ${option}`);
 }
 
 /** @param {Api['SettingsDaemon']} daemon @param {boolean} borrows */
@@ -71,8 +71,14 @@ function stateOf(index) {
                     (index > 0 ? '. Empty removes the full node.' : ''),
                 password: daemon.has_password ?
                     'Empty keeps the stored password, unless URL or user change.' :
+                    daemon.cookie !== null ? 'Leave both empty to keep the cookie file.' :
                     loginHint(program) } };
     };
+}
+
+/** The choice is a URL: after a reload, the list may differ. @param {Daemon[]} offered @param {string} place */
+export function chosenDaemon(offered, place) {
+    return offered.find(({ url }) => url === place);
 }
 
 /**
@@ -86,10 +92,11 @@ function stateOf(index) {
  */
 function firstFields(offer, { place, url: typedUrl }, program) {
     const { daemons, canTake, url, tested, isNoneOff, usual, product, isOptional } = offer;
-    const chosen = daemons[Number(place || -1)];
-    const options = daemons.map((daemon, i) => ({
-        value: String(i), words: placeWords(daemon),
-        note: daemon.is_accepted || daemon.isConfigured ? describeDaemon(daemon) : '' }));
+    const chosen = chosenDaemon(daemons, place);
+    const options = daemons.map((daemon) => ({
+        value: daemon.url, words: placeWords(daemon),
+        note: daemon.is_accepted || daemon.isConfigured ? describeDaemon(daemon) :
+            `Perhaps ${daemon.usual_product}.` }));
     const hasNone = place === NONE.value;
     const needsLogin = chosen === undefined ? !hasNone && !(isOptional && !typedUrl) :
         !(canTake(chosen) || chosen.isConfigured);
@@ -115,17 +122,18 @@ export function chainOf({ publicName, pool, invited }) {
 }
 
 /**
- * A daemon that has not answered may be the right one if it has the coin's port.
+ * A daemon that has not answered may be the right one if it has the coin's port, unless that is
+ * also the port of a more common program.
  * @param {Start} start
  * @returns {string} The choice that suits the chosen pool.
  */
 function usualPlace(start) {
     const wanted = chainOf(start);
-    const port = String(start.public.coins[wanted ?? '']?.port);
-    const index = offeredDaemons(start).findIndex(({ chain, url, isConfigured }) =>
+    const coin = start.public.coins[wanted ?? ''];
+    const suited = offeredDaemons(start).find(({ chain, url, usual_product: usual, isConfigured }) =>
         wanted === undefined || chain === wanted ||
-        (chain === null && (isConfigured || new URL(url).port === port)));
-    return index >= 0 ? String(index) : start.isFounder ? '' : NONE.value;
+        (chain === null && (isConfigured || (new URL(url).port === String(coin?.port) && usual === coin.product))));
+    return suited?.url ?? (start.isFounder ? '' : NONE.value);
 }
 
 /** @param {Start} start */
@@ -140,9 +148,9 @@ function lockedFields(start) {
 }
 
 /** @param {Daemon} daemon */
-function placeWords({ product, url, isConfigured }) {
+function placeWords({ product, url, is_accepted: isAccepted, isConfigured }) {
     return isConfigured ? `The full node at ${url}` :
-        `${product ?? `The one at port ${new URL(url).port}`} on this machine`;
+        isAccepted && product ? `${product} on this machine` : `Program at port ${new URL(url).port}`;
 }
 
 /** @param {Start} start @returns {Daemon[]} Those that the card of the first daemon offers. */
@@ -200,7 +208,7 @@ export const daemon = {
         const { place, ...login } = typed;
         if (place === NONE.value)
             return { place };
-        const chosen = offeredDaemons(start)[Number(place || -1)];
+        const chosen = chosenDaemon(offeredDaemons(start), place);
         if (chosen === undefined || chosen.isConfigured)
             return login;
         return { ...login, url: chosen.url, ...(chosen.is_accepted ? { cookie: chosen.cookie } : {}) };
@@ -225,7 +233,7 @@ export const auxDaemon = {
         if (start.aux_url !== '')
             return { title, note: 'set', lead: `The node uses ${aux.product} at ${start.aux_url}.`, values: {} };
         const daemons = offeredAuxDaemons(start);
-        const isSet = Boolean(typed.url) || Number(typed.place || -1) >= 0;
+        const isSet = Boolean(typed.url || chosenDaemon(daemons, typed.place));
         return {
             title, note: isSet ? 'set' : '',
             isOpen: daemons.length > 0 || (!start.hasNoDaemon && aux.coin === undefined),
@@ -237,11 +245,11 @@ export const auxDaemon = {
                 daemons, canTake: (found) => found.problem === null,
                 product: aux.product, isOptional: true, tested: start.knownAux,
                 canPropose: canPropose(start), isNoneOff: start.isFounder,
-                usual: daemons.length > 0 ? '0' : start.hasNoDaemon ? NONE.value : '',
+                usual: daemons[0]?.url ?? (start.hasNoDaemon ? NONE.value : ''),
                 url: `For example 192.168.1.20:${aux.port}. Empty: add it later.` }, typed, aux.program) };
     },
     body(typed, start) {
-        const chosen = start && offeredAuxDaemons(start)[Number(typed.place || -1)];
+        const chosen = start && chosenDaemon(offeredAuxDaemons(start), typed.place);
         return chosen && 'password' in typed ? { ...typed, url: chosen.url } : typed;
     },
 };

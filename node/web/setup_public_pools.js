@@ -18,7 +18,8 @@ function optionOf(start, name) {
     return { value: `pool ${name}`, words: aux ? `${title} and ${aux.aux_coin}` : title,
              note: (algorithmOf(start.device) === undefined ? `For ${algorithmName}. ` : '') +
                  `Alone, ${hashrate(small).replace(/\.0+/, '')} finds a block in about ${average(work / small)}.` +
-                 (start.found?.some(({ chain }) => chain === name) ? ' You have its full node.' : '') };
+                 (start.found?.some(({ chain, is_accepted: isAccepted }) => isAccepted && chain === name) ?
+                     ' You have its full node.' : '') };
 }
 
 /**

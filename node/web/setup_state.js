@@ -1,7 +1,7 @@
 // The state of the first start's page as a function of the owner's answers and the node's replies.
 // It reads no element and changes nothing; setup.js draws the result.
 import { KINDS } from './settings_kinds.js';
-import { auxCoinOf, chainOf, describeDaemon, offeredAuxDaemons, offeredDaemons }
+import { auxCoinOf, chainOf, chosenDaemon, describeDaemon, offeredAuxDaemons, offeredDaemons }
     from './settings_kinds_daemon.js';
 
 /** @typedef {{ detail: string, card?: string, field?: string | null }} Fault */
@@ -19,6 +19,7 @@ import { auxCoinOf, chainOf, describeDaemon, offeredAuxDaemons, offeredDaemons }
  * @property {string | null} chain - Null if it is unknown.
  * @property {string | null} program
  * @property {string | null} product - The name under which it is published.
+ * @property {string | null} usual_product - The same, or a guess by its port.
  * @property {string | null} size_option - A line that its configuration file needs.
  * @property {boolean} is_accepted - It needs no other user and password.
  * @property {number} height
@@ -158,11 +159,6 @@ export function ifUsable(daemon) {
     return daemon?.problem === null ? daemon : null;
 }
 
-/** @param {Values} typed @param {Daemon[]} offered @returns {Daemon | undefined} */
-function chosenDaemon({ place }, offered) {
-    return offered[Number(place || -1)];
-}
-
 /** Each fact depends only on those above it. @param {Inputs} inputs @returns {Start} */
 function startOf(inputs) {
     const start = /** @type {Start} */ ({ ...inputs.survey, ...NO_CHOICES });
@@ -182,7 +178,7 @@ function startOf(inputs) {
 
     // The port of a daemon suggests its program, and so the second coin, even without a password.
     const { typed, reply: tested } = card('daemon');
-    const chosen = 'place' in typed ? chosenDaemon(typed, offeredDaemons(start)) : ifUsable(start.daemon);
+    const chosen = 'place' in typed ? chosenDaemon(offeredDaemons(start), typed.place) : ifUsable(start.daemon);
     start.known = tested?.document?.daemon ?? (chosen?.program ? chosen : null);
     start.hasNoDaemon = typed.place === 'none';
     start.knownAux = card('aux-daemon').reply?.document?.aux_daemon ?? null;
@@ -243,7 +239,7 @@ function publicOf(start, { choice }) {
 export function stateOf(inputs) {
     const start = startOf(inputs);
     const steps = Object.fromEntries(STEPS.map(({ name }) => [name, stepOf(inputs, start, name)]));
-    const foundAux = inputs.survey && chosenDaemon(steps['aux-daemon'].typed, offeredAuxDaemons(start));
+    const foundAux = inputs.survey && chosenDaemon(offeredAuxDaemons(start), steps['aux-daemon'].typed.place);
     // The odds keep the last hashrate while the owner types the next one.
     const hashrate = steps.chances.typed.hashrate ? inputs.replies.chances?.document?.hashrate : null;
     return {

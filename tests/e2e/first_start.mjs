@@ -16,8 +16,9 @@ import { MockPool } from './lib/mock_pool.mjs';
 import { enterOwnNetwork } from './lib/netns.mjs';
 import { BIN, Process, TOP, folder, isListening } from './lib/processes.mjs';
 import { openSettings } from './lib/settings_steps.mjs';
-import { ADMIN_PASSWORD, PHONE, choosePool, codeInLog, enterCode, enterDaemon, enterOldPool, finish,
-         judgeHeight, judgeLook, startNode, toScreen } from './lib/setup.mjs';
+import { ADMIN_PASSWORD, FACTORY_USER, PHONE, USER_WARNING, choosePool, codeInLog, enterCode,
+         enterDaemon, enterOldPool, finish, judgeHeight, judgeLook, startNode, toScreen }
+    from './lib/setup.mjs';
 import { shoal } from './lib/shoal.mjs';
 import { StratumMiner } from './lib/stratum.mjs';
 import { WAIT_S, check, checkEqual, checkReached, part, script, skip, waitFor }
@@ -148,9 +149,9 @@ async function judgeRecommendation(watched) {
 
 async function judgeReload(watched) {
     const { page } = watched;
-    const readAnswers = () => page.$$eval('#answers :is(input, select, textarea)', (all) =>
-        all.filter((one) => one.type !== 'password' && one.closest('[hidden]') === null)
-            .map(({ name, value, checked }) => `${name}=${value} ${checked}`).join());
+    const readAnswers = () => page.$$eval('#answers :is(input, textarea, option)', (all) =>
+        all.filter((one) => one.matches(':is(:checked, [type="text"], textarea):not([hidden] *)'))
+            .map(({ name, value }) => `${name}=${value}`).join());
     await enterDaemon(watched, { url: `ana:${ADMIN_PASSWORD}@127.0.0.1:1` });
     await page.check('#found [value="none"]');
     await page.fill('#upstream-password', ADMIN_PASSWORD);
@@ -183,7 +184,11 @@ async function judgeNewcomer(browser) {
     await enterOldPool(watched, { url: ' stratum+tcp:// 127.0.0.1/ ', port: old.port, user: ' ' });
     await finish(watched);
     await fault(watched, 'upstream-user', 'that your miner has at this pool');
+    await page.fill('#upstream-user', FACTORY_USER);
+    check('a factory’s address brings a warning', await page.isVisible(USER_WARNING));
+    await judgeHeight(watched, 'that warning');
     await page.fill('#upstream-user', ` ${user} `);
+    check('the owner’s does not', await page.isHidden(USER_WARNING));
     await judgeReload(watched);
     await startNode(watched);
     checkEqual('the end of the setup removes the stored answers', await stored(watched), '{}');
@@ -279,7 +284,7 @@ async function judgeOdds(watched) {
 
 async function answerAll(watched) {
     const { page } = watched;
-    await page.click('text=devchain on this machine');
+    await page.click('text=Program at port 18643');
     await page.fill('#hashrate', '');
     await page.fill('#user', RPC.user);
     await page.fill('#password', 'wrong');
@@ -319,8 +324,8 @@ async function mineFirstShare(watched) {
                `${address}.Shed-1+solo`);
     await fillConnect(watched, { protocol: 'tls', mode: 'pool' });
     const settings = await readSettings(watched);
-    checkEqual('a Bitaxe gets host and port apart',
-               `${settings['Stratum Host']} ${settings['Stratum Port']}`, 'shoal.local 3333');
+    checkEqual('a Bitaxe gets the home address instead of the page’s name, and the port apart',
+               `${settings['Stratum Host']} ${settings['Stratum Port']}`, `${HOME_IP} 3333`);
     check('the page has no navigator.clipboard', await page.evaluate(() => !navigator.clipboard));
     const miner = new StratumMiner(3333, { host: HOME_IP, user: await copySetting(watched, 'User'),
         password: 'd=0.000000001', tls: { ca: await copySetting(watched, 'Certificate') } });

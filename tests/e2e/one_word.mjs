@@ -153,7 +153,11 @@ async function judgeOfferedConfiguration(daemon, browser) {
     await watched.waitForText('#set-daemon', 'Waiting for Litecoin Core');
     checkEqual('the page links to the program',
                await page.getAttribute('#set-daemon a[target]', 'href'), 'https://litecoin.org/');
-    await page.click('#set-daemon >> text=Copy configuration');
+    await page.click('#set-daemon >> text=I already run');
+    checkEqual('an existing full node gets no line that costs its blocks or its wallet',
+               (await watched.text('#set-daemon-configuration')).match(/^\w+/gm).join(),
+               'server,rpcauth');
+    await page.click('#set-daemon >> text=Copy lines');
     await watched.waitForText('#set-daemon', 'Copied.');
     await judgeLook(watched, 'daemon-steps', ['light', 'dark']);
     writeFileSync(join(daemon.folder, 'litecoin.conf'),

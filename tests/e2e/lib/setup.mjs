@@ -4,6 +4,9 @@ import { WAIT_S, check, waitFor } from './checks.mjs';
 
 export const PHONE = { viewport: { width: 360, height: 740 } };
 export const ADMIN_PASSWORD = 'a long enough password';
+// Of both pools of a new Bitaxe.
+export const FACTORY_USER = 'bc1qnp980s5fpp8l94p5cvttmtdqy8rvrq74qly2yrfmzkdsntqzlc5qkc4rkq.bitaxe';
+export const USER_WARNING = '#upstream-user-hint[data-tone="warn"]';
 
 /** @param {() => string} log returns the node's log so far */
 export function codeInLog(log) {

@@ -85,7 +85,7 @@ async function joinClub({ watched }, invitation) {
 async function mine({ watched, home }, daemon) {
     await fillConnect(watched, { address });
     await home.borrow(3333);
-    const miner = new StratumMiner(3333, { user: address, algorithm: 'scrypt' });
+    const miner = new StratumMiner(3333, { user: `${address}.miner1`, algorithm: 'scrypt' });
     await miner.connect();
     await waitFor('a job', WAIT_S, () => miner.job !== null);
     const { id } = await miner.find();

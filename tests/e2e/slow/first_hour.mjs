@@ -133,11 +133,11 @@ async function installDaemon(story) {
     const { watched, owner, coin } = story;
     await watched.waitForText('#checklist', 'Install Bitcoin Cash Node');
     await watched.page.click('#checklist [data-step="install"] a');
-    await watched.waitForText('#set-daemon-configuration', 'rpcauth');
+    await watched.waitForText('#set-daemon-commands', 'rpcauth');
     await judgeStep(watched, 'hour-06-install');
     await coin.rpc.call('generate', 0.4 * BLOCKS);
     const daemon = await NewDaemon.open(coin.port);
-    daemon.configuration = await watched.text('#set-daemon-configuration');
+    daemon.configuration = await watched.text('#set-daemon-commands');
     await relay(RPC_PORT, daemon.server.address().port);
     await owner.home.lend(RPC_PORT);
     await watched.goTo('');

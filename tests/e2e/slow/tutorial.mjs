@@ -102,7 +102,7 @@ async function installFullNode(watched) {
     await watched.waitForText('#checklist', 'at your old pool');
     await savePicture(watched, 'checklist', 'header', '.card:has(.checklist)');
     await watched.page.click('text=Show me how');
-    await watched.waitForText('#set-daemon-configuration', 'rpcauth');
+    await watched.waitForText('#set-daemon-commands', 'rpcauth');
     await savePicture(watched, 'full-node', '.daemon-steps');
     const coin = startAsWritten('devchain', 'steps');
     await watched.waitForText('main', 'Bitcoin Cash Node is connected');
