@@ -4,6 +4,8 @@ import { sha256, sha256d } from './bytes.mjs';
 
 // Address versions and prefixes of the chains in docs/protocol/protocol.md, section 1.
 const FORMS = {
+    bitcoin: { prefix: 'bc' },
+    bitcoincash: { cashPrefix: 'bitcoincash' },
     regtest: { p2pkh: 0x6f, p2sh: 0xc4, prefix: 'bcrt' },
     'litecoin-regtest': { p2pkh: 0x6f, p2sh: 0x3a, prefix: 'rltc' },
     'bitcoincash-regtest': { cashPrefix: 'bchreg' },

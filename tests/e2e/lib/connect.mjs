@@ -29,6 +29,10 @@ export async function readSettings(watched) {
 export async function copySetting({ page }, label) {
     await page.getByRole('button', { name: `Copy ${label}`, exact: true }).click();
     await page.getByRole('button', { name: `Copied ${label}`, exact: true }).waitFor();
+    return readClipboard({ page });
+}
+
+export async function readClipboard({ page }) {
     const area = await page.locator('body').evaluateHandle((body) =>
         body.appendChild(body.ownerDocument.createElement('textarea')));
     await area.press('Control+V');

@@ -1,5 +1,6 @@
 // A real systemd in namespaces of its own (systemd.sh), with the shipped unit. Needs root.
 import { spawnSync } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, readdirSync, rmdirSync,
          writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -52,7 +53,7 @@ export class Systemd {
         if (spawnSync('unshare', ['--user', 'true']).status !== 0) // the sandbox needs one
             return 'a user namespace cannot be created, as in a chroot';
         try {
-            this.cgroup = join(ownCgroup(), `shoal-e2e-${process.pid}-${name}`);
+            this.cgroup = join(ownCgroup(), `shoal-e2e-${randomUUID()}-${name}`);
             mkdirSync(this.cgroup);
             return '';
         } catch {
@@ -66,8 +67,13 @@ export class Systemd {
         writeFileSync(join(this.path, name), text, { mode });
     }
 
-    // settings: more lines for the section [Service].
     async start(settings) {
+        this.prepare(settings);
+        await this.boot();
+    }
+
+    // settings: more lines for the section [Service].
+    prepare(settings) {
         const units = 'etc/systemd/system';
         for (const name of ['root', 'opt', 'var/lib', 'var/log', 'var/tmp'])
             mkdirSync(join(this.path, name), { recursive: true });
@@ -80,6 +86,11 @@ export class Systemd {
             this.write(`${units}/${name}.target`, '[Unit]\nDefaultDependencies=no\n');
         this.write(`${units}/shoal.service`, shippedUnit('/opt'));
         this.write(`${units}/shoal.service.d/test.conf`, `[Service]\n${settings}\n`);
+    }
+
+    // Also after stop(), which is a power cut.
+    async boot() {
+        mkdirSync(this.cgroup, { recursive: true });
         this.process = new Process('systemd', 'sh', [
             '-c', 'echo $$ >"$0/cgroup.procs" && exec "$@"', this.cgroup, 'unshare', ...NAMESPACES,
             'sh', join(TOP, 'tests/e2e/lib/systemd.sh'), this.path]);

@@ -3,7 +3,8 @@
 # /usr read-only, and a cgroup below that of the caller.
 #
 # Usage: unshare -mnpuiCf --kill-child sh systemd.sh FOLDER
-#   FOLDER  has the directories etc, opt and var of the machine, and an empty one named root
+#   FOLDER  has the directories etc, opt and var of the machine, and an empty one named root;
+#           the files of a directory usr are added to the system's
 set -eu
 [ $$ -eq 1 ] # else these mounts would change the real machine
 root=$1/root
@@ -13,7 +14,11 @@ mkdir usr etc opt var run tmp dev proc sys old
 for name in bin sbin lib lib64; do
     [ ! -e "/usr/$name" ] || ln -s "usr/$name" "$name"
 done
-mount --bind -o ro /usr usr
+if [ -d "$1/usr" ]; then
+    mount -t overlay -o "lowerdir=$1/usr:/usr" overlay usr
+else
+    mount --bind -o ro /usr usr
+fi
 for name in etc opt var; do
     mount --bind "$1/$name" "$name"
 done
