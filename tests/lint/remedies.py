@@ -27,6 +27,7 @@ OTHER_READERS = (
     "node/config/config_table.c",
     "node/config/config_topic.c",
     "node/config/daemon_setting.c",
+    "node/web/daemon_service.js",
 )
 # Files that word banners.
 BANNERS = (
@@ -67,7 +68,7 @@ EXEMPT = {
     "node/mining/miners/miners_tls.c": ["the miner "],
     # A browser that is refused, or has no account, must not be able to change that.
     "node/io/http/http_guard.c": ["Without TLS", "The host name"],
-    "node/web/page_settings.js": ["Without an account"],
+    "node/web/page_settings.js": ["To set a new password"],
     "node/web/setup.html": ["The code proves"],
     # A node that does not run has no page.
     "node/web/setup_running.js": ["The node does not answer"],

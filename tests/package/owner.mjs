@@ -84,7 +84,7 @@ export class Owner {
         await enterCode(watched, code);
         await choosePool(watched, 'pool litecoin-regtest', 'antminer-l');
         await toScreen(watched, 'work');
-        await page.click('text=Litecoin Core on this machine');
+        await page.click('#found .option:has-text("Litecoin Core")');
         await page.fill('#user', RPC_USER);
         await page.fill('#password', this.password);
         await page.click('#test');

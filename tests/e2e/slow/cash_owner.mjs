@@ -54,8 +54,9 @@ async function joinPublicPool(watched) {
     const { page } = watched;
     checkEqual('each daemon is offered once',
                await page.locator('#found .option:not(:has([value="none"]))').count(), 3);
+    await choosePool(watched, 'pool bitcoin');
     await toScreen(watched, 'work');
-    await watched.waitForText('#found .option:has(:checked)', 'The one at port 8332');
+    await watched.waitForText('#found .option:has(:checked)', 'Program at port 8332');
     check('a daemon without its password has no coin yet, and no second one',
           await page.isHidden('#aux-daemon'));
     await choosePool(watched, `pool ${CHAIN}`);
@@ -63,7 +64,7 @@ async function joinPublicPool(watched) {
     await watched.waitForText('#found .option:has(:checked)',
                               `Your Bitcoin Cash Node answers: ${CHAIN}`);
     check('the setup names the option that the daemon needs',
-          (await watched.text('#found')).includes('needs blockmaxsize=4000000'));
+          (await watched.text('#found')).includes('has blockmaxsize=4000000'));
     await judgeLook(watched, 'cash-setup', ['dark', 'light']);
     await startNode(watched);
 }
