@@ -1,6 +1,7 @@
 // "Node details": a row for each part of the node. The card is one line while all is well, and
 // unfolds when an alert begins, unless a banner already says that all work has stopped.
 import { isStarting, verdictOf } from './banners.js';
+import { factoryWarning } from './factory_users.js';
 import { fillFacts, makeFacts, makeFold, troubleOf } from './parts.js';
 import { ago, AUX_MONEY, bytes, count, counted, duration, hashrate, latency, OWN_MONEY, percent,
          sentence, since } from './units.js';
@@ -192,8 +193,9 @@ function fallBackRows({ upstream }) {
         if (!isInUse && problem === '' && accepted + rejected === 0)
             return [];
         const user = pool.user === '{address}.{worker}' ? 'each miner’s own address' : pool.user;
-        return [{ label: 'Fall-back pool', tone: problem !== '' ? 'warn' : isInUse ? 'ok' : 'idle',
-                  words: problem !== '' ? 'not working' : isInUse ? 'in use' : 'not in use', problem,
+        const warning = problem || factoryWarning(user ?? '');
+        return [{ label: 'Fall-back pool', tone: warning !== '' ? 'warn' : isInUse ? 'ok' : 'idle',
+                  words: problem !== '' ? 'not working' : isInUse ? 'in use' : 'not in use', problem: warning,
                   note: `${url}: ${counted(accepted, 'share')} accepted, ${count(rejected)} rejected` +
                         (user ? `; it pays ${user}` : '') }];
     });
