@@ -39,7 +39,7 @@ static bool set_secret(struct config_reader *reader, const struct invitation *in
         return strcasecmp(config->secret, invitation->secret) == 0 ||
                config_reader_fail(reader,
                                   "secret: differs from the secret of the invitation in pool; "
-                                  "remove secret from %s, and set pool to the newest invitation",
+                                  "remove secret from %s, and use the newest invitation",
                                   places[*source_of(config, "secret")]);
     memcpy(config->secret, invitation->secret, sizeof(config->secret));
     mark_given(config, "secret");

@@ -20,6 +20,7 @@ const REMEDIES = [
 
     // Other nodes
     [' and by "shoal dht"', ''],
+    ['"shoal pool secret" prints', 'a command prints', '#/manual/pools'],
     ['set rendezvous = 1 and restart it', 'make it findable without an open port',
      '#/settings/rendezvous'],
     ['the port of peer-listen', 'the peer port', '#/settings/peer-listen'],

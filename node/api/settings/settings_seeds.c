@@ -156,7 +156,7 @@ static bool replace_secret(struct settings_change *change)
     if (before->is_invited[config_row_index(config_row_find("secret"))])
         return settings_refuse(change, 409, "new_secret",
                                "The invitation in the setting pool fixes this node's secret. Ask "
-                               "the founder to replace it, or first set pool to the pool file.");
+                               "the founder to replace it, or first put the pool file there.");
     if (settings_is_locked(before, "secret", &lock))
         return settings_refuse(change, 409, "new_secret",
                                "%s \"shoal pool secret\" prints a new secret; restart the node "

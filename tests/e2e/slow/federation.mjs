@@ -63,7 +63,8 @@ class Operator {
 
     /** Returns the output of the last command; throws if one fails. */
     async run(commands) {
-        const env = { PATH: `${BIN}:${process.env.PATH}`, HOME: this.home, SHOAL_DATA: this.node.data };
+        const env = { PATH: `${BIN}:${process.env.PATH}`, HOME: this.home,
+                      SHOAL_DATA: this.node.data };
         let result = { out: '' };
         for (const line of this.adapt(commands).trim().split('\n')) {
             if (line === 'systemctl restart shoal') {
@@ -72,9 +73,10 @@ class Operator {
                 await this.node.start();
                 continue;
             }
-            result = await runCommand('sh', ['-c', line], { env, cwd: folder(`${this.name}-files`) });
+            result =
+                await runCommand('sh', ['-c', line], { env, cwd: folder(`${this.name}-files`) });
             if (result.code !== 0)
-                throw new Error(`${this.name}: ${line}: ${result.code}: ${result.out}${result.error}`);
+                throw new Error(`${this.name}: ${line}: ${result.out}${result.error}`);
             if (line === 'shoal upgrade')
                 adopt((await this.node.ask('status')).upgrade.process);
         }
@@ -83,7 +85,8 @@ class Operator {
 
     // After an upgrade, the node has another process than `node` knows.
     waitForJob() {
-        return waitFor(`a job of ${this.name}`, WAIT_S, async () => (await this.node.ask('status')).job);
+        return waitFor(`a job of ${this.name}`, WAIT_S, async () =>
+            (await this.node.ask('status')).job);
     }
 
     async peers() {
@@ -101,7 +104,8 @@ class Federation {
         const [tip] = await rpc.call('generatetoaddress', 1, address);
         for (const { daemon } of others) {
             await daemon.rpc.call('addnode', `127.0.0.1:${p2pPort}`, 'onetry');
-            await waitFor('the chain', WAIT_S, async () => await daemon.rpc.call('getbestblockhash') === tip);
+            await waitFor('the chain', WAIT_S, async () =>
+                await daemon.rpc.call('getbestblockhash') === tip);
         }
         return Object.assign(new Federation(), { all });
     }
@@ -119,7 +123,8 @@ class Federation {
         rig.connection.close();
         const tip = await operator.daemon.rpc.call('getbestblockhash');
         for (const { node } of this.all)
-            await waitFor('a job on the block', WAIT_S, async () => (await node.ask('status')).job.prev === tip);
+            await waitFor('a job on the block', WAIT_S, async () =>
+                (await node.ask('status')).job.prev === tip);
         await this.agree(side);
         return operator.daemon.rpc.call('getblock', tip, 2);
     }
@@ -151,16 +156,20 @@ async function checkPayouts(federation) {
     const [explain, verify] = guide.splice(0, 2);
     await federation.mine(all[0], all);
     for (let i = 0; i < SMALL_MINERS; i++)
-        await federation.mine(all[i % 3], all, { user: addressOf(CHAIN, 'p2wpkh', `small ${i}`).address });
+        await federation.mine(all[i % 3], all,
+            { user: addressOf(CHAIN, 'p2wpkh', `small ${i}`).address });
     for (let i = 0; i < 9; i++)
         await federation.mine(all[i % 3], all);
     for (let i = 0; i < CHECKED_BLOCKS; i++) {
-        const { height, tx } = await federation.mine(all[i % 3], all, { kind: i % 2 ? 'block' : 'grain' });
+        const { height, tx } = await federation.mine(all[i % 3], all,
+            { kind: i % 2 ? 'block' : 'grain' });
         const run = (operator, commands) => operator.run(commands.replace('2912345', height));
-        checkEqual(`block ${height} has all outputs`, tx[0].vout.filter(({ value }) => value > 0).length, OUTPUTS);
+        checkEqual(`block ${height} has all outputs`,
+            tx[0].vout.filter(({ value }) => value > 0).length, OUTPUTS);
         await checkReached('all nodes explain it alike', WAIT_S, async () => {
             const tables = await Promise.all(all.map(async (operator) =>
-                (await run(operator, explain)).split('\n').filter((line) => /^\s*rltc1/.test(line))));
+                (await run(operator, explain)).split('\n')
+                    .filter((line) => /^\s*rltc1/.test(line))));
             return tables[0].length > OUTPUTS && new Set(tables.map(String)).size === 1;
         });
         const verdict = await run(all[(i + 1) % 3], verify);
@@ -196,21 +205,23 @@ async function remove(federation) {
         block = await federation.mine(stay[(i + 1) % 2], stay);
     for (const { name, node } of stay) {
         const { credited } = await heldShares(node);
-        const lost = federation.all.flatMap(({ shares }) => shares).filter((id) => !credited.has(id));
+        const lost =
+            federation.all.flatMap(({ shares }) => shares).filter((id) => !credited.has(id));
         checkEqual(`${name}'s node credits every share of all three`, lost.join(), '');
     }
     check('a new block pays the removed member', block.tx[0].vout.some(({ value, scriptPubKey }) =>
         value > 0 && scriptPubKey.addresses[0] === removed.address));
     await removed.stop();
     removed.node.launch();
-    await checkReached('its node names the secret', WAIT_S,
-        async () => (await removed.run('shoal status')).replace(/\s+/g, ' ').includes('secret may have changed'));
+    await checkReached('its node names the secret', WAIT_S, async () =>
+        (await removed.run('shoal status')).match(/secret\s+may\s+have\s+changed/));
     checkEqual('and has no peer', await removed.peers(), 0);
 }
 
 async function replaceInBrowser(browser, founder) {
     const { invitation: old } = await founder.node.ask('invitation');
-    shoalWithInput(`${PASSWORD}\n`, 'account', 'add', 'ana', '--role', 'admin', '--data', founder.node.data);
+    shoalWithInput(`${PASSWORD}\n`, 'account', 'add', 'ana', '--role', 'admin',
+        '--data', founder.node.data);
     const watched = await WatchedPage.open(browser, `http://127.0.0.1:${founder.httpPort}/`);
     await watched.goTo('settings/seeds');
     await signIn(watched, 'ana', PASSWORD);
@@ -237,6 +248,7 @@ await script('federation', async () => {
     await upgrade(federation);
     await remove(federation);
     checkEqual('all commands of the guide have run', guide.join(''), '');
-    await part('the browser', () => withBrowser((browser) => replaceInBrowser(browser, federation.all[0])));
+    await part('the browser', () =>
+        withBrowser((browser) => replaceInBrowser(browser, federation.all[0])));
     await federation.all[0].stop();
 });
