@@ -97,6 +97,15 @@ async function judgeRelease(systemd, program) {
     }
     await start(systemd, 'release', program);
     await upgrade(systemd, 'release');
+    // At once, so that this build has had no other reason to commit.
+    install(systemd, readFileSync(program));
+    const { code, error } = await command(systemd, 'upgrade');
+    if (code === 0) {
+        await stop(systemd, 'the way back');
+        await start(systemd, 'a release that has taken over can open the store', program);
+    } else {
+        check('the release refuses the newer store', error.includes('newer shoal'), error);
+    }
     await stop(systemd, 'release');
 }
 

@@ -15,6 +15,7 @@
 #include "node/mining/mining.h"
 #include "node/mining/upgrade/state.h"
 #include "node/mining/upstream/feeds.h"
+#include "sharechain/store/record.h"
 #include "stratum/save.h"
 
 #define LOOK_MS    20      // between two polls of the store or of the new process
@@ -391,6 +392,15 @@ bool upgrade_can_begin(const struct node_upgrade *upgrade, struct error *error)
            error_set(error, "An upgrade needs all records on disk, but %s.", error->text);
 }
 
+// The installed program may be an older one, which checks the store's format only when it opens it.
+// This put changes no record, but its commit raises the format before that program starts.
+static void raise_format(const struct node_core *core)
+{
+    const struct hash256 *id = &core->pool->id;
+    record_put(core->store, RECORD_POOL, RECORD_NO_KEY,
+               (struct bytes_view){id->bytes, sizeof(id->bytes)});
+}
+
 void upgrade_begin(struct node_upgrade *upgrade)
 {
     struct node_core *core = upgrade->mining->core;
@@ -404,5 +414,6 @@ void upgrade_begin(struct node_upgrade *upgrade)
     error_clear(&upgrade->problem);
     log_plain(core->log, LOG_INFO, "upgrade", "starting the installed version");
     sharechain_keep_root(core->sharechain, true);
+    raise_format(core);
     begin_step(attempt, STEP_HOLD, LOAD_MS);
 }
