@@ -46,6 +46,9 @@ static uint32_t period_of(int64_t ms)
 // With an unconfirmed clock, charts advance only as far as the blocks, or by the time since the
 // start. A merged period cannot take more shares, so they wait for a clock that was set back. They
 // follow it only if it is confirmed, and the whole chart of a day is in its future.
+//
+// Before the first block, nothing contradicts a clock that has advanced. That can last for days
+// while miners work for a fall-back pool.
 static uint32_t find_period(const struct work_days *days, struct now now)
 {
     const struct book_clock *clock = days->statistics.clock;
@@ -56,7 +59,7 @@ static uint32_t find_period(const struct work_days *days, struct now now)
     int64_t reached_ms = book_clock_reached(clock, now).ms;
     int64_t continued_ms = now.mono.ms + days->merge.continued_ms;
     uint32_t sure = period_of(reached_ms > continued_ms ? reached_ms : continued_ms);
-    if (sure < period || is_far_back)
+    if ((sure < period && reached_ms > 0) || is_far_back)
         period = sure;
     return period > open ? period : open;
 }
@@ -67,10 +70,9 @@ void work_days_see_time(struct work_days *days, struct now now)
     int64_t day = (uint32_t)wall_seconds(now.wall) / WORK_DAY_S;
     if (days->table.names.day != day)
         days->table.names = (struct day_names){.day = day};
-    if (merge->continued_ms == 0) {
-        int64_t stored_ms = INT64_C(1000) * WORK_PERIOD_S * merge->open_period;
+    int64_t stored_ms = INT64_C(1000) * WORK_PERIOD_S * merge->open_period;
+    if (merge->continued_ms == 0 || now.mono.ms + merge->continued_ms < stored_ms)
         merge->continued_ms = (stored_ms > 0 ? stored_ms : now.wall.ms) - now.mono.ms;
-    }
     uint32_t period = find_period(days, now);
     if (period == merge->period)
         return;

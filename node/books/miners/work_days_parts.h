@@ -34,7 +34,7 @@ struct work_merge {
     uint64_t cut;          // the mark of the log at the beginning of that period
     uint64_t period_mark;  // the same of the present period; 0: unknown
     int64_t oldest_day;    // of the rows that can be in the log after the cut
-    int64_t continued_ms;  // the charts' time at the start, less the monotonic one; 0: not yet
+    int64_t continued_ms;  // the charts' least time, less the monotonic one; 0: not yet
     struct mono_time step_at;
     struct chart_sweep sweep;
     int64_t swept_day;

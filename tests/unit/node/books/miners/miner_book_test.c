@@ -538,6 +538,25 @@ static void new_book_counts_by_an_unconfirmed_clock(void **state)
     assert_int_equal(get_history(fixture, MINER_DAY).items[143].accepted, 1);
 }
 
+static void chart_follows_the_clock_after_a_pause_without_a_full_node(void **state)
+{
+    struct fixture *fixture = *state;
+    static const int64_t pauses_s[] = {0, 36000, 30 * INT64_C(86400)};
+    static struct book_clock clock;
+    fixture->clock = &clock;
+    for (size_t i = 0; i < sizeof(pauses_s) / sizeof(pauses_s[0]); i++) {
+        restart(fixture, pauses_s[i]);
+        connect_as(fixture, 1, 1, "rig");
+        judge(fixture, 1, STRATUM_ACCEPTED, 3);
+        assert_int_equal(get_history(fixture, MINER_DAY).items[143].accepted, 1);
+    }
+    book_clock_follow(&clock, BEGIN_S, fixture->now); // a full node that is far behind
+    miner_book_tick(fixture->book, fixture->now);
+    pass_s(fixture, 1200);
+    judge(fixture, 1, STRATUM_ACCEPTED, 3);
+    assert_int_equal(get_history(fixture, MINER_DAY).items[143].accepted, 1);
+}
+
 // The shares of a connection carry the team of its first user name, whichever worker sends them.
 static void worker_behind_a_proxy_has_the_team_of_its_connection(void **state)
 {
@@ -583,6 +602,7 @@ int main(void)
         BOOK_TEST(names_without_work_make_no_workers),
         BOOK_TEST(clock_that_is_set_back_breaks_nothing),
         BOOK_TEST(new_book_counts_by_an_unconfirmed_clock),
+        BOOK_TEST(chart_follows_the_clock_after_a_pause_without_a_full_node),
         BOOK_TEST(history_goes_on_after_a_clock_that_was_far_ahead),
         BOOK_TEST(worker_behind_a_proxy_has_the_team_of_its_connection),
     };
