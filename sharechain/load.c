@@ -258,8 +258,10 @@ static bool check_pool(struct sharechain *chain, struct error *error)
     if (buffer.size == 32 && memcmp(kept, chain->pool->id.bytes, 32) == 0)
         return true;
     return error_set(
-        error, "this data directory contains the share-chain of another pool: use another data "
-               "directory, or the pool file that it was created with");
+        error,
+        "this data directory contains the share-chain of another pool: to keep your payments and "
+        "statements, set \"pool\" to the earlier one, and only in setup.conf of that directory, "
+        "then change the pool in Settings; otherwise use another data directory");
 }
 
 // Every stored share was valid and written after its ancestors, so all must be valid again. Only in
