@@ -1,6 +1,7 @@
 #include "node/books/books.h"
 #include <stdio.h>
 #include "node/books/credited_days.h"
+#include "node/books/miners/work_restored.h"
 #include "node/books/own_breakdowns.h"
 #include "node/books/payments/breakdowns.h"
 #include "node/coin/pow/target.h"
@@ -64,7 +65,8 @@ bool books_open(struct books *books, struct error *error)
         own_breakdowns_new(books->env, books->sharechain, books->store, books->miner_book);
     efficiency_open(&books->efficiency, books->store, now_of(books));
     books->timer = net_timer_new(books->loop, on_timer, books);
-    return true;
+    return work_restored_renew(books->store, books->work_days, now_of(books)) ||
+           refuse("the work of miners", error);
 }
 
 void books_close(struct books *books)

@@ -31,6 +31,7 @@ enum record_kind {
     RECORD_WORK_LOG,        // books/miners/work_log.h
     RECORD_WORK_DAY,        // books/miners/work_records.h
     RECORD_WORK_REST,       // the same
+    RECORD_WORK_RESTORED,   // books/miners/work_restored.h
     RECORD_STANDINGS,       // books/standings/standings_store.c
     RECORD_CREDITED_DAY,    // books/credited_days.c
     RECORD_FIND,            // books/payments/ledger_store.c

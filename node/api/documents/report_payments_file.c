@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/api/documents/report_records.h"
+#include "node/base/memory.h"
 #include "node/base/sorted.h"
 #include "node/books/payments/payment_walk.h"
 #include "node/coin/coin_prices.h"
@@ -18,6 +19,10 @@
 
 static_assert(ADDRESS_SIZE_MAX <= PAYMENT_CSV_ADDRESS_SIZE, "a row holds any address");
 
+struct guest_row {
+    char address[ADDRESS_SIZE_MAX];
+};
+
 struct file_page {
     struct payment_csv file;
     const char *chain;                   // of the requested address
@@ -25,6 +30,9 @@ struct file_page {
     const char *text;                    // of the finished file
     char node[CONFIG_NODE_NAME_SIZE];
     struct payment_csv_note scope; // "" for one address, whose payments are the same at all nodes
+    bool omits_guests;
+    struct guest_row *guests;
+    size_t guests_count, guests_capacity;
 };
 
 // False if the script has no address, and so no rows.
@@ -179,27 +187,42 @@ static enum found filter_by_pairs(void *context, const struct script *script, st
 
 static payment_walk_filter *choose_filter(struct own_miners *miners, enum coin coin)
 {
-    struct report_scripts *known = &miners->known;
     miners->coin = coin;
     if (report_coins_is_aux(miners->sources, coin))
         return filter_by_pairs;
-    report_list_known_here(miners->sources, known);
-    if (known->count > 0)
-        qsort(known->items, known->count, sizeof(*known->items), payments_compare_scripts);
+    report_list_known_here(miners->sources, &miners->known);
     return filter_payouts;
+}
+
+static void add_guest(const struct report_sources *sources, struct view_payee payee,
+                      struct file_page *page)
+{
+    page->guests = memory_grow(page->guests, page->guests_count, &page->guests_capacity,
+                               sizeof(*page->guests));
+    if (address_encode(report_chain_params(sources, payee.coin), payee.script,
+                       page->guests[page->guests_count].address))
+        page->guests_count++;
 }
 
 // Reads the next page of the walk's coin.
 static void add_miners(const struct report_sources *sources, struct report_call *call,
-                       struct payment_walk *walk, struct payment_csv *file)
+                       struct payment_walk *walk, struct file_page *out)
 {
+    struct payment_csv *file = &out->file;
     struct payment_page page;
     report_found(call, payment_walk_read(sources->store, walk, &page));
     for (size_t i = 0; i < page.runs_count && call->status == 200; i++) {
         const struct payment_run *run = &page.runs[i];
         struct report_paid_payee payee = {.payee = {walk->coin, &run->script}};
+        bool is_unknown =
+            walk->filter != NULL && !report_found(call, report_find_miner(sources, &payee));
+        bool is_guest = payee.is_known_here && !payee.is_own;
+        if (is_guest)
+            add_guest(sources, payee.payee, out);
+        if (is_guest && out->omits_guests)
+            continue;
         if (add_rows(sources, payee.payee, &page.payments.items[run->first], run->count, file) &&
-            walk->filter != NULL && !report_found(call, report_find_miner(sources, &payee)))
+            is_unknown)
             payment_csv_add_note(file,
                                  "The records do not tell whose address %s is. Its miner may mine "
                                  "at another node.",
@@ -257,12 +280,13 @@ static void read_miners_page(const struct report_sources *sources, struct report
         if (report_coins_has(sources, coin))
             report_each_gap(sources, coin, &period, add_gap, &page->file);
     }
-    if (strcmp(report_value(call, "miners")->text, "here") == 0)
+    page->omits_guests = strcmp(report_value(call, "miners")->text, "own") == 0;
+    if (strcmp(report_value(call, "miners")->text, "all") != 0)
         walk.filter = choose_filter(&miners, walk.coin);
     page->scope = scope_of(sources, call, walk.filter == NULL);
     if (walk.filter != NULL && !after->is_given)
         report_note_forgotten(sources, call, &period, &page->file);
-    add_miners(sources, call, &walk, &page->file);
+    add_miners(sources, call, &walk, page);
     free(miners.known.items);
     if (!walk.is_done || resume(sources, &walk, walk.coin + 1, NULL))
         payment_walk_write_cursor(&walk, page->next);
@@ -284,6 +308,18 @@ static void put_notes(struct sink *sink, const void *parent)
         SINK_PUT(sink, &page->file.notes[i]);
 }
 
+static void put_guests(struct sink *sink, const void *parent)
+{
+    const struct file_page *page = parent;
+    for (size_t i = 0; i < page->guests_count; i++)
+        SINK_PUT(sink, &page->guests[i]);
+}
+
+static const struct column guest_columns[] = {
+    COLUMN("address", guest_row, address, TEXT, "Of either coin."),
+};
+static const struct schema guest_schema = SCHEMA(guest_row, guest_columns);
+
 static const struct column page_columns[] = {
     COLUMN("chain", file_page, chain, TEXT, "Chain of `address`; null without one.",
            .null = IF_UNSET),
@@ -293,6 +329,9 @@ static const struct column page_columns[] = {
     LIST("payments", put_rows, payment_csv_row_schema, "By coin and address, not by time."),
     LIST("notes", put_notes, payment_csv_note_schema,
          "Gaps, and what else a reader must know. Collect those of all pages."),
+    LIST("guests", put_guests, guest_schema,
+         "Paid addresses of this page that only guests have used here. Empty with `address`, and "
+         "for all miners."),
     COLUMN("next", file_page, next, TEXT, "`after` of the next page; null: this is the last one.",
            .null = IF_ZERO),
 };
@@ -312,12 +351,14 @@ static void put_page(const struct report_sources *sources, struct report_call *c
     if (call->status == 200)
         SINK_PUT(sink, &page);
     payment_csv_clear(&page.file);
+    free(page.guests);
 }
 
 static const struct api_parameter page_parameters[] = {
-    {"miners", API_WORD, .words = "here all",
-     .meaning = "Those that have ever mined at this node, with the auxiliary addresses of unknown "
-                "miners; or also those at other nodes, and all solo miners of shoal."},
+    {"miners", API_WORD, .words = "here all own",
+     .meaning = "here: those that have ever mined at this node, with the auxiliary addresses of "
+                "unknown miners. all: also those at other nodes, and all solo miners of shoal. "
+                "own: as here, without guests."},
     {PARAMETER_ADDRESS("Instead of `miners`: the address whose file is wanted.")},
     {PARAMETER_COIN},
     {PARAMETER_RECORDED_CHAIN},

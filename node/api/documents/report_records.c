@@ -2,6 +2,7 @@
 // the document "payments".
 #include "node/api/documents/report_records.h"
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
 #include "node/base/text/calendar.h"
@@ -156,6 +157,24 @@ static bool is_known_here(const struct report_sources *sources, const struct scr
            has_found_here(sources->books->ledger, COIN_AUX, payout);
 }
 
+bool report_has_guests(const struct report_sources *sources)
+{
+    return sources->config->stratum_public || miner_book_has_guests(sources->books->miner_book) ||
+           ledger_earlier(sources->books->ledger)->has_guests;
+}
+
+// The book forgets all guests before any address of the owner. At a node with guests, a forgotten
+// finder of a block therefore counts as one.
+bool report_is_guest(const struct report_sources *sources, const struct script *payout)
+{
+    struct miner_view view;
+    if (!report_has_guests(sources) ||
+        earlier_book_has_owner(ledger_earlier(sources->books->ledger), payout))
+        return false;
+    return !miner_book_find(sources->books->miner_book, payout, view_now(sources->view), &view) ||
+           view.is_guest;
+}
+
 static void add_script(struct report_scripts *scripts, const struct script *script)
 {
     scripts->items =
@@ -179,6 +198,18 @@ void report_list_known_here(const struct report_sources *sources, struct report_
         for (size_t i = 0; i < found.count; i++)
             add_script(scripts, &found.items[i]->payout_script);
     }
+    if (scripts->count > 0)
+        qsort(scripts->items, scripts->count, sizeof(*scripts->items), payments_compare_scripts);
+}
+
+static void see_miner(const struct report_sources *sources, const struct script *payout,
+                      struct report_paid_payee *row)
+{
+    row->has_miner = true;
+    if (!is_known_here(sources, payout))
+        return;
+    row->is_known_here = true;
+    row->is_own = !report_is_guest(sources, payout);
 }
 
 enum found report_find_miner(const struct report_sources *sources, struct report_paid_payee *row)
@@ -186,18 +217,16 @@ enum found report_find_miner(const struct report_sources *sources, struct report
     struct payments_scripts payouts = {.has_more = true};
     struct script last = {.size = 0};
     if (!report_coins_is_aux(sources, row->payee.coin)) {
-        row->has_miner = true;
-        row->is_known_here = is_known_here(sources, row->payee.script);
+        see_miner(sources, row->payee.script, row);
         return FOUND_YES;
     }
-    while (payouts.has_more && !row->is_known_here) {
+    while (payouts.has_more && !row->is_own) {
         if (payments_read_payouts(sources->store, row->payee.script, &last, &payouts) ==
             FOUND_LATER)
             return FOUND_LATER;
-        for (size_t i = 0; i < payouts.count && !row->is_known_here; i++) {
+        for (size_t i = 0; i < payouts.count && !row->is_own; i++) {
             last = payouts.items[i];
-            row->has_miner = true;
-            row->is_known_here = is_known_here(sources, &last);
+            see_miner(sources, &last, row);
         }
     }
     return row->has_miner ? FOUND_YES : FOUND_NO;

@@ -34,6 +34,7 @@ const char *report_coin_label(const struct report_sources *sources, enum coin co
 struct report_paid_payee {
     struct view_payee payee;
     bool has_miner, is_known_here;
+    bool is_own; // one of its miners is known here, and is no guest
 };
 // Sets the other members from `payee`. FOUND_NO: the records name no miner for that address.
 MUST_USE enum found report_find_miner(const struct report_sources *sources,
@@ -43,8 +44,12 @@ struct report_scripts {
     struct script *items; // the caller frees them
     size_t count, capacity;
 };
-// Adds the payout scripts that are known here, in no order and some of them twice.
+// Adds the payout scripts that are known here, sorted, and some of them twice.
 void report_list_known_here(const struct report_sources *sources, struct report_scripts *scripts);
+// True if the node is public, or remembers a guest.
+bool report_has_guests(const struct report_sources *sources);
+// For a payout script that is known here: true if only guests have used it.
+bool report_is_guest(const struct report_sources *sources, const struct script *payout);
 
 #define REPORT_NOTE_SIZE 300
 

@@ -8,6 +8,7 @@
 #include "node/base/hex.h"
 #include "node/base/memory.h"
 #include "node/base/text/calendar.h"
+#include "node/books/miners/work_restored.h"
 #include "node/view/view_node.h"
 
 #define ROWS_MAX  5000
@@ -70,6 +71,7 @@ struct work_page {
     char node[CONFIG_NODE_NAME_SIZE];
     struct work_cursor cursor;
     int64_t end_day;
+    bool is_of_restore;
     struct work_row *rows;
     size_t count, capacity;
     char next[CURSOR_TEXT_SIZE]; // "" on the last page
@@ -82,8 +84,11 @@ static MUST_USE bool add_rows(const struct report_sources *sources, const struct
 {
     const struct work_part part = {after, ROWS_MAX - page->count};
     struct work_row row = {.address = ""};
-    if (work_days_read_part(sources->books->work_days, &key->payout, key->day, part, list) ==
-        FOUND_LATER)
+    enum found found =
+        page->is_of_restore
+            ? work_restored_read(sources->store, key, part, list)
+            : work_days_read_part(sources->books->work_days, &key->payout, key->day, part, list);
+    if (found == FOUND_LATER)
         return false;
     calendar_write_day(key->day, CALENDAR_DAY, row.day);
     address_encode(sources->pool->chain, &key->payout, row.address);
@@ -105,7 +110,8 @@ static MUST_USE enum found read_rows(const struct report_sources *sources, struc
     if (key.payout.size > 0 && !add_rows(sources, &key, page->cursor.worker, list, page))
         return FOUND_LATER;
     for (size_t i = 0; i < LISTS_MAX && page->count < ROWS_MAX; i++) {
-        enum found found = work_days_next(sources->books->work_days, &key);
+        enum found found = page->is_of_restore ? work_restored_next(sources->store, &key)
+                                               : work_days_next(sources->books->work_days, &key);
         if (found != FOUND_YES)
             return found;
         if (key.day >= page->end_day)
@@ -135,7 +141,8 @@ static void put_work(const struct report_sources *sources, struct report_call *c
                      struct sink *sink)
 {
     const struct api_value *after = report_value(call, "after");
-    struct work_page page = {.next = ""};
+    struct work_page page = {.is_of_restore =
+                                 strcmp(report_value(call, "at")->text, "restore") == 0};
     struct work_list list = {0};
     int64_t first_day;
     if (!report_days(call, &first_day, &page.end_day))
@@ -161,6 +168,9 @@ static void put_work(const struct report_sources *sources, struct report_call *c
 static const struct api_parameter work_parameters[] = {
     {PARAMETER_SINCE},
     {PARAMETER_UNTIL},
+    {"at", API_WORD, .words = "now restore",
+     .meaning =
+         "restore: the newest three days of the backup from which the node was last restored."},
     {"after", API_NAME, .min = 1, .max = CURSOR_TEXT_SIZE - 1,
      .meaning = "`next` of the previous page. Repeat the other parameters."},
 };

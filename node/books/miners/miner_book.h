@@ -159,6 +159,8 @@ struct miner_stretch {
 enum miner_history { MINER_DAY, MINER_WEEK, MINER_HOUR };
 
 size_t miner_book_count(const struct miner_book *book);
+// True if it has an address that only guests have used.
+bool miner_book_has_guests(const struct miner_book *book);
 // Calls `visit` for every address, in no particular order.
 void miner_book_each(const struct miner_book *book, struct now now,
                      void (*visit)(void *context, const struct miner_view *view), void *context);

@@ -42,6 +42,11 @@ size_t miner_book_count(const struct miner_book *book)
     return book->groups_count;
 }
 
+bool miner_book_has_guests(const struct miner_book *book)
+{
+    return book->guest_groups_count > 0;
+}
+
 void miner_book_each(const struct miner_book *book, struct now now,
                      void (*visit)(void *context, const struct miner_view *view), void *context)
 {

@@ -1,4 +1,4 @@
-//   RECORD_MINED_HERE     script                            -> 1; nothing if it may be a guest's
+//   RECORD_MINED_HERE     script                            -> 1; 0 for a guest; nothing if unknown
 //   RECORD_EARLIER_WORK   coin || key of RECORD_WORK_DAY    -> the work for a coin of earlier pools
 //   RECORD_WORK_ADDED     pool id                           -> nothing; see miners_merge
 #include "node/books/miners/miners_merge.h"
@@ -8,10 +8,10 @@
 
 static bool add_address(void *merge, struct bytes_view script, struct bytes_view value)
 {
-    static const uint8_t is_owner = 1;
+    static const uint8_t is_owner = 1, is_guest = 0;
     const struct merge_place place = {.kind = RECORD_MINED_HERE};
     if (miner_book_read_address(value).origin == ORIGIN_GUEST)
-        pool_merge_add(merge, place, script, RECORD_NO_KEY);
+        pool_merge_add(merge, place, script, (struct bytes_view){&is_guest, 1});
     else
         pool_merge_put(merge, place, script, (struct bytes_view){&is_owner, 1});
     return true;
@@ -158,6 +158,8 @@ void miners_merge(struct pool_merge *merge, const struct env *env, bool is_separ
         return;
     days.adds = is_separate && begin_adding(merge);
     pool_merge_kind(merge, RECORD_WORK_ADDED);
+    // First, so that a guest's login does not hide that the owner has used an address before.
+    pool_merge_kind(merge, RECORD_MINED_HERE);
     pool_merge_each(merge, (struct merge_place){.kind = RECORD_ADDRESS}, add_address, merge);
     for (unsigned i = 0; i < COINS_RECORDED_MAX; i++) {
         if (!pool_merge_coin(merge, i, &days.coin) || chain_params_is_aux(days.coin.chain))

@@ -5,16 +5,10 @@
 #include "node/base/memory.h"
 #include "node/coin/pow/sha256.h"
 
-#define KEY_SIZE_MAX    (4 + SCRIPT_SIZE_MAX)
 #define VALUE_SIZE_MAX  (256u << 20)
 #define SETTLED_AT_ONCE 65536 // bytes
 #define RECORD_WEIGHT   1024  // a record takes as long as so many bytes
 #define REMOVED_AT_ONCE 64
-
-struct day_key {
-    uint8_t bytes[KEY_SIZE_MAX];
-    size_t size;
-};
 
 struct work_rest {
     struct day_key key;
@@ -32,7 +26,7 @@ struct work_records {
     struct buffer copy;
 };
 
-static struct day_key key_of(const struct script *payout, int64_t day)
+struct day_key work_key_encode(const struct script *payout, int64_t day)
 {
     struct day_key key;
     struct buffer out;
@@ -96,7 +90,7 @@ static bool read_mark(const struct work_records *records, struct bytes_view key,
 bool work_records_read_mark(const struct work_records *records, const struct work_key *day,
                             uint64_t *mark)
 {
-    struct day_key key = key_of(&day->payout, day->day);
+    struct day_key key = work_key_encode(&day->payout, day->day);
     return read_mark(records, view_of(&key), mark);
 }
 
@@ -176,7 +170,7 @@ static MUST_USE enum found read_record(struct work_records *records, const struc
 enum found work_records_read(struct work_records *records, const struct script *payout, int64_t day,
                              struct work_part part, struct work_list *list)
 {
-    struct day_key key = key_of(payout, day);
+    struct day_key key = work_key_encode(payout, day);
     enum found found = read_record(records, &key, part, list);
     if (found == FOUND_LATER || map_count(records->rests) == 0)
         return found;
@@ -192,7 +186,7 @@ enum found work_records_read(struct work_records *records, const struct script *
 void work_records_add(struct work_records *records, const struct work_key *day,
                       struct work_list *work, uint64_t mark)
 {
-    struct day_key key = key_of(&day->payout, day->day);
+    struct day_key key = work_key_encode(&day->payout, day->day);
     struct work_rest *rest = get_rest(records, &key);
     work_list_take(&rest->work, work);
     rest->mark = mark;
@@ -319,18 +313,25 @@ static bool narrow_stored(void *context, struct bytes_view stored, struct bytes_
     return true;
 }
 
-bool work_records_narrow(const struct work_records *records, const struct work_key *after,
-                         struct work_key *next)
+bool work_key_narrow_stored(struct store *store, enum record_kind kind,
+                            const struct work_key *after, struct work_key *next)
 {
     struct key_search search = {after, next};
-    struct day_key key = key_of(&after->payout, after->day);
-    uint8_t above[KEY_SIZE_MAX + 1] = {0};
-    work_records_each_rest(records, narrow_stored, &search);
+    struct day_key key = work_key_encode(&after->payout, after->day);
+    uint8_t above[DAY_KEY_SIZE_MAX + 1] = {0};
     memcpy(above, key.bytes, key.size);
-    const struct record_walk walk = {.kind = RECORD_WORK_DAY,
+    const struct record_walk walk = {.kind = kind,
                                      .from = {above, key.size + 1},
                                      .count_max = 1,
                                      .visitor = narrow_stored,
                                      .context = &search};
-    return record_each(records->store, &walk) != FOUND_LATER;
+    return record_each(store, &walk) != FOUND_LATER;
+}
+
+bool work_records_narrow(const struct work_records *records, const struct work_key *after,
+                         struct work_key *next)
+{
+    struct key_search search = {after, next};
+    work_records_each_rest(records, narrow_stored, &search);
+    return work_key_narrow_stored(records->store, RECORD_WORK_DAY, after, next);
 }

@@ -23,6 +23,17 @@ struct work_key {
 // Sets *next to the key if that lies between *after and *next.
 void work_key_narrow(const struct work_key *after, const struct work_key *key,
                      struct work_key *next);
+// The same with the first key of this kind above *after. False if the read is late.
+bool work_key_narrow_stored(struct store *store, enum record_kind kind,
+                            const struct work_key *after, struct work_key *next);
+
+// A key as it is stored.
+#define DAY_KEY_SIZE_MAX (4 + SCRIPT_SIZE_MAX)
+struct day_key {
+    uint8_t bytes[DAY_KEY_SIZE_MAX];
+    size_t size;
+};
+struct day_key work_key_encode(const struct script *payout, int64_t day);
 
 // The store is borrowed. NULL if it cannot be read.
 struct work_records *work_records_new(const struct env *env, struct store *store);

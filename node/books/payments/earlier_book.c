@@ -13,7 +13,8 @@ static bool load_miner(void *context, struct bytes_view key, struct bytes_view v
     book->miners = memory_grow(book->miners, book->miners_count, &book->miners_capacity,
                                sizeof(*book->miners));
     book->miners[book->miners_count++] = payout;
-    if (value.size == 0)
+    book->has_guests |= value.size > 0 && value.data[0] == 0;
+    if (value.size == 0 || value.data[0] == 0)
         return true;
     book->owners = memory_grow(book->owners, book->owners_count, &book->owners_capacity,
                                sizeof(*book->owners));

@@ -19,6 +19,7 @@ struct earlier_book {
     // Those of them that are known to be no guests.
     struct script *owners;
     size_t owners_count, owners_capacity;
+    bool has_guests; // one of the others is known to be a guest
 };
 
 // Needs a zeroed struct. False if the store cannot be read. Clear it in any case.

@@ -134,6 +134,10 @@ const struct command_option command_payouts_options[] = {
     DATE_OPTIONS,
     {"all", NULL, "with --csv and no ADDRESS: include other nodes' miners and all solo blocks",
      false},
+    {"no-guests", NULL,
+     "with --csv and no ADDRESS: leave out the guests of a public node, as the formats of tax "
+     "programs do",
+     false},
     {"zone", "ZONE", "time zone of all dates, such as Europe/London or +01:00. Default: UTC",
      false},
     {"price", "PRICE...",
@@ -168,5 +172,8 @@ const struct command_option command_statement_options[] = {
 const struct command_option command_work_options[] = {
     DATE_OPTIONS,
     FORMAT_OPTION,
+    {"restored", NULL, "for databases: print the newest three days of the last restored backup",
+     false},
+    {"scope", NULL, "for databases: print your own addresses and the last restore as JSON", false},
     {0},
 };

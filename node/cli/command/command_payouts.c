@@ -1,6 +1,7 @@
 // `shoal payouts`: the next block's payouts (command_query.c), and payments of past blocks as a
 // table or a CSV file. The node supplies the file's rows and notes; the command adds its prices.
 #include <stdio.h>
+#include <string.h>
 #include "node/cli/command/command_period.h"
 #include "node/cli/command/command_prices.h"
 #include "node/cli/command/command_text.h"
@@ -13,6 +14,7 @@
 #define TABLE_ROWS    2000 // the maximum of one answer
 #define FILE_SIZE_MAX (1u << 30)
 #define CURSOR_SIZE   256
+#define GUESTS_SIZE   300 // of the addresses in one note
 
 struct payouts {
     const struct command_line *line;
@@ -24,6 +26,8 @@ struct payouts {
     struct payment_csv file;
     struct payment_csv_note scope; // "" for none
     char after[CURSOR_SIZE];       // the next page of the file; "": the first, or there is none
+    bool omits_guests;
+    char guests[GUESTS_SIZE]; // the addresses that are in no note yet
     struct error error;
 };
 
@@ -51,12 +55,54 @@ static struct json *get_answer(struct payouts *payouts)
     return json;
 }
 
+// Scripts that load a plain file take each line on standard error for a flaw of the records.
+static bool is_for_script(const struct payment_csv *file)
+{
+    return file->csv.form == CSV_PLAIN && file->program == TAX_PROGRAM_NONE;
+}
+
+static void name_guests(struct payouts *payouts)
+{
+    payment_csv_add_note(&payouts->file,
+                         "This file %s the payments to these guests of your public node: %s",
+                         payouts->omits_guests ? "leaves out" : "includes", payouts->guests);
+    payouts->guests[0] = '\0';
+}
+
+// The last address of a page can also be the first of the next one.
+static void add_guest(struct payouts *payouts, struct json_value guest)
+{
+    char address[PAYMENT_CSV_ADDRESS_SIZE];
+    if (!json_to_text(json_get(guest, "address"), address, sizeof(address)) ||
+        strstr(payouts->guests, address) != NULL)
+        return;
+    if (strlen(payouts->guests) + 1 + strlen(address) >= GUESTS_SIZE)
+        name_guests(payouts);
+    size_t size = strlen(payouts->guests);
+    snprintf(payouts->guests + size, GUESTS_SIZE - size, "%s%s", size > 0 ? " " : "", address);
+}
+
+static void end_guests(struct payouts *payouts)
+{
+    if (payouts->guests[0] == '\0')
+        return;
+    name_guests(payouts);
+    payment_csv_add_note(
+        &payouts->file, "Hashrate that you have rented can count as a guest. %s",
+        payouts->omits_guests
+            ? "To add such an address, log in with it once at the port for your own miners, and "
+              "make this file again."
+            : "Other guests' payments are not your income. --no-guests leaves out all guests.");
+}
+
 // Adds the next page to the file. Sets *coin to that of the address, if there is one.
 static bool read_page(struct payouts *payouts, enum coin *coin)
 {
     struct json_writer *request = begin_request(payouts, "payment_rows");
     if (command_line_has(payouts->line, "all"))
         json_write_text(request, "miners", "all");
+    if (payouts->omits_guests)
+        json_write_text(request, "miners", "own");
     if (payouts->after[0] != '\0')
         json_write_text(request, "after", payouts->after);
     struct json *json = get_answer(payouts);
@@ -75,6 +121,9 @@ static bool read_page(struct payouts *payouts, enum coin *coin)
         row_from_json(&payment_csv_note_schema, v, &note);
         payment_csv_add_note(&payouts->file, "%s", note.text);
     }
+    for (struct json_value v = json_first(json_get(page, "guests"));
+         json_exists(v) && !is_for_script(&payouts->file); v = json_next(v))
+        add_guest(payouts, v);
     json_to_text(json_get(page, "scope"), payouts->scope.text, sizeof(payouts->scope.text));
     command_chains_find(&payouts->chains, json_get(page, "chain"), coin);
     if (!json_to_text(json_get(page, "next"), payouts->after, sizeof(payouts->after)))
@@ -110,10 +159,8 @@ static int print_file(struct payouts *payouts)
     }
     if (!payment_csv_check_prices(&payouts->file, &payouts->error))
         return command_fail(EXIT_MISUSED, "--price: %s", payouts->error.text);
-    // Scripts that load a plain file take each line on standard error for a flaw of the records.
-    bool is_for_script =
-        payouts->file.csv.form == CSV_PLAIN && payouts->file.program == TAX_PROGRAM_NONE;
-    if (payouts->scope.text[0] != '\0' && !is_for_script)
+    end_guests(payouts);
+    if (payouts->scope.text[0] != '\0' && !is_for_script(&payouts->file))
         payment_csv_add_note(&payouts->file, "%s", payouts->scope.text);
     buffer_init(&text, FILE_SIZE_MAX);
     payment_csv_write(&payouts->file, &text);
@@ -126,6 +173,16 @@ static int print_file(struct payouts *payouts)
     return status;
 }
 
+// An older node would refuse the request for the rows without naming the remedy.
+static bool can_omit_guests(struct payouts *payouts)
+{
+    node_client_request(payouts->client, "work_scope");
+    struct json *json = get_answer(payouts);
+    bool is_known = json != NULL;
+    json_free(json);
+    return is_known;
+}
+
 static int run_csv(struct payouts *payouts)
 {
     const struct command_line *line = payouts->line;
@@ -134,6 +191,11 @@ static int run_csv(struct payouts *payouts)
     struct error error;
     file->csv.zone = &payouts->zone;
     payment_csv_set_format(file, command_line_value(line, "format"));
+    payouts->omits_guests =
+        line->arguments[0] == NULL && !command_line_has(line, "all") &&
+        (file->program != TAX_PROGRAM_NONE || command_line_has(line, "no-guests"));
+    if (payouts->omits_guests && !can_omit_guests(payouts))
+        return command_fail(EXIT_FAILED, "%s", payouts->error.text);
     if (!zone_file_read(name == NULL ? "UTC" : name, &payouts->zone, &error))
         return command_fail(EXIT_MISUSED, "--zone: %s", error.text);
     // The prices come after the first page, which names the coin of a price without COIN=.
@@ -184,6 +246,9 @@ int command_payouts(struct command_line *line)
     struct payouts payouts = {.line = line};
     if (command_line_has(line, "all") && (!is_csv || has_address))
         return command_fail(EXIT_MISUSED, "--all needs --csv, and no ADDRESS");
+    if (command_line_has(line, "no-guests") &&
+        (!is_csv || has_address || command_line_has(line, "all")))
+        return command_fail(EXIT_MISUSED, "--no-guests needs --csv, and neither ADDRESS nor --all");
     if (!is_csv && tax_program_find(command_line_value(line, "format")) != TAX_PROGRAM_NONE)
         return command_fail(EXIT_MISUSED, "the file for a tax program needs --csv");
     if (!command_period_read(line, &payouts.period))

@@ -7,19 +7,28 @@
 #include "node/cli/command/command_text.h"
 #include "node/client/node_client.h"
 
-// after: "" for the first page. NULL with an error.
-static struct json *get_page(struct node_client *client, const struct command_period *period,
-                             const char *after, struct error *error)
+// NULL with an error.
+static struct json *get_answer(struct node_client *client, struct error *error)
 {
-    struct json_writer *request = node_client_request(client, "work");
-    command_period_write(period, request);
-    if (after[0] != '\0')
-        json_write_text(request, "after", after);
     struct json *json = node_client_answer(client, error);
     if (json == NULL && error->code == ERROR_UNKNOWN_COMMAND)
         error_set(error, "the running node is an older release, which cannot list this work: run "
                          "\"shoal upgrade\" first, or restart the node");
     return json;
+}
+
+// after: "" for the first page. NULL with an error.
+static struct json *get_page(const struct command_line *line, struct node_client *client,
+                             const struct command_period *period, const char *after,
+                             struct error *error)
+{
+    struct json_writer *request = node_client_request(client, "work");
+    command_period_write(period, request);
+    if (after[0] != '\0')
+        json_write_text(request, "after", after);
+    if (command_line_has(line, "restored"))
+        json_write_text(request, "at", "restore");
+    return get_answer(client, error);
 }
 
 static int print_file(const struct command_line *line, struct node_client *client,
@@ -32,7 +41,7 @@ static int print_file(const struct command_line *line, struct node_client *clien
     struct error error;
     int status = EXIT_OK;
     for (bool has_more = true; has_more && status == EXIT_OK;) {
-        struct json *json = get_page(client, period, after, &error);
+        struct json *json = get_page(line, client, period, after, &error);
         if (json == NULL)
             return command_fail(EXIT_FAILED, "%s", error.text);
         struct json_value page = json_root(json);
@@ -49,6 +58,20 @@ static int print_file(const struct command_line *line, struct node_client *clien
     return status;
 }
 
+static int print_scope(const struct command_line *line, struct node_client *client)
+{
+    struct error error;
+    node_client_request(client, "work_scope");
+    struct json *json = get_answer(client, &error);
+    if (json == NULL)
+        return command_fail(EXIT_FAILED, "%s", error.text);
+    int status =
+        command_print_answer(line, &(struct command_answer){"work_scope", json_root(json),
+                                                            node_client_text(client), NULL});
+    json_free(json);
+    return status;
+}
+
 int command_work(struct command_line *line)
 {
     struct error error;
@@ -58,7 +81,8 @@ int command_work(struct command_line *line)
     struct node_client *client = node_client_open(line->config.data, &error);
     if (client == NULL)
         return command_fail_unreached(line, error.text);
-    int status = print_file(line, client, &period);
+    int status = command_line_has(line, "scope") ? print_scope(line, client)
+                                                 : print_file(line, client, &period);
     node_client_close(client);
     return status;
 }

@@ -117,6 +117,34 @@ WORLD_TEST(backup_overwrites_nothing_and_leaves_nothing_when_it_fails)
     assert_int_not_equal(access(failed, F_OK), 0);
 }
 
+WORLD_TEST(restored_node_keeps_the_newest_days_of_its_backup_for_databases)
+{
+    struct scene scene = scene_begin(world);
+    assert_true(json_is_null(value_at(shoal_ask(scene.node, "work_scope"), "restored_at_ms")));
+    rig_submit(scene.rig, SHARE_PLAIN);
+    for (int day = 1; day <= 4; day++) {
+        const char *saved = path_of(world, world_text(world, "day-%d", day));
+        const char *from = day == 4 ? "2027-01-02" : "1970-01-01";
+        const char *work = shoal_run(scene.node, "work --from %s", from);
+        shoal_run(scene.node, "backup %s", saved);
+        shoal_stop(scene.node);
+        shoal_run(scene.node, "restore %s --replace", saved);
+        for (int start = 0; start < 2; start++) {
+            shoal_start(scene.node);
+            scene_await_work(scene.node);
+            rig_submit(rig_start(scene.node, "ana.rig"), SHARE_PLAIN);
+            assert_string_equal(shoal_run(scene.node, "work --restored"), work);
+            if (start > 0)
+                break;
+            shoal_stop(scene.node);
+            world_advance(world, DAY);
+            coin_daemon_mine(scene.daemon, 1);
+        }
+    }
+    assert_string_equal(text_at(shoal_ask(scene.node, "work_scope"), "restored_from"),
+                        "2027-01-02");
+}
+
 WORLD_TEST(restore_refuses_an_existing_node_and_an_unfinished_or_newer_backup)
 {
     struct scene scene = scene_begin(world);

@@ -342,3 +342,27 @@ WORLD_TEST(unreadable_store_is_a_gap_until_it_is_replaced)
     assert_int_equal(count_kept(scene.node), KEPT_COUNT);
     assert_int_equal(count_in(tax_file(scene.node), "could not take in"), 0);
 }
+
+WORLD_TEST(owner_and_guest_keep_their_roles_in_later_pools)
+{
+    struct owner owner = begin(scene_prepare(world));
+    struct shoal *node = owner.scene.node;
+    struct coin_daemon *daemon = owner.scene.daemon;
+    const char *own = pay(&owner, "ana.rig", NULL);
+    shoal_configure(node, "stratum-public = 1");
+    change(&owner, add_pool(world, daemon, "second"), daemon);
+    struct rig *guest =
+        rig_new(node, &(struct rig_options){.name = "ben", .port = SHOAL_PEER_PORT});
+    assert_true(rig_connect(guest));
+    const struct rig_share foreign = rig_find(guest, SHARE_BLOCK);
+    rig_send(guest, &foreign);
+    assert_true(
+        rig_connect(rig_new(node, &(struct rig_options){.name = "ana", .port = SHOAL_PEER_PORT})));
+    world_advance(world, MINUTE);
+    shoal_configure(node, "stratum-public = 0");
+    change(&owner, add_pool(world, daemon, "third"), daemon);
+    const char *file = shoal_run(node, "payouts --csv --no-guests");
+    assert_contains(file, own);
+    assert_null(strstr(file, foreign.block_id));
+    assert_contains(tax_file(node), foreign.block_id);
+}

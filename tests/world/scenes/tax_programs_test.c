@@ -32,6 +32,45 @@ WORLD_TEST(koinly_gets_all_that_a_coinbase_pays_and_no_value_without_a_currency)
                    sats / 100000000, sats % 100000000, (long long)block.height, block.txid));
 }
 
+WORLD_TEST(income_of_a_guest_is_left_out_until_the_owner_uses_its_address)
+{
+    static const char *const flags[] = {"--format koinly", "--format cointracking", "--no-guests"};
+    struct scene scene = scene_prepare_merged(world);
+    shoal_configure(scene.node, "stratum-public = 1");
+    scene_start(&scene);
+    struct rig *guest =
+        rig_new(scene.node,
+                &(struct rig_options){.name = "ben", .password = "solo", .port = SHOAL_PEER_PORT});
+    rig_submit(scene.rig, SHARE_BLOCK);
+    world_advance(world, 10 * SECOND);
+    const char *own = coin_daemon_tip(scene.daemon).txid;
+    const char *before = shoal_run(scene.node, "payouts --csv --format koinly");
+    assert_true(rig_connect(guest));
+    rig_submit(guest, SHARE_BLOCK);
+    world_advance(world, 10 * SECOND);
+    const char *foreign = coin_daemon_tip(scene.daemon).txid;
+    assert_true(shoal_upgrade(scene.node));
+    for (size_t i = 0; i < sizeof(flags) / sizeof(flags[0]); i++) {
+        const struct command_output output = shoal_try(scene.node, "payouts --csv %s", flags[i]);
+        assert_contains(output.out, own);
+        assert_null(strstr(output.out, foreign));
+        assert_contains(output.error, rig_address(guest));
+        assert_contains(output.error, rig_aux_address(guest));
+        assert_null(strstr(output.error, rig_address(scene.rig)));
+    }
+    assert_string_equal(shoal_run(scene.node, "payouts --csv --format koinly"), before);
+    const char *usual = shoal_run(scene.node, "payouts --csv");
+    assert_contains(usual, foreign);
+    assert_contains(strstr(usual, "Note:"), rig_address(guest));
+    assert_string_equal(shoal_try(scene.node, "payouts --csv --format plain").error, "");
+    assert_contains(shoal_run(scene.node, "payouts %s --csv --format koinly", rig_address(guest)),
+                    foreign);
+
+    rig_start(scene.node, "ben");
+    assert_string_equal(shoal_run(scene.node, "payouts --csv --format koinly"),
+                        shoal_run(scene.node, "payouts --csv --format koinly --all"));
+}
+
 WORLD_TEST(gap_is_stated_beside_the_file)
 {
     static const char *const formats[] = {"koinly", "cointracking"};
