@@ -7,6 +7,7 @@ import { USUAL_DAY_S, setClock } from './lib/clock.mjs';
 import { Postgres, Redis } from './lib/databases.mjs';
 import { MergedScene } from './lib/devchain_scene.mjs';
 import { BIN, Process, TOP, folder, quoted } from './lib/processes.mjs';
+import { Rig } from './lib/rig.mjs';
 
 function commandsOf(page, heading) {
     const section = readFileSync(join(TOP, 'docs', page), 'utf8').split('\n## ')
@@ -17,9 +18,11 @@ function commandsOf(page, heading) {
 const [CREATE, LOAD, QUERIES, IMPORT, FEED, READ, ...untested] =
     [...commandsOf('site/README.md', 'Books'), ...commandsOf('farms/databases.md', 'Events')];
 const RELEASED = join(TOP, 'tests/released/6cc9c0f1/database.sh');
+const RELEASED_SITE = join(TOP, 'tests/released/818c7855/site');
 const MONTH = "'2027-01-01', '2027-01-31'";
 // Worker names as miners send them, and as the node lists them.
 const NAMES = new Map([['', ''], ['=1-2', '=1-2'], ['007', '007'], ['\\.', '-.'],
+                       ['1-2', '1-2'], ['1e5', '1e5'], ['70', '70'],
                        ['\'x', '-x'], ['Zürich', 'Zürich'],
                        ['a\'b"c,$(id)`id`\\n', 'a-b-c---id--id--n']]);
 const FLOOD = 25; // shares at once
@@ -33,7 +36,8 @@ function writeProgram(folderName, name, commands) {
 class Site {
     async start() {
         [this.scene, this.postgres, this.redis] = await Promise.all(
-            [MergedScene.begin('databases'), Postgres.start(), Redis.start()]);
+            [MergedScene.begin('databases', { 'stratum-public': 1 }), Postgres.start(),
+             Redis.start()]);
         this.node = this.scene.node;
         const wrappers = writeProgram('wrappers', 'redis-cli',
             `PATH=${quoted(process.env.PATH)} exec redis-cli -s ${quoted(this.redis.socket)} "$@"`);
@@ -161,7 +165,7 @@ async function judgeFailures(site) {
     const before = await site.tables();
     const real = `${quoted(join(BIN, 'shoal'))} "$@"`;
     const load = (commands) => site.run(LOAD, { PATH: writeProgram('spoilers', 'shoal',
-        `[ $1 != dht ] || exec ${real}\n${commands}`) + `:${site.env.PATH}` });
+        `case $* in dht* | *--scope) exec ${real}; esac\n${commands}`) + `:${site.env.PATH}` });
     const faults = {
         'payments that end after a whole line': `${real} | head -n 1; [ $1 = work ]`,
         'work that ends after a whole line': `${real} | head -n 1; [ $1 = payouts ]`,
@@ -198,7 +202,7 @@ async function judgeStatements(site) {
         const { out } = await site.sql(
             `SELECT worker, amount FROM site_statement('${address}', ${MONTH}, 1${more})`);
         checkEqual(`the statement equals the node's${more}`, out, workers.map(({ name, amount }) =>
-            `${name.replace(/^[-=]/, "'$&")},${amount}\n`).join(''));
+            `${name.replace(/^([-=]|007|1-2|1e5)/, "'$&")},${amount}\n`).join(''));
     }
     const { out } = await site.run(QUERIES.replace('ADDRESS', address));
     checkEqual('the queries of the guide print all rows', out.trim().split('\n').length,
@@ -306,6 +310,71 @@ async function judgeStream(site) {
     check('the page reads it', (await site.run(READ)).out.includes('{"event":'));
 }
 
+async function judgeMigration(site) {
+    await site.sql('DROP SCHEMA public CASCADE; CREATE SCHEMA public');
+    const released = (commands) => site.run(`cd ${quoted(RELEASED_SITE)}; ${commands}`);
+    checkEqual('the earlier release fills a database', (await released(CREATE + LOAD)).code, 0);
+    const before = rowsOf(await site.tables());
+    const [after] = await Promise.all([site.load(), site.load()]);
+    checkSame('two loads at once migrate it, and keep all rows', rowsOf(after), before);
+    checkEqual('the earlier loader still works', (await released(LOAD)).code, 0);
+    const { code, error } = await site.run(CREATE + LOAD);
+    checkSame('the migration can be repeated', [code, error, rowsOf(await site.tables())],
+              [0, '', before]);
+}
+
+// The restored node passes its loaded total before the next load, so no total ever falls.
+async function judgeRestores(site) {
+    const { node, scene } = site;
+    const backup = quoted(join(folder('backups'), 'night'));
+    const workOf = ({ work }) => sumOf(work.filter(({ worker }) => worker === '=1-2'), 'shares');
+    let total = workOf(await site.load());
+    const mine = async (count) => {
+        const before = workOf(await node.ask('work'));
+        const rig = await scene.connect('=1-2', 'p2wpkh', site.doge);
+        for (let i = 0; i < count; i++)
+            await rig.grain();
+        total += workOf(await node.ask('work')) - before;
+    };
+    const judge = async (name) => {
+        const loaded = workOf(await site.load());
+        check(name, Math.abs(loaded / total - 1) < 1e-6, `${loaded} of ${total}`);
+    };
+    await site.run(`shoal backup ${backup}`);
+    await mine(1);
+    await judge('work after a backup is loaded');
+    for (const count of [2, 1]) {
+        await node.process.kill();
+        checkEqual('it is restored', (await site.run(`shoal restore ${backup} --replace`)).code, 0);
+        await node.start();
+        await mine(count);
+        await judge('new work is added to the loaded work');
+        await mine(1);
+        await judge('and the next load adds only its own');
+    }
+}
+
+async function judgeGuests(site) {
+    const { node, scene } = site;
+    const address = scene.address('p2tr');
+    const guest = await Rig.connect(node, scene.pool, {
+        port: Number(node.flags['peer-listen'].split(':')[1]), user: address,
+        password: `solo,doge=${scene.auxAddress('guest')}` });
+    const file = () => site.sql(`SELECT address FROM site_tax_file(${MONTH})`);
+    const before = (await file()).out;
+    await guest.update();
+    await guest.find((pow) => pow <= guest.blockTarget());
+    await site.waitForPayments('payments to the guest', (rows) =>
+        [address, scene.auxAddress('guest')].every((to) => rows.some((row) => row.address === to)));
+    await site.load();
+    const { out, error } = await file();
+    checkEqual('the tax file leaves out both coins of a guest', out, before);
+    check('and names it', error.includes(address), error);
+    await site.sql(/UPDATE.*/.exec(error)[0].replace('ADDRESS', address));
+    await site.load();
+    check('its advice adds a rented address for good', (await file()).out.includes(address));
+}
+
 await script('databases', async () => {
     setClock(USUAL_DAY_S); // work is listed by day
     checkEqual('this script knows all commands of the pages', untested.length, 0);
@@ -319,5 +388,8 @@ await script('databases', async () => {
     await part('an earlier database', () => judgeImport(site));
     await part('the stream', () => judgeStream(site));
     await site.stopFeeder();
+    await part('guests', () => judgeGuests(site));
+    await part('restores', () => judgeRestores(site));
+    await part('a migration after a restore', () => judgeMigration(site));
     await Promise.all([site.postgres.process.stop(), site.redis.process.stop()]);
 });
