@@ -52,7 +52,7 @@ static void put_scope(const struct report_sources *sources, struct report_call *
 
 const struct report_document report_work_scope_document = {
     .route = {.name = "work_scope",
-              .path = "work/scope",
+              .path = "work-scope",
               .role = API_VIEWER,
               .summary = "The operator's addresses, and the last restore of the work.",
               .schema = &scope_schema},
