@@ -46,6 +46,7 @@ async function meetStartingDaemon(watched, code) {
     check('a daemon that is starting needs no password',
           await watched.page.isHidden('#password'));
     await rpc.call('devfault', 'off');
+    await watched.page.evaluate(() => globalThis.sessionStorage.clear()); // as in a new tab
     await watched.page.reload();
     await enterCode(watched, code);
 }
