@@ -86,7 +86,7 @@ def mine_block(node: Node) -> None:
             raise NotYet(f'the daemon has not accepted it; see "testnet/run logs {node.number}"')
 
     cluster.wait_for("the clock", check_clock)
-    await_agreement(cluster, group)
+    await_agreement(cluster, group, allows_tie=True)
     height = daemon.height()
     owner, hashrate = OWNERS[height % len(OWNERS)], ON_DEMAND_SPEED * cluster.state.hashrate
     command = command_of(owner, [node], hashrate, f",d={cluster.pace.link_difficulty:.12f}")

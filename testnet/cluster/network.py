@@ -79,21 +79,26 @@ def apply_groups(cluster: Cluster) -> None:
         cluster.wait_for("the nodes to connect", lambda: check_connected(group))
 
 
-def check_agreement(nodes: list[Node], block: str) -> None:
+def check_agreement(nodes: list[Node], block: str, allows_tie: bool) -> None:
     statuses = [node.serving_status() for node in nodes]
     for node, status in zip(nodes, statuses):
-        if status["tip"]["id"] != statuses[0]["tip"]["id"]:
-            raise NotYet(f"{node.name} and {nodes[0].name} have different best links")
+        both = f"{node.name} and {nodes[0].name}"
+        if status["tip"]["work"] != statuses[0]["tip"]["work"]:
+            raise NotYet(f"{both} have different best links")
+        # After a split, a node fetches only a heavier chain.
+        if status["tip"]["id"] != statuses[0]["tip"]["id"] and not allows_tie:
+            raise NotYet(f'{both} have different chains of equal work; "testnet/run mine" decides')
         if status["job"]["prev"] != block:
             raise NotYet(f"{node.name} does not work on the daemon's best block")
         if status["job"]["link_height"] != status["tip"]["height"] + 1:
             raise NotYet(f"{node.name} does not work on its best link")
 
 
-def await_agreement(cluster: Cluster, nodes: list[Node]) -> None:
+def await_agreement(cluster: Cluster, nodes: list[Node], allows_tie: bool = False) -> None:
     if not nodes:
         raise NotRunning('no node is running: use "testnet/run start 1"')
     daemon = daemons_of(cluster)[0]
     cluster.wait_for(
-        "the nodes to agree", lambda: check_agreement(nodes, daemon.call("getbestblockhash"))
+        "the nodes to agree",
+        lambda: check_agreement(nodes, daemon.call("getbestblockhash"), allows_tie),
     )

@@ -110,6 +110,15 @@ async function tryNodes() {
     check('a node that has missed the healing joins, too', true);
 }
 
+// On regtest, each block is exactly one link.
+async function tryTie() {
+    await run('--detach --cash --nodes 2 --no-miners', 'split 1 2', 'mine', 'mine --node 2');
+    const links = (await column('link')).split(',');
+    await run('heal', 'mine', 'wait', 'mine 2');
+    const credits = await run('shoal 2 credits');
+    check('two chains of equal work are both credited', links.every((id) => credits.includes(id)));
+}
+
 async function tryDaemon() {
     await run('--detach --hashrate 100k', 'mine 2 --outside', 'fault garbage');
     await refuses('wait --timeout 1', FAILED, 'daemon');
@@ -194,7 +203,8 @@ await script('testnet', async () => {
     install();
     const before = processes().join();
     for (const [name, story] of Object.entries({
-        recipes: tryRecipes, nodes: tryNodes, daemon: tryDaemon, directories: tryDirectories,
+        recipes: tryRecipes, nodes: tryNodes, tie: tryTie, daemon: tryDaemon,
+        directories: tryDirectories,
         litecoind: () => tryFullNode('litecoind', findProgram('litecoind')),
         bitcoind: () => tryFullNode('bitcoind', process.env.SHOAL_BITCOIND),
         device: tryDevice })) {
