@@ -2,6 +2,7 @@
 #include <ctype.h>
 #include <stdio.h>
 #include <string.h>
+#include <strings.h>
 #include "node/coin/address.h"
 
 static void write_options(const struct miner_options *options, const struct aux_chain *chain,
@@ -86,12 +87,27 @@ void credentials_write(const struct credentials *patterns, const struct credenti
         snprintf(login->password, sizeof(login->password), "x");
 }
 
+// is_prefix: a value follows the name without a separator.
+static void hide_name(const char *name, size_t size, bool is_prefix, char *words)
+{
+    for (char *at = words; *at != '\0'; at++) {
+        if ((at == words || !isalnum((unsigned char)at[-1])) && strncasecmp(at, name, size) == 0 &&
+            (is_prefix || !isalnum((unsigned char)at[size])))
+            memset(at, '*', size);
+    }
+}
+
+// A pool may quote only a part of the user name, such as an address without its prefix.
 void credentials_hide_account(const struct credentials *patterns, char *words)
 {
-    size_t size = strcspn(patterns->user, ".{");
-    for (char *at = words; size > 0 && *at != '\0'; at++) {
-        if ((at == words || !isalnum((unsigned char)at[-1])) &&
-            strncmp(at, patterns->user, size) == 0)
-            memset(at, '*', size);
+    for (const char *at = patterns->user; *at != '\0';) {
+        size_t size = 0;
+        while (isalnum((unsigned char)at[size]))
+            size++;
+        if (size > 0)
+            hide_name(at, size, at[size] == '{', words);
+        else
+            size = *at == '{' ? strcspn(at, "}") : 1;
+        at += size;
     }
 }

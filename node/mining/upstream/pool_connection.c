@@ -375,6 +375,7 @@ static void judge(struct pool_connection *connection, const struct upstream_answ
         ballot->is_open)
         return;
     ballot_open(ballot, connection->pool, answer);
+    credentials_hide_account(&logins->pools->patterns, ballot->rejection.text);
     pool_connection_continue_ballot(logins, connection->pool);
 }
 

@@ -95,6 +95,8 @@ static void send_result(struct foreign_session *session, uint64_t id, const char
 // `error` is a code and a text, as in: 21,"Job not found"
 static void send_error(struct foreign_session *session, uint64_t id, const char *error)
 {
+    if (session->pool->settings.error != NULL)
+        error = session->pool->settings.error;
     send_line(session, "{\"id\":%" PRIu64 ",\"result\":null,\"error\":[%s,null]}", id, error);
 }
 

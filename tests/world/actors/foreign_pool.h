@@ -45,6 +45,7 @@ struct foreign_settings {
     bool ignores_configure;     // does not answer mining.configure
     bool sends_job_after_share; // to all connections, right behind its answer
     const char *refused_user;   // a user name that it refuses; NULL: none
+    const char *error;          // replaces each of its own, such as 20,"No"; NULL: none does
     const char *password;       // that it demands; NULL: any
     // The parameters of a client.reconnect that follows each login, in place of the job, except on
     // the side port; NULL: none.

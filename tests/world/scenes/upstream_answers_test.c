@@ -287,3 +287,24 @@ WORLD_TEST(late_answer_does_not_count_for_the_pool_that_has_taken_the_place)
     assert_int_equal(foreign_pool_counts(stage.first).accepted, 1);
     assert_int_equal(integer_at(status_of(&stage), "upstream.pools.0.shares_accepted"), 0);
 }
+
+WORLD_TEST(visitors_do_not_read_the_account_in_the_words_of_a_pool)
+{
+    static const char *const documents[] = {"status", "miners", "notified"};
+    for (int refuses = 0; refuses < 2; refuses++) {
+        struct stage stage = begin(world, ONE_POOL "\nupstream-user = Smith_{worker}");
+        foreign_pool_settings(stage.first)->error = "24,\"Account smith is locked\"";
+        if (refuses) {
+            foreign_pool_settings(stage.first)->fault = FOREIGN_REFUSES;
+            rig_dial(rig_new(stage.node, &(struct rig_options){.name = "ana.other"}));
+        } else {
+            reject_four_of_five_until_it_fails(&stage, SECOND);
+        }
+        world_advance(world, 2 * MINUTE);
+        struct client *visitor = client_new(stage.node, "visitor");
+        assert_contains(client_get(visitor, "status").text, "Account ***** is locked");
+        for (size_t i = 0; i < sizeof(documents) / sizeof(documents[0]); i++)
+            assert_null(strstr(client_get(visitor, documents[i]).text, "mith"));
+        world = world_begin_again(world);
+    }
+}

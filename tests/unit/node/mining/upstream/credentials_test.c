@@ -39,6 +39,9 @@ static void account_is_hidden_in_the_words_of_a_pool(void **state)
     assert_string_equal(words, "unknown user ana.rig at banana");
     credentials_hide_account(&(struct credentials){.user = "ana.{worker}"}, words);
     assert_string_equal(words, "unknown user ***.rig at banana");
+    char more[] = "invalid worker: qq12 or bobrig";
+    credentials_hide_account(&(struct credentials){.user = "in:QQ12.bob{worker}"}, more);
+    assert_string_equal(more, "invalid worker: **** or ***rig");
 }
 
 int main(void)
