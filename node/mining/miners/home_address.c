@@ -46,6 +46,8 @@ void home_address_follow(struct home_address *home, const struct node_core *core
     }
     home->has_share = false;
     home->present = present;
-    home->is_lost = present.family == IP_V4 && home->known.family == IP_V4 &&
+    // Without its cable or Wi-Fi, a machine may still have an address, such as that of Tailscale.
+    bool is_cut_off = ip_is_home(&home->known) && !ip_is_home(&present);
+    home->is_lost = !is_cut_off && present.family == IP_V4 && home->known.family == IP_V4 &&
                     !ip_equal(&present, &home->known) && lacks(core->loop, &home->known);
 }
