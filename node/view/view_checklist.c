@@ -95,7 +95,9 @@ static void set(struct checklist_step *step, const char *state, const char *titl
 
 static void describe_idle_miner(const struct view_own_miners *own, struct checklist_step *step)
 {
-    if (own->waiting > 0)
+    if (own->stopped > own->rejected)
+        set(step, "done", "Your miner is set up", "It sends no shares now.");
+    else if (own->waiting > 0)
         set(step, "active", "Your miner is connected", "It has sent no shares yet.");
     else if (own->stopped > 0)
         set(step, "active", "Your miner sends no shares", "Check its status page.");

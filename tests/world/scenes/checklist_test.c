@@ -406,3 +406,21 @@ WORLD_TEST(url_for_miners_has_host_and_port_of_one_listener)
     assert_contains(shoal_run(node, "status"),
                     world_text(world, "stratum+tcp://%s:3333", host_ip(shoal_host(node))));
 }
+
+WORLD_TEST(miner_that_falls_silent_has_still_been_set_up)
+{
+    struct shoal *node = prepare_empty_pool(world).node;
+    shoal_configure(node, "daemon =\nupstream-url = %s",
+                    foreign_pool_url(foreign_pool_new(world, "old")));
+    shoal_start(node);
+    struct rig *rig = rig_new(node, &(struct rig_options){.name = "ana.rig"});
+    rig_dial(rig);
+    world_until(world, rig_has_job(rig), MINUTE);
+    assert_contains(listed(node, "checklist", "state"), "miner:active");
+    rig_submit(rig, SHARE_FOREIGN);
+    world_advance(world, 12 * MINUTE);
+    assert_true(rig_is_connected(rig));
+    assert_string_equal(text_at(shoal_ask(node, "status"), "verdict.code"), "workers_stopped");
+    assert_contains(listed(node, "checklist", "state"), "miner:done");
+    assert_null(strstr(steps(node), "works"));
+}
