@@ -304,8 +304,9 @@ WORLD_TEST(chart_of_a_new_worker_agrees_with_its_hashrate)
 
 static void assert_only_owner_reads(struct shoal *node, const char *document, const char *member)
 {
-    assert_contains(json_as_text(shoal_world(node), value_at(shoal_ask(node, document), member)),
-                    "factory.axe");
+    assert_contains(
+        json_as_text(shoal_world(node), value_at(shoal_ask(node, "%s", document), member)),
+        "factory.axe");
     assert_null(strstr(client_get(client_new(node, "visitor"), document).text, "factory"));
 }
 
