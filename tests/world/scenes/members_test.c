@@ -53,10 +53,10 @@ static const char *advice_of(struct shoal *node)
 }
 
 // The follower has joined in a browser, and the other member with `pool`. None is a first node.
-static struct cluster begin(struct world *world, const char *settings)
+static struct cluster begin_in(struct scene scene, const char *settings)
 {
     static const char *const names[MEMBERS_COUNT] = {"ana", "ben", "cho"};
-    struct cluster club = {.scene = scene_prepare(world), .count = MEMBERS_COUNT};
+    struct cluster club = {.scene = scene, .count = MEMBERS_COUNT};
     for (enum member i = FOUNDER; i < MEMBERS_COUNT; i++) {
         struct scene own = club.scene;
         own.node = club.nodes[i] = i == FOUNDER ? own.node : scene_add_node(&own, names[i]);
@@ -81,6 +81,11 @@ static struct cluster begin(struct world *world, const char *settings)
     club.scene.rig = club.rigs[FOUNDER];
     scene_wake_pool(&club.scene);
     return club;
+}
+
+static struct cluster begin(struct world *world, const char *settings)
+{
+    return begin_in(scene_prepare(world), settings);
 }
 
 static void pass_blocks(struct cluster *club, enum member miner, int count)
@@ -260,4 +265,34 @@ WORLD_TEST(invitation_without_a_seed_is_accepted_although_the_old_seed_is_silent
     scene_await_work(other);
     paste(club.nodes[FOLLOWER], invite(other, "--new-secret"));
     world_until(world, node_peers(other) == 1, 20 * MINUTE);
+}
+
+// In millionths of the last block.
+static int64_t part_paid(const struct coin_daemon *daemon, const char *address)
+{
+    int64_t height = coin_daemon_height(daemon);
+    return coin_daemon_paid(daemon, height, address) /
+           (coin_daemon_block(daemon, height).value_sats / 1000000);
+}
+
+WORLD_TEST(follower_keeps_its_credit_of_the_auxiliary_coin)
+{
+    struct cluster club = begin_in(scene_prepare_merged(world), "upnp = 0");
+    pass_blocks(&club, REMOVED, 1);
+    const char *invitation = invite(club.nodes[FOUNDER], "--new-secret --address node");
+    reconnect(&club, FOUNDER);
+    rig_submit(club.rigs[FOLLOWER], SHARE_LINK);
+    pass_blocks(&club, FOUNDER, BLOCKS_APART);
+    paste(club.nodes[FOLLOWER], invitation);
+    club.count = 2;
+    cluster_await_agreement(&club, MINUTE);
+    world_advance(world, 40 * SECOND);
+    pass_blocks(&club, FOUNDER, 7);
+    rig_submit(club.rigs[FOUNDER], SHARE_BLOCK);
+    for (enum member i = FOUNDER; i < MEMBERS_COUNT; i++) {
+        int64_t part = part_paid(club.scene.daemon, rig_address(club.rigs[i]));
+        assert_true(part > 0);
+        assert_in_range(part_paid(club.scene.aux_daemon, rig_aux_address(club.rigs[i])), part - 500,
+                        part + 500);
+    }
 }
