@@ -67,7 +67,7 @@ static const struct problem_kind_row kinds[PROBLEM_KINDS_COUNT] = {
                          "The wait for other nodes is over", SUBJECT_PEERS, .cost = COST_NONE,
                          .action = &show_peers},
     [PROBLEM_CUT_OFF] = {"cut_off", "Your work may earn no credit",
-                         "The node has reached the pool again", SUBJECT_PEERS, .cost = COST_NONE,
+                         "The wait for other nodes is over", SUBJECT_PEERS, .cost = COST_NONE,
                          .action = &show_peers, .is_alert_only = true},
     [PROBLEM_UPSTREAM_REJECTS] = {"upstream_rejects", "A fall-back pool refuses work",
                                   "The trouble with the fall-back pool is over", SUBJECT_FALL_BACK,

@@ -249,6 +249,7 @@ static void begin(struct swarm *swarm)
 {
     const struct config *config = swarm->core->config;
     struct now now = net_loop_now(swarm->core->loop);
+    swarm_contact_begin(swarm);
     struct network_config network = {
         .identity = &swarm->identity,
         .membership = &swarm->membership,

@@ -62,6 +62,16 @@ static void put(struct swarm *swarm)
                (struct bytes_view){value.data, value.size});
 }
 
+void swarm_contact_begin(struct swarm *swarm)
+{
+    if (!swarm->core->config->is_first_node || swarm->seeds_count > 0 ||
+        !swarm->contact.has_new_secret || swarm_is_continued(swarm) || !swarm_is_cut_off(swarm))
+        return;
+    swarm->contact = (struct swarm_contact){.is_known = false};
+    swarm->has_saved = false; // those peers have the old secret
+    record_remove(swarm->core->store, RECORD_CONTACT, RECORD_NO_KEY);
+}
+
 void swarm_contact_note(struct swarm *swarm)
 {
     struct swarm_contact *contact = &swarm->contact;
@@ -102,6 +112,6 @@ bool swarm_contact_continues(const struct swarm *swarm)
 
 bool swarm_is_cut_off(const struct swarm *swarm)
 {
-    return swarm->contact.is_known && !swarm_has_peers(swarm) &&
+    return swarm->contact.is_known && !swarm_has_peers(swarm) && !swarm_is_first(swarm) &&
            levels_above(coin_level(swarm), swarm->contact.level) >= EPOCH_LEVELS;
 }

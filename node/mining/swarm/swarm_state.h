@@ -230,6 +230,8 @@ struct swarm_problem swarm_rendezvous_problem(const struct swarm *swarm, bool st
 // swarm_contact.c.
 // Needs the membership. False if the store cannot be read.
 bool swarm_contact_load(struct swarm *swarm);
+// A first node stops waiting for members with its new secret if it restarts after being cut off.
+void swarm_contact_begin(struct swarm *swarm);
 // A peer has connected or left.
 void swarm_contact_note(struct swarm *swarm);
 // Needs the engine.

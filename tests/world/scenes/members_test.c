@@ -296,3 +296,28 @@ WORLD_TEST(follower_keeps_its_credit_of_the_auxiliary_coin)
                         part + 500);
     }
 }
+
+WORLD_TEST(founder_that_has_removed_all_members_can_be_a_first_node_again)
+{
+    struct cluster club = begin(world, "upnp = 0");
+    struct shoal *founder = club.nodes[FOUNDER];
+    struct inbox *hook = inbox_new(world, "hook");
+    shoal_configure(founder, "notify = http://hook/");
+    save_seeds(founder, "'new_secret':'1','first_node':'1'");
+    reconnect(&club, FOUNDER);
+    pass_blocks(&club, FOUNDER, 6);
+    world_until(world, inbox_count(hook, "no longer earn credit") == 1, 5 * MINUTE);
+    assert_true(shoal_upgrade(founder));
+    world_advance(world, 5 * MINUTE);
+    assert_contains(advice_of(founder), "new invitation");
+
+    shoal_stop(founder);
+    shoal_start(founder);
+    reconnect(&club, FOUNDER);
+    world_advance(world, 5 * MINUTE);
+    assert_int_equal(count_at(shoal_ask(founder, "status"), "alerts"), 0);
+    assert_true(inbox_count(hook, "Solved") > 0);
+    assert_int_equal(inbox_count(hook, "reached the pool"), 0);
+    paste(club.nodes[FOLLOWER], invite(founder, "--address node"));
+    world_until(world, node_peers(founder) == 1, MINUTE);
+}
