@@ -15,7 +15,8 @@
 #include "node/mining/trial/trial_seeds.h"
 #include "sharechain/pool/pool_built_in.h"
 
-static void describe(struct settings_change *change, const struct trial_seeds *trial)
+static void describe(struct settings_change *change, const struct trial_seeds *trial,
+                     bool has_answer)
 {
     char *end = change->result + strlen(change->result);
     struct buffer out;
@@ -28,6 +29,8 @@ static void describe(struct settings_change *change, const struct trial_seeds *t
                      : trial->lacks_proxy[i] ? "was not asked, because " PROXY_ONION
                                              : "does not answer");
     }
+    if (!has_answer && change->has_invited_secret)
+        write_text(&out, " Check that this is the newest invitation.");
     end[out.size] = '\0';
 }
 
@@ -61,9 +64,10 @@ bool settings_seeds_test(struct settings_change *change, bool must_answer)
                settings_fail(change, "seeds",
                              "Enter a seed: HOST:PORT of a running node of the pool. Without one, "
                              "this node cannot find the others.");
-    if (!trial_seeds_run(&trial) && must_answer)
+    bool has_answer = trial_seeds_run(&trial);
+    if (!has_answer && must_answer)
         return settings_fail(change, "seeds", trial.problem.text);
-    describe(change, &trial);
+    describe(change, &trial, has_answer);
     return true;
 }
 

@@ -321,3 +321,15 @@ WORLD_TEST(founder_that_has_removed_all_members_can_be_a_first_node_again)
     paste(club.nodes[FOLLOWER], invite(founder, "--address node"));
     world_until(world, node_peers(founder) == 1, MINUTE);
 }
+
+WORLD_TEST(old_invitation_is_not_accepted_without_a_caution)
+{
+    mainline_dht_new(world);
+    struct cluster club = begin(world, RENDEZVOUS);
+    struct client *admin = client_with_role(club.nodes[FOLLOWER], "admin");
+    const char *body = world_text(world, "{'mode':'test','seeds':'%s'}",
+                                  invite(club.nodes[FOUNDER], "--address node"));
+    assert_null(strstr(client_post(admin, "settings/seeds", body).text, "newest"));
+    invite(club.nodes[FOUNDER], "--new-secret");
+    assert_contains(client_post(admin, "settings/seeds", body).text, "newest");
+}
