@@ -151,21 +151,24 @@ static bool replace_secret(struct settings_change *change)
 {
     struct error lock;
     const struct config *before = &change->before;
-    if (pool_is_built_in(&change->pool) && before->secret[0] == '\0')
+    size_t row = config_row_index(config_row_find("secret"));
+    if (pool_is_built_in(&change->pool) && change->running.secret[0] == '\0')
         return settings_fail(change, "new_secret", "A public pool has no secret.");
     if (settings_proxy_is_set(change))
         return settings_fail(change, "new_secret",
                              "Behind its proxy, this node cannot invite the others. Ask another "
                              "member to replace the secret.");
-    if (before->is_invited[config_row_index(config_row_find("secret"))])
+    if (before->is_invited[row])
         return settings_refuse(change, 409, "new_secret",
                                "The invitation in the setting pool fixes this node's secret. Ask "
                                "the founder to replace it, or first put the pool file there.");
     if (settings_is_locked(before, "secret", &lock))
-        return settings_refuse(change, 409, "new_secret",
-                               "%s \"shoal pool secret\" prints a new secret; restart the node "
-                               "with it.",
-                               lock.text);
+        return settings_refuse(
+            change, 409, "new_secret", "%s %s", lock.text,
+            before->given[row] == CONFIG_LAYER_FILE
+                ? "If you remove it, try again without a restart, which could let former members "
+                  "in."
+                : "\"shoal pool secret\" prints a new secret; restart the node with it.");
     if (!change->has_created_secret && strcasecmp(change->setup.secret, before->secret) != 0)
         return settings_fail(change, "new_secret",
                              "Another field changes the secret, too. Use only one of them.");

@@ -333,3 +333,21 @@ WORLD_TEST(old_invitation_is_not_accepted_without_a_caution)
     invite(club.nodes[FOUNDER], "--new-secret");
     assert_contains(client_post(admin, "settings/seeds", body).text, "newest");
 }
+
+WORLD_TEST(secret_that_is_deleted_from_the_file_is_replaced_in_one_restart)
+{
+    struct cluster club = begin(world, "upnp = 0");
+    struct shoal *founder = club.nodes[FOUNDER];
+    shoal_stop(founder);
+    shoal_configure(founder, "secret = %s", shoal_run(founder, "pool secret"));
+    shoal_start(founder);
+    paste(club.nodes[FOLLOWER], invite(founder, "--address node"));
+    world_until(world, node_peers(founder) == 1, MINUTE);
+    assert_contains(shoal_try(founder, "invite --new-secret --address node").error,
+                    "without a restart");
+    shoal_configure(founder, "secret =");
+    invite(founder, "--new-secret --address node");
+    reconnect(&club, FOUNDER);
+    world_advance(world, 2 * MINUTE);
+    assert_int_equal(node_peers(founder), 0);
+}
