@@ -157,6 +157,8 @@ bool swarm_is_alone(const struct swarm *swarm);
 // True once the node has had no peer for so many blocks that no other chain can credit its new
 // shares (protocol section 7, rule 5). Never in a built-in pool.
 bool swarm_is_cut_off(const struct swarm *swarm);
+// The same, or no peer has connected since the secret changed. Both outlast a restart.
+bool swarm_awaits_members(const struct swarm *swarm);
 // Since the start.
 bool swarm_has_had_peers(const struct swarm *swarm);
 

@@ -148,6 +148,8 @@ WORLD_TEST(founder_mines_without_peers_only_until_a_member_has_followed)
     struct cluster club = begin(world, "upnp = 0");
     struct shoal *founder = club.nodes[FOUNDER], *follower = club.nodes[FOLLOWER];
     world_until(world, truth_at(shoal_ask(founder, "dht"), "own.is_on_internet"), 30 * MINUTE);
+    struct inbox *hook = inbox_new(world, "hook");
+    shoal_configure(founder, "notify = http://hook/");
     save_seeds(founder, "'seeds':'cho','private':'1','new_secret':'1'");
     reconnect(&club, FOUNDER);
     world_advance(world, 20 * MINUTE);
@@ -156,6 +158,9 @@ WORLD_TEST(founder_mines_without_peers_only_until_a_member_has_followed)
     shoal_kill(founder);
     shoal_start(founder);
     reconnect(&club, FOUNDER);
+    world_advance(world, 4 * MINUTE);
+    assert_int_equal(inbox_count(hook, "new invitation"), 1);
+    assert_int_equal(inbox_count(hook, "Solved"), 0);
 
     // The invitation has the address that peers had confirmed. It overrides the saved secret.
     shoal_stop(follower);
