@@ -49,9 +49,10 @@ static struct json *get_answer(struct payouts *payouts)
 {
     struct json *json = node_client_answer(payouts->client, &payouts->error);
     if (json == NULL && payouts->error.code == ERROR_UNKNOWN_COMMAND)
-        error_set(&payouts->error,
-                  "the running node is an older release, which cannot list these payments: run "
-                  "\"shoal upgrade\" first, or restart the node");
+        error_set_code(
+            &payouts->error, ERROR_UNKNOWN_COMMAND,
+            "the running node is an older release, which cannot list these payments: run "
+            "\"shoal upgrade\" first, or restart the node");
     return json;
 }
 
@@ -173,14 +174,28 @@ static int print_file(struct payouts *payouts)
     return status;
 }
 
-// An older node would refuse the request for the rows without naming the remedy.
-static bool can_omit_guests(struct payouts *payouts)
+// A node of an older release cannot leave out guests. Its files for tax programs keep working, for
+// scripts that run between the installation and the upgrade. False with an error.
+static bool decide_on_guests(struct payouts *payouts)
 {
+    const struct command_line *line = payouts->line;
+    bool is_required = command_line_has(line, "no-guests");
+    if (line->arguments[0] != NULL || command_line_has(line, "all") ||
+        (payouts->file.program == TAX_PROGRAM_NONE && !is_required))
+        return true;
     node_client_request(payouts->client, "work_scope");
     struct json *json = get_answer(payouts);
-    bool is_known = json != NULL;
+    payouts->omits_guests = json != NULL;
     json_free(json);
-    return is_known;
+    if (payouts->omits_guests)
+        return true;
+    if (is_required || payouts->error.code != ERROR_UNKNOWN_COMMAND)
+        return false;
+    payment_csv_add_note(&payouts->file,
+                         "If your node is public, this file includes the payments to its guests, "
+                         "because it still runs an older release. To leave them out, run \"shoal "
+                         "upgrade\", and make this file again.");
+    return true;
 }
 
 static int run_csv(struct payouts *payouts)
@@ -191,10 +206,7 @@ static int run_csv(struct payouts *payouts)
     struct error error;
     file->csv.zone = &payouts->zone;
     payment_csv_set_format(file, command_line_value(line, "format"));
-    payouts->omits_guests =
-        line->arguments[0] == NULL && !command_line_has(line, "all") &&
-        (file->program != TAX_PROGRAM_NONE || command_line_has(line, "no-guests"));
-    if (payouts->omits_guests && !can_omit_guests(payouts))
+    if (!decide_on_guests(payouts))
         return command_fail(EXIT_FAILED, "%s", payouts->error.text);
     if (!zone_file_read(name == NULL ? "UTC" : name, &payouts->zone, &error))
         return command_fail(EXIT_MISUSED, "--zone: %s", error.text);

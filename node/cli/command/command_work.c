@@ -12,8 +12,9 @@ static struct json *get_answer(struct node_client *client, struct error *error)
 {
     struct json *json = node_client_answer(client, error);
     if (json == NULL && error->code == ERROR_UNKNOWN_COMMAND)
-        error_set(error, "the running node is an older release, which cannot list this work: run "
-                         "\"shoal upgrade\" first, or restart the node");
+        error_set_code(error, ERROR_UNKNOWN_COMMAND,
+                       "the running node is an older release, which cannot list this work: run "
+                       "\"shoal upgrade\" first, or restart the node");
     return json;
 }
 
@@ -63,8 +64,10 @@ static int print_scope(const struct command_line *line, struct node_client *clie
     struct error error;
     node_client_request(client, "work_scope");
     struct json *json = get_answer(client, &error);
+    // An older node gives the status of an older command, on which docs/site/load.sh relies.
     if (json == NULL)
-        return command_fail(EXIT_FAILED, "%s", error.text);
+        return command_fail(error.code == ERROR_UNKNOWN_COMMAND ? EXIT_MISUSED : EXIT_FAILED, "%s",
+                            error.text);
     int status =
         command_print_answer(line, &(struct command_answer){"work_scope", json_root(json),
                                                             node_client_text(client), NULL});

@@ -250,6 +250,21 @@ async function failUpgrade(scene, program) {
     node.program = program;
 }
 
+// Between the installation and `shoal upgrade`, scripts run the new command against the old node.
+async function exportPayments(program) {
+    const { node } = await Scene.begin('export', { program });
+    for (const format of ['plain', 'koinly', 'cointracking']) {
+        const words = ['payouts', '--csv', '--format', format, '--data', node.data];
+        const [old, now] = await Promise.all([runCommand(program, words), shoal(...words)]);
+        if (old.code === 0)
+            check(`this build exports ${format}`, now.code === 0 && now.out === old.out, now.error);
+    }
+    const words = ['work', '--scope', '--data', node.data];
+    checkEqual('load.sh can tell whether it reports a scope', (await shoal(...words)).code,
+               (await runCommand(program, words)).code);
+    await node.process.stop();
+}
+
 async function goBack(program) {
     const [installed, before, after] =
         ['shoal', 'before', 'after'].map((name) => join(folder('going-back'), name));
@@ -291,6 +306,7 @@ await script('earlier_release', async () => {
     }
     await part('version 2', () => mineInVersion2(program));
     await part('the strict check', () => checkStrictly(program));
+    await part('the new command', () => exportPayments(program));
     await part('going back', () => goBack(program));
     await part('behind a proxy', () => joinThroughProxy(program));
     await part('the built-in pool', () => mineInBuiltInPool(program));
