@@ -68,8 +68,10 @@ SELECT coalesce((:'scope'::json ->> 'restored_at_ms')::float / 1000, '-inf') AS 
 SELECT count(*) AS locked FROM (SELECT FROM nodes WHERE node = :'node' FOR UPDATE) own \gset
 -- Clocks decide only if the last load has not recorded the node's restore.
 SELECT count(*) > 0 AS is_restored FROM nodes, to_timestamp(:'restored_s') restore
-    WHERE node = :'node' AND isfinite(restore) AND isfinite(loaded_at)
-        AND coalesce(restore <> restored_at, restore > loaded_at) \gset
+    WHERE node = :'node' AND isfinite(restore) AND isfinite(loaded_at) AND restore <> ALL (restores)
+        AND (restored_at IS NOT NULL OR restore > loaded_at) \gset
+SELECT count(*) > 0 AS has_other_data FROM nodes
+    WHERE node = :'node' AND restored_at <> to_timestamp(:'restored_s') \gset
 CALL register_node(:'node', :'dht'::json #>> '{own,node_id}');
 CALL begin_rows();
 CREATE TEMP TABLE own_payments (LIKE new_payments) ON COMMIT DROP;
@@ -80,13 +82,19 @@ CREATE TEMP TABLE here_payments (LIKE new_payments) ON COMMIT DROP;
 \copy new_work FROM 'work.csv' (FORMAT csv, HEADER match)
 CREATE INDEX ON new_payments (hash);
 ANALYZE new_payments, new_work;
-UPDATE nodes SET loaded_at = to_timestamp(:started), restored_at = to_timestamp(:'restored_s'),
+UPDATE nodes SET loaded_at = to_timestamp(:started),
+    restored_at = CASE WHEN :'scope' <> '{}' THEN to_timestamp(:'restored_s') END,
+    restores = ARRAY(SELECT unnest(restores) UNION SELECT to_timestamp(:'restored_s')),
     addresses = ARRAY(SELECT DISTINCT address FROM here_payments) WHERE node = :'node';
 
 \if :is_restored
     CREATE TEMP TABLE restored_work (LIKE new_work) ON COMMIT DROP;
     \copy restored_work FROM 'restored.csv' (FORMAT csv, HEADER match)
     CALL note_restore(:'node', greatest(:'from', (:'scope'::json ->> 'restored_from')::date));
+\elif :has_other_data
+    -- The node is back on an earlier data directory, and counts on from its present totals.
+    CREATE TEMP TABLE restored_work ON COMMIT DROP AS TABLE new_work;
+    CALL note_restore(:'node', :'from');
 \endif
 -- No join: with the statistics from before a restore, its plan would be quadratic.
 WITH reported AS (

@@ -22,6 +22,8 @@ CREATE TABLE IF NOT EXISTS nodes (
 -- The node's last restore as of that load. '-infinity': none; null: unknown.
 -- The lock of this statement also makes loads and other migrations wait.
 ALTER TABLE nodes ADD IF NOT EXISTS restored_at timestamptz;
+-- All values that restored_at has had, so that no restore counts twice.
+ALTER TABLE nodes ADD IF NOT EXISTS restores timestamptz[] NOT NULL DEFAULT '{}';
 
 CREATE TABLE IF NOT EXISTS payments (
     time timestamptz NOT NULL, coin text, height bigint NOT NULL, hash text,

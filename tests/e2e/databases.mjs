@@ -352,6 +352,30 @@ async function judgeRestores(site) {
         await mine(1);
         await judge('and the next load adds only its own');
     }
+
+    const older = writeProgram('older', 'shoal',
+        `[ "$2" != --scope ] || exit 2\nexec ${quoted(join(BIN, 'shoal'))} "$@"`);
+    checkEqual('an earlier command loads it',
+               (await site.run(LOAD, { PATH: `${older}:${site.env.PATH}` })).code, 0);
+    await judge('the restore does not count again');
+
+    const [data, other, spare] = ['', '-other', '-spare'].map((end) => quoted(node.data + end));
+    const swap = `mv ${data} ${spare} && mv ${other} ${data} && mv ${spare} ${other}`;
+    const moves = {
+        'to another machine': `shoal backup ${backup}2 && mv ${data} ${other} && ` +
+                              `shoal restore ${backup}2`,
+        'back to the first': swap,
+        'to the other again': swap,
+    };
+    for (const [where, commands] of Object.entries(moves)) {
+        await node.process.stop();
+        const { code, error } = await site.run(commands);
+        check(`it moves ${where}`, code === 0, error);
+        await node.start();
+        await judge('the move adds no work');
+        await mine(1);
+        await judge('and later work counts');
+    }
 }
 
 async function judgeGuests(site) {
