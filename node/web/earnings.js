@@ -17,7 +17,7 @@ const GAIN_MIN = 1.1; // less is within the noise of the hashrates
 const SHARES_ROUGH = 25; // with fewer, luck changes a hashrate by more than a fifth
 const WORKERS_SHOWN = 10; // a farm has thousands; the page Workers lists them
 
-export const ADDRESSES_PATH = 'addresses?limit=1'; // tells whether a single address mines here
+export const ADDRESSES_PATH = 'addresses?limit=5'; // all those of a home
 
 /** @typedef {Api['Prospect'] & { money: import('./units.js').Money }} Prospect */
 

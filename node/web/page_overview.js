@@ -7,6 +7,7 @@ import { make } from './dom.js';
 import { ADDRESSES_PATH, earningFigures, newcomerWords, oddsWords, pathOf, paymentsPathOf,
          stateOf } from './earnings.js';
 import { makeEfficiency } from './efficiency.js';
+import { factoryWarning } from './factory_users.js';
 import { makeHealth } from './health.js';
 import { fillNotified, makeNotified } from './notified.js';
 import { fillFigures, fillVerdict, makeCard, makeFigures, makeLookup, makeVerdict, minerLink,
@@ -42,6 +43,21 @@ function ownDocuments(documents) {
     return { own: pathOf(address), ...(!own ? {} : {
         ownPayments: paymentsPathOf(address), ...poolDocuments(address),
         activity: activityPathOf(own.is_known_here ? address : null) }) };
+}
+
+// On Bitcoin, a factory's address is a valid user, so the node serves that miner.
+function makeFactoryNote() {
+    const card = makeVerdict('factory');
+    /** @param {Shown} documents */
+    const show = ({ addresses }) => {
+        const address = addresses?.addresses.find((each) =>
+            each.connections > 0 && factoryWarning(each.address ?? '') !== '')?.address ?? '';
+        card.hidden = address === '';
+        fillVerdict(card, card.hidden ? { tone: 'idle', text: '' } : {
+            tone: 'warn', text: `A miner works for ${address.slice(0, 12)}…. ${factoryWarning(address)}`,
+            link: { words: 'A miner', href: `#/miners?address=${address}` } });
+    };
+    return { card, show };
 }
 
 function makeMining() {
@@ -121,11 +137,11 @@ export const overview = {
 
     make(root, context) {
         const verdict = makeVerdict('verdict');
-        const connect = makeConnect();
+        const [factory, connect] = [makeFactoryNote(), makeConnect()];
         const [own, pool, health, history] = [makeOwn(), makePool(), makeHealth(), makeHistory()];
         const [checklist, mining, efficiency] = [makeChecklist(), makeMining(), makeEfficiency()];
         const left = make('div', { class: 'stack' }, mining.fleet, own.card);
-        root.append(verdict, checklist.card, mining.rate, connect.card, efficiency.card,
+        root.append(verdict, factory.card, checklist.card, mining.rate, connect.card, efficiency.card,
                     make('div', { class: 'split' }, left, mining.best), pool.card, history.card,
                     health.card);
         return (documents) => {
@@ -133,7 +149,7 @@ export const overview = {
             fillVerdict(verdict, headlineOf(documents));
             const { stratum } = documents.status;
             fillConnect(connect, stratum, !stratum.is_paused && stratum.sessions_authorized === 0);
-            for (const { show } of [checklist, mining, efficiency, own, pool, health, history])
+            for (const { show } of [factory, checklist, mining, efficiency, own, pool, health, history])
                 show(documents, now);
         };
     },

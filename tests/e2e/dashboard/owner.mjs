@@ -3,6 +3,7 @@
 import { check, checkEqual, part } from '../lib/checks.mjs';
 import { fillConnect, readSettings } from '../lib/connect.mjs';
 import { asRealPool, BITCOIN } from '../lib/real_pool.mjs';
+import { FACTORY_USER } from '../lib/setup.mjs';
 import { shoal } from '../lib/shoal.mjs';
 
 const WIDTHS = [360, 768, 1440];
@@ -167,6 +168,18 @@ async function judgeCounts(scene, watched) {
         await watched.waitForText('#payouts', 's19-1, s19-2, s19-3 and 197 more');
         check('and so are those of an address', true);
     });
+}
+
+async function judgeFactoryAddress(watched) {
+    const change = byName({ addresses: (document) => {
+        document.total = document.addresses.push({
+            ...document.addresses[0], address: FACTORY_USER.split('.')[0], connections: 1 });
+    } });
+    await watched.whileChanged(change, async () => {
+        await watched.goTo('');
+        await watched.checkReached('the overview warns', () => watched.page.isVisible('#factory'));
+    });
+    await watched.checkReached('until that miner leaves', () => watched.page.isHidden('#factory'));
 }
 
 const PHONE = { width: 360, height: 740 };
@@ -340,6 +353,7 @@ export async function judgeOwner(scene, watched) {
     await part('an earlier release', () => judgeEarlierRelease(watched));
     await part('a miner that is gone', () => judgeGone(scene, watched));
     await part('a gap', () => judgeGap(scene, watched));
+    await part('a miner with its factory’s address', () => judgeFactoryAddress(watched));
     await part('the workers of a farm', () => judgeCounts(scene, watched));
     await part('reasons', () => judgeReason(watched));
     await part('figures', () => judgeRows(watched, scene));
