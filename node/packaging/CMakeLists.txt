@@ -64,7 +64,7 @@ install(CODE "
 # command's link to find the modules.
 set(second ${CMAKE_SOURCE_DIR}/tests/vectors/second)
 install(PROGRAMS ${second}/check_payout DESTINATION ${data}/shoal/check COMPONENT check)
-foreach(module basics coin objects payout pool)
+foreach(module address basics coin objects payout pool)
   install(FILES ${second}/${module}.py DESTINATION ${data}/shoal/check COMPONENT check)
 endforeach()
 file(RELATIVE_PATH check ${CMAKE_INSTALL_FULL_BINDIR} ${CMAKE_INSTALL_FULL_DATAROOTDIR}/shoal/check)

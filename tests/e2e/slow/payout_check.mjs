@@ -23,9 +23,9 @@ const FILE = join(folder('evidence'), 'block.json');
 
 class Federation {
     /** @param {object[]} daemons one for each node */
-    static async begin(name, daemons, aux = null) {
+    static async begin(name, daemons, aux = null, keys = {}) {
         const pool = await steadyPool(name, daemons[0], {
-            'easiest-bits': '200fffff', 'window-multiple': 1e9,
+            'easiest-bits': '200fffff', 'window-multiple': 1e9, ...keys,
             ...(aux && { 'aux-chain': aux.chain }) });
         const cluster = new Cluster(name, daemons[0], pool);
         for (const daemon of daemons) {
@@ -121,36 +121,79 @@ function checkDraws(windows, outputs) {
           JSON.stringify(windows));
 }
 
-async function checkFails(what, daemon, status, words) {
+async function checkResult(what, daemon, status, words) {
     const { code, out, error } = await runCheck(daemon);
     check(what, code === status && words.test(out + error), `${code} ${out}${error}`);
 }
 
-async function alterEvidence(node, daemon, id) {
-    await saveEvidence(node, id);
+/** Returns a function that writes the present file again, with one change. */
+function editor() {
     const text = readFileSync(FILE, 'utf8');
-    const alter = (change) => {
+    return (change) => {
         const evidence = JSON.parse(text);
         change(evidence);
         writeFileSync(FILE, JSON.stringify(evidence));
     };
+}
+
+// People read these members, but the payouts do not depend on them.
+async function alterLabels(daemon) {
+    const alter = editor();
+    const { credits: all } = JSON.parse(readFileSync(FILE, 'utf8'));
+    for (const i of new Map(all.map((row, at) => [row.script.slice(0, 4), at])).values()) {
+        alter(({ credits }) => { credits[i].address = credits.at(i - 1).address; });
+        await checkResult(`another address for ${all[i].address} is refused`, daemon, 2, /script/);
+    }
+    alter((evidence) => evidence.height++);
+    await checkResult('another height is refused', daemon, 2, /height/);
+    alter(({ credits }) => credits.forEach((row) => { row.work += '0'; }));
+    await checkResult('tenfold credits are refused', daemon, 2, /add up/);
+    alter(() => {});
+}
+
+async function alterAuxShare(node, daemon, [other, id]) {
+    const { share } = await node.ask('evidence', { id: other });
+    await saveEvidence(node, id);
+    const alter = editor();
+    alter((evidence) => { evidence.share = share; });
+    await checkResult('the share of another merged block is noticed', daemon, 1, /does not commit/);
+    alter((evidence) => {
+        const bytes = Buffer.from(evidence.share, 'hex');
+        bytes[2 + 76] ^= 1; // the nonce
+        evidence.share = bytes.toString('hex');
+    });
+    await checkResult('a second share of the block proves no pool', daemon, 0, /Not checked.*pool/);
+}
+
+async function alterEvidence(node, daemon, id) {
+    await saveEvidence(node, id);
+    await alterLabels(daemon);
+    await saveEvidence(node, id);
+    const text = readFileSync(FILE, 'utf8');
+    const alter = editor();
+    for (const encoding of ['utf8', 'utf16le']) {
+        writeFileSync(FILE, `\ufeff${text.replaceAll('\n', '\r\n')}`, encoding);
+        await checkResult(`a file from Windows in ${encoding} is read`, daemon, 0, /Confirmed/);
+    }
+    alter((evidence) => { evidence.last_slow_height = evidence.height - 1; });
+    await checkResult('Litecoin has no fast blocks', daemon, 2, /fast/);
     alter(({ credits }) => { credits[0].work = String(BigInt(credits[0].work) + 1n); });
-    await checkFails('one more hash of credit changes the first output', daemon, 1, /output 0 /);
+    await checkResult('one more hash of credit changes the first output', daemon, 1, /output 0 /);
     alter(({ credits }) => {
         credits[1].work = String(BigInt(credits[1].work) + 1n);
         credits.at(-1).work = String(BigInt(credits.at(-1).work) - 1n);
     });
-    await checkFails('a hash that moves to the second miner changes its output', daemon, 1,
-                     /output 1 /);
+    await checkResult('a hash that moves to the second miner changes its output', daemon, 1,
+                      /output 1 /);
     alter((evidence) => {
         evidence.pool_file = evidence.pool_file.replace(/^outputs *= 48/m, 'outputs = 47');
     });
-    await checkFails('other rules are noticed', daemon, 1, /does not commit/);
+    await checkResult('other rules are noticed', daemon, 1, /does not commit/);
     alter(({ credits }) => credits.pop());
-    await checkFails('a shortened list is refused', daemon, 2, /cut off/);
+    await checkResult('a shortened list is refused', daemon, 2, /cut off/);
     for (const size of [0, text.length >> 1, text.length - 2]) {
         writeFileSync(FILE, text.slice(0, size));
-        await checkFails(`a file cut to ${size} bytes is refused`, daemon, 2, /cut off/);
+        await checkResult(`a file cut to ${size} bytes is refused`, daemon, 2, /cut off/);
     }
     writeFileSync(FILE, text);
 }
@@ -197,14 +240,15 @@ async function checkLitecoin() {
     await confirm('blocks of a new pool', nodes, daemons, early.own.slice(0, 2));
     await confirm('Dogecoin blocks', nodes, Array(NODES).fill(aux),
                   [early.aux[0], ...ids.aux.slice(-NODES)]);
-    await checkFails('the full node of the other coin lacks the block', daemons[0], 2, /not have/);
+    await checkResult('the full node of the other coin lacks the block', daemons[0], 2, /not have/);
+    await alterAuxShare(nodes[0], aux, ids.aux.slice(-2));
     const last = ids.own.at(-1);
     await alterEvidence(nodes[0], daemons[0], last);
     await checkPrunedBlock();
     await rpc.call('invalidateblock', last);
-    await checkFails('an orphan is not confirmed', daemons[0], 2, /best chain/);
+    await checkResult('an orphan is not confirmed', daemons[0], 2, /best chain/);
     await daemons[0].process.stop();
-    await checkFails('a stopped full node confirms nothing', daemons[0], 2, /litecoin-cli/);
+    await checkResult('a stopped full node confirms nothing', daemons[0], 2, /litecoin-cli/);
 }
 
 async function checkCash(name, clockS) {
@@ -215,7 +259,19 @@ async function checkCash(name, clockS) {
     const federation = await Federation.begin(name, daemons);
     await federation.fillWindow();
     const { own } = await federation.mine(federation.rigs.slice(0, NODES));
-    return confirm(`${name} blocks`, federation.nodes, daemons, own);
+    const windows = await confirm(`${name} blocks`, federation.nodes, daemons, own);
+    await alterLabels(daemon);
+    return windows;
+}
+
+async function checkOldPool(version) {
+    const name = `version-${version}`;
+    const daemon = await Devchain.make(name, ['--bits', '207fffff']);
+    await daemon.start();
+    const federation = await Federation.begin(name, Array(NODES).fill(daemon), null, { version });
+    const { own } = await federation.mine(federation.rigs.slice(0, UNTIL_PAID + NODES));
+    await saveEvidence(federation.nodes[0], own.at(-1));
+    await checkResult('its block is confirmed, but proves no pool', daemon, 0, /Not checked.*pool/);
 }
 
 await script('payout_check', async () => {
@@ -223,6 +279,8 @@ await script('payout_check', async () => {
         ['--install', dirname(BIN), '--component', 'check', '--prefix', folder('installed')]);
     check('the script is installed', installed.code === 0, installed.error);
     await part('Litecoin and Dogecoin', checkLitecoin);
+    for (const version of [1, 2])
+        await part(`a pool of version ${version}`, () => checkOldPool(version));
     await part('Bitcoin Cash', async () => checkDraws(await checkCash('cash', USUAL_DAY_S), 60));
     await part('fast blocks', async () => {
         await checkCash('fast-cash', CASH_ACTIVATION_S + 3600);

@@ -1,8 +1,10 @@
-"""Addresses of Bitcoin Cash (protocol section 9, and the CashAddr specification 1.0)."""
+"""Addresses of Bitcoin Cash (protocol section 9, and the CashAddr specification 1.0), and the
+hash in an address of any chain."""
 
 from basics import require
 
 ALPHABET = "qpzry9x8gf2tvdw0s3jn54khce6mua7l"
+BASE58 = "123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz"
 GENERATORS = (0x98F2BC8E61, 0x79B76D99E2, 0xF33E5FB3C4, 0xAE2EABE2A8, 0x1E4F43E470)
 P2PKH, P2SH = 0x00, 0x08
 TOKEN_AWARE = 0x10
@@ -49,3 +51,16 @@ def script_of(version: int, hashed: bytes) -> bytes:
     if version == P2PKH:
         return b"\x76\xa9\x14" + hashed + b"\x88\xac"
     return b"\xa9\x14" + hashed + b"\x87"
+
+
+def has_hash_of(text: str, script: bytes) -> bool:
+    """True if the address encodes the hash or key of this payout script, on whichever chain."""
+    if ":" in text:
+        return script_of(*read_address(text.split(":")[0], text)) == script
+    if script[0] in (0x00, 0x51):  # BIP 173: "1", the version, the program, a checksum of six
+        bits = 8 * len(script[2:])
+        program = digits(int.from_bytes(script[2:], "big") << -bits % 5, (bits + 4) // 5)
+        return text[:-6].endswith("1" + "".join(ALPHABET[v] for v in [script[0] & 1, *program]))
+    value = sum(BASE58.find(letter) * 58**i for i, letter in enumerate(reversed(text)))
+    hashed = ((value >> 32) % 2**160).to_bytes(20, "big")
+    return script in (script_of(P2PKH, hashed), script_of(P2SH, hashed))
