@@ -68,7 +68,7 @@ struct json *node_client_parse(const struct buffer *answer, struct error *error)
         return json;
     if (json != NULL && !json_to_text(problem, text, sizeof(text)))
         snprintf(text, sizeof(text), "error without a message");
-    error_set_code(error, code_of(text), "error from the node: %s", text);
+    error_set_code(error, code_of(text), NODE_ERROR_PREFIX "%s", text);
     json_free(json);
     return NULL;
 }

@@ -7,6 +7,8 @@
 #include "node/base/json.h"
 #include "node/io/net/loop.h"
 
+#define NODE_ERROR_PREFIX "error from the node: " // before the text of a refusal
+
 struct node_client;
 
 // NULL with an error: no node runs on this data directory, or this user may not connect to it.

@@ -328,8 +328,10 @@ static int print_block(const struct command_line *line, struct node_client *clie
         status = print_block_parts(line, &answers);
     } else {
         status = print_document(line, client, "block", subject);
+        size_t prefix = strlen(NODE_ERROR_PREFIX);
+        bool is_refusal = strncmp(error.text, NODE_ERROR_PREFIX, prefix) == 0;
         if (status == EXIT_OK)
-            printf("\nNo work is listed: %s.\n", error.text);
+            printf("\nNo work is listed: %s.\n", error.text + (is_refusal ? prefix : 0));
     }
     json_free(answers.block);
     json_free(answers.breakdown);

@@ -268,12 +268,15 @@ void show_block_head(struct json_value document, struct show_out *out)
         show_line(out, "found by", "%s", show_get_text(block, "user").value);
     else
         show_line(out, "found by", "%s, at another node", show_get_payee(block).value);
+    if (json_text_equals(json_get(block, "place"), "orphaned") ||
+        json_is_text(json_get(block, "loss")))
+        show_line(out, "paid", "nothing: the amounts below are what it would have paid");
 }
 
 void show_block_outputs(struct json_value document, struct show_out *out)
 {
     const char *coin = show_get_bool(document, "is_aux") ? out->aux_coin : out->coin;
-    write_text(out->text, "\n");
+    write_text(out->text, "\nAll payouts:\n");
     show_table(out, show_outputs_table(document, coin), "Its outputs are no longer stored.\n");
 }
 

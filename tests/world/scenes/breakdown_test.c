@@ -172,6 +172,21 @@ WORLD_TEST(first_block_and_solo_block_pay_no_window)
     const char *solo = coin_daemon_tip(scene.daemon).id;
     assert_contains(shoal_run(scene.node, "block %s", solo), "100 %");
     assert_contains(shoal_try(scene.node, "evidence %s", solo).error, "solo");
+    assert_null(strstr(shoal_run(scene.node, "block %s", solo), "error"));
+}
+
+WORLD_TEST(orphan_is_not_shown_as_paid)
+{
+    struct cluster cluster = cluster_begin(world, 2);
+    scene_share_payouts(&cluster.scene);
+    rig_submit(cluster.rigs[0], SHARE_BLOCK);
+    const char *id = coin_daemon_tip(cluster.scene.daemon).id;
+    world_advance(world, MINUTE);
+    assert_null(strstr(shoal_run(cluster.nodes[1], "block %s", id), "nothing"));
+    coin_daemon_reorganise(cluster.scene.daemon, 1);
+    world_advance(world, MINUTE);
+    for (size_t i = 0; i < cluster.count; i++)
+        assert_contains(shoal_run(cluster.nodes[i], "block %s", id), "nothing");
 }
 
 WORLD_TEST(visitors_share_a_budget_that_does_not_bind_the_owner)
