@@ -7,6 +7,7 @@
 #include "node/api/settings/settings_daemon.h"
 #include "node/coin/chain_names.h"
 #include "node/config/typed.h"
+#include "node/io/daemon/lineage.h"
 #include "node/io/daemon/local.h"
 #include "node/mining/trial/trial_daemon.h"
 #include "sharechain/pool/pool_built_in.h"
@@ -138,8 +139,10 @@ static bool edit_typed(struct settings_change *change, bool is_aux)
 static bool find_local(const struct settings_change *change, bool is_aux,
                        struct trial_daemon *found)
 {
-    return trial_daemon_find(chain_of(change, is_aux), change->before.data, found) &&
-           !error_is_set(&found->error);
+    const struct chain_params *chain = chain_of(change, is_aux);
+    return trial_daemon_find(chain, change->before.data, found) && !error_is_set(&found->error) &&
+           (!lineage_has_forks(chain) ||
+            lineage_fits_hint(chain, found->state.hinted, found->url, &found->error));
 }
 
 static bool edit_local(struct settings_change *change, bool is_aux)

@@ -147,6 +147,15 @@ const struct chain_params *lineage_hint(const struct chain_params *chain, const 
     return chain_params_by_first_block(chain->first_block);
 }
 
+bool lineage_fits_hint(const struct chain_params *wanted, const struct chain_params *hinted,
+                       const char *url, struct error *error)
+{
+    return hinted == NULL || hinted == wanted ||
+           error_set(error,
+                     "%s seems to be a full node of %s, not of %s: start %s, or enter its URL", url,
+                     chain_title(hinted), chain_title(wanted), wanted->daemon_product);
+}
+
 bool lineage_has_forks(const struct chain_params *chain)
 {
     return find_forked(chain) != NULL;

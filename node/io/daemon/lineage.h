@@ -47,8 +47,11 @@ bool lineage_is_right(const struct lineage *lineage, const char *url, struct err
 bool lineage_is_open(const struct lineage *lineage);
 
 // The chain that "subversion" of getnetworkinfo suggests, among those with the first block of this
-// one. An operator can change that text, so it never refuses a daemon.
+// one. An operator can change that text, so it never refuses a daemon whose URL was given.
 const struct chain_params *lineage_hint(const struct chain_params *chain, const char *subversion);
+// False with an error if that is another chain than the wanted one. hinted: NULL if unknown.
+bool lineage_fits_hint(const struct chain_params *wanted, const struct chain_params *hinted,
+                       const char *url, struct error *error);
 // True if both chains are known to have the same first block.
 bool lineage_shares_start(const struct chain_params *a, const struct chain_params *b);
 // True if fork blocks tell this chain from another.

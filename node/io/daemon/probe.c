@@ -91,6 +91,41 @@ static void end_probe(struct coin_daemon *daemon)
     backend_wake(daemon->backend);
 }
 
+// A daemon that denies the call passes.
+static void on_program(void *context, const struct daemon_answer *answer)
+{
+    struct coin_daemon *daemon = context;
+    const struct chain_params *wanted = daemon->lineage.wanted, *hinted = NULL;
+    struct error error;
+    struct rpc_reply reply;
+    struct json *json = NULL;
+    if (answer->body == NULL && answer->status != 403) {
+        coin_daemon_unanswered(daemon, answer, false);
+        return;
+    }
+    if (answer->body != NULL)
+        json = daemon_parse_reply(&daemon->client, answer, "getnetworkinfo", &reply, &error);
+    if (json != NULL) {
+        char subversion[RPC_MESSAGE_SIZE];
+        rpc_read_message(json_get(reply.result, "subversion"), subversion);
+        hinted = lineage_hint(wanted, subversion);
+    }
+    json_free(json);
+    daemon->is_checked = lineage_fits_hint(wanted, hinted, daemon->client.shown, &error);
+    if (daemon->is_checked)
+        end_probe(daemon);
+    else
+        coin_daemon_fail(daemon, DAEMON_WRONG_CHAIN, error.text, false);
+}
+
+// Below the fork, only its program tells whether a daemon that nobody has chosen is the right one.
+static bool needs_hint(const struct coin_daemon *daemon)
+{
+    const struct lineage *lineage = &daemon->lineage;
+    return daemon->client.is_local && !daemon->is_found && lineage_has_forks(lineage->wanted) &&
+           lineage_is_open(lineage) && lineage->tip_height < lineage->anchor_height;
+}
+
 static void on_block_id(void *context, const struct daemon_answer *answer);
 
 static void continue_check(struct coin_daemon *daemon)
@@ -102,11 +137,15 @@ static void continue_check(struct coin_daemon *daemon)
         call_slot_send(&daemon->probe, daemon, coin_daemon_timeout_ms(daemon), on_block_id, false);
         return;
     }
-    daemon->is_checked = lineage_is_right(&daemon->lineage, daemon->client.shown, &error);
-    if (daemon->is_checked)
-        end_probe(daemon);
-    else
+    if (!lineage_is_right(&daemon->lineage, daemon->client.shown, &error)) {
         coin_daemon_fail(daemon, DAEMON_WRONG_CHAIN, error.text, false);
+    } else if (needs_hint(daemon)) {
+        call_slot_begin(&daemon->probe, "getnetworkinfo");
+        call_slot_send(&daemon->probe, daemon, coin_daemon_timeout_ms(daemon), on_program, false);
+    } else {
+        daemon->is_checked = true;
+        end_probe(daemon);
+    }
 }
 
 static void on_block_id(void *context, const struct daemon_answer *answer)

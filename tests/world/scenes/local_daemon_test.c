@@ -201,6 +201,37 @@ WORLD_TEST(program_that_has_not_shown_the_coin_is_not_the_owners_full_node)
     }
 }
 
+WORLD_TEST(program_of_the_other_coin_is_not_the_owners_full_node_below_the_fork)
+{
+    for (int is_cash = 0; is_cash < 2; is_cash++) {
+        struct scene scene = {.world = world};
+        world_use_own_home(world);
+        assert_true(pool_built_in_find(is_cash ? "bitcoincash" : "bitcoin", &scene.pool));
+        scene.daemon =
+            coin_daemon_new_main(world, "node", is_cash ? MAIN_BITCOIN : MAIN_CASH, 300000);
+        scene.node = scene_add_node(&scene, "node");
+        mainline_dht_new(world);
+        shoal_configure(scene.node, "daemon =\nborrow-templates = 1\nfirst-node = 0\n"
+                                    "rendezvous-node = " MAINLINE_DHT_NODE);
+        shoal_give_identity(scene.node);
+        shoal_start(scene.node);
+        world_advance(world, 2 * MINUTE);
+        struct json_value status = shoal_ask(scene.node, "status");
+        assert_string_not_equal(text_at(status, "checklist.1.state"), "done");
+        assert_true(truth_at(status, "borrowing.is_port_taken"));
+        assert_false(reports_daemon(scene.node, "status", "alerts"));
+        struct client *admin = client_with_role(scene.node, "admin");
+        assert_int_equal(
+            client_post(admin, "settings/daemon", "{'mode':'save','place':'local'}").status, 400);
+
+        coin_daemon_set_main(scene.daemon, is_cash ? MAIN_CASH : MAIN_BITCOIN, 300000);
+        world_until(world, has_daemon_state(scene.node, "syncing"), MINUTE);
+        assert_string_equal(text_at(shoal_ask(scene.node, "status"), "checklist.1.state"), "done");
+        save_card(world, admin, "daemon", "'place':'local'");
+        world = world_begin_again(world);
+    }
+}
+
 WORLD_TEST(full_node_that_a_reboot_ends_in_its_first_sync_is_reported_as_stopped)
 {
     struct scene scene = start_without_daemon(world);
