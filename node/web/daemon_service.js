@@ -1,5 +1,5 @@
 // The shell commands that install a downloaded full node as a systemd service. Its user, folders and
-// unit have a name that no other installation has, and a second run keeps the files of the first.
+// unit have a name that no other installation has, and a second run changes only the program.
 
 /** @typedef {Api['SettingsDaemon']} Daemon */
 
@@ -8,9 +8,9 @@ export function serviceName({ coin }) {
     return `shoal-${coin.toLowerCase().replace(/ /g, '')}`;
 }
 
-/** @param {Daemon} daemon @returns {string} A pattern that fits no other coin's download. */
+/** @param {Daemon} daemon @returns {string} A pattern that fits no other coin or processor. */
 function archiveOf({ product }) {
-    return `${product.toLowerCase().replace(/ core$/, '').replace(/ /g, '-')}-[0-9]*-linux-gnu.tar.gz`;
+    return `${product.toLowerCase().replace(/ core$/, '').replace(/ /g, '-')}-[0-9]*-$(uname -m)-linux-gnu.tar.gz`;
 }
 
 /**
@@ -38,12 +38,15 @@ export function serviceCommands(daemon) {
 name=${serviceName(daemon)}
 conf=/var/lib/$name/${program.slice(0, -1)}.conf
 unit=/etc/systemd/system/$name.service
+program=/opt/$name/bin/${program}
 archive=$(ls -v ${archiveOf(daemon)} | tail -n 1)
-[ -n "$archive" ] || { echo "Download ${product} into this folder first."; exit 1; }
+[ -n "$archive" ] || { echo "Download ${product} for $(uname -m) into this folder first."; exit 1; }
+gzip -t "$archive" || { echo "$archive is damaged. Delete it, and download it again."; exit 1; }
 ports=
 [ -s $conf ] || ${portsCheck(daemon)}
 umask 022
 mkdir -p /opt/$name
+before=$(cksum $program 2>/dev/null || true)
 tar -xf "$archive" -C /opt/$name --strip-components=1 --no-same-owner
 id $name >/dev/null 2>&1 || useradd -rU -d /var/lib/$name -s /bin/false $name
 install -d -o $name -g $name -m 700 /var/lib/$name
@@ -56,15 +59,18 @@ Wants=network-online.target
 After=network-online.target
 RequiresMountsFor=/var/lib/$name
 [Service]
+Type=exec
 User=$name
-ExecStart=/opt/$name/bin/${program} -datadir=/var/lib/$name -printtoconsole=0
+ExecStart=$program -datadir=/var/lib/$name -printtoconsole=0
 Restart=on-failure
 RestartSec=30
 TimeoutStopSec=600
 [Install]
 WantedBy=multi-user.target
 UNIT
-systemctl enable --now $name
+systemctl enable $name
+[ "$before" = "$(cksum $program)" ] || systemctl stop $name
+systemctl start $name
 echo "The service $name has started, with the settings in $conf."
 ! grep -q rpcport $conf || echo "It has its own port: now press Save in the dashboard."
 END

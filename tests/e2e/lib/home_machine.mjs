@@ -4,6 +4,7 @@
 // With MACHINES, the folder of tests/package/release, the files are those of its package. Otherwise
 // the build is installed by the rules that fill the package.
 import { copyFileSync, readFileSync } from 'node:fs';
+import { machine as ownProcessor } from 'node:os';
 import { dirname, join } from 'node:path';
 import { WatchedPage } from './browser.mjs';
 import { WAIT_S, waitFor } from './checks.mjs';
@@ -77,12 +78,12 @@ export class HomeMachine {
     /** Makes an archive as the makers of full nodes publish them.
      *  @param {string} release such as litecoin-0.21.4
      *  @param {Record<string, string>} programs paths by their names */
-    download(release, programs) {
+    download(release, programs, processor = ownProcessor()) {
+        const archive = `${release}-${processor}-linux-gnu.tar.gz`;
         for (const [name, path] of Object.entries(programs))
             copyFileSync(path, join(folder(`releases/${release}/bin`), name));
         return run([], ['tar', '-C', folder('releases'), '-czf',
-                        join(this.systemd.path, DOWNLOADS, `${release}-x86_64-linux-gnu.tar.gz`),
-                        release]);
+                        join(this.systemd.path, DOWNLOADS, archive), release]);
     }
 
     /** On a phone, with the address and the code that "shoal status" shows. */

@@ -1,12 +1,14 @@
 // The commands that the dashboard offers for a full node, under systemd with a real litecoind.
-import { existsSync } from 'node:fs';
+import { randomBytes } from 'node:crypto';
+import { existsSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { addressOf } from '../lib/addresses.mjs';
 import { withBrowser } from '../lib/browser.mjs';
 import { MissingProgram, WAIT_S, check, checkEqual, checkReached, script, skip, waitFor }
     from '../lib/checks.mjs';
 import { FIRST_ADDRESS, HomeMachine, ROUTER, copyCommands } from '../lib/home_machine.mjs';
 import { MockPool } from '../lib/mock_pool.mjs';
-import { findProgram } from '../lib/processes.mjs';
+import { findProgram, folder } from '../lib/processes.mjs';
 import { enterInternet } from '../lib/routers.mjs';
 import { choosePool, enterOldPool, startNode } from '../lib/setup.mjs';
 import { Systemd } from '../lib/systemd.mjs';
@@ -69,6 +71,34 @@ async function judgeService(machine, commands) {
     checkEqual('with its blocks', await machine.must(`${CLI} getblockcount`), '3');
 }
 
+// Scripts stand in for the programs of further releases.
+async function judgeUpdates(machine, commands) {
+    const program = join(folder('updates'), 'litecoind');
+    const installed = () => machine.must(`cksum /opt/${NAME}/bin/litecoind`);
+    const download = (version, text, processor) => {
+        writeFileSync(program, text, { mode: 0o755 });
+        return machine.download(`litecoin-${version}`, { litecoind: program }, processor);
+    };
+    let before = await installed();
+    await download('0.21.5', 'foreign', 'sparc64');
+    await machine.must(commands);
+    checkEqual('a download for another processor is left aside', await installed(), before);
+
+    before = await installed();
+    await download('0.21.6', randomBytes(200000));
+    await machine.must('truncate -s 100000 litecoin-0.21.6-*');
+    check('half a download fails, and the program stays',
+          (await machine.paste(commands)).code !== 0 && await installed() === before);
+
+    await download('0.21.7', '#!/missing\n');
+    check('a program that cannot run is an error', (await machine.paste(commands)).code !== 0);
+
+    await download('0.21.10', `#!/bin/sh\ntouch /var/lib/${NAME}/updated\nexec sleep infinity\n`);
+    await machine.must(commands);
+    await checkReached('the newest release runs', WAIT_S, () =>
+        machine.must(`ls /var/lib/${NAME}/updated`));
+}
+
 async function judge(systemd, browser) {
     const oldPool = await new MockPool().listen(0, '0.0.0.0');
     const machine = await HomeMachine.install(systemd, '127.0.0.1:6881');
@@ -81,6 +111,7 @@ async function judge(systemd, browser) {
     await watched.close();
     await judgeRefusals(machine, commands);
     await judgeService(machine, commands);
+    await judgeUpdates(machine, commands);
 }
 
 await script('full_node_service', async () => {
