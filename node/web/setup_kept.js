@@ -28,15 +28,24 @@ export function readKept() {
 }
 
 /**
- * A URL may contain a password, and an invitation the secret of its pool.
+ * A URL may contain a password, and an invitation the secret of its pool, even if it is damaged or
+ * a mail program has wrapped it (invitation_text.c).
+ * @param {string} name - Of a field. @param {string} text
+ */
+function mayHaveSecret(name, text) {
+    return name === 'invitation' || /:.*@/.test(text) ||
+        /shoal1q/i.test(text.replace(/[=%](20|0[9ad]|3e)|\W/gi, ''));
+}
+
+/**
  * @param {Kept['answers']} answers
  * @param {string} [harmless] - An invitation that is known to have no secret.
  * @returns {Kept['answers']}
  */
 export function withoutSecrets(answers, harmless) {
-    const isPlain = (/** @type {unknown} */ value) =>
-        typeof value === 'string' && (value === harmless || !/:.*@|shoal1\w{20}/i.test(value));
+    const isPlain = (/** @type {string} */ name, /** @type {unknown} */ value) =>
+        typeof value === 'string' && (value === harmless || !mayHaveSecret(name, value));
     return Object.fromEntries(STEPS.map(({ name: card, fields }) => [card, Object.fromEntries(fields
-        .filter(({ name, type }) => type !== 'password' && isPlain(answers[card]?.[name]))
+        .filter(({ name, type }) => type !== 'password' && isPlain(name, answers[card]?.[name]))
         .map(({ name }) => [name, answers[card][name]]))]));
 }

@@ -480,6 +480,18 @@ async function judgeCause(watched) {
     await watched.waitForText('#steps', 'Miners can connect');
 }
 
+async function judgeUnstored(watched, invitation) {
+    const wrapped = `${invitation.slice(0, 12)}=20\n> ${invitation.slice(12)}`;
+    for (const [choice, field, text] of [['file', '#seed', wrapped],
+                                         ['invitation', '#invitation', invitation.slice(1)]]) {
+        await choosePool(watched, choice);
+        await watched.page.fill(field, text);
+        check(`the browser stores no wrapped or damaged invitation from ${field}`,
+              !(await stored(watched)).includes(invitation.slice(12)));
+        await watched.page.fill(field, '');
+    }
+}
+
 async function judgeInvited(browser, first, invitation) {
     const { node, watched } = await openFurther(browser, 'guest', 2,
         { ...DAEMON, SHOAL_PEER_LISTEN: `${HOME_IP}:8402` });
@@ -487,6 +499,7 @@ async function judgeInvited(browser, first, invitation) {
     check('devchain has no public pool', await page.isDisabled('[value="public"]'));
     await outcome(watched, 'daemon', 'Your devchain answers');
     await judgeUpload(watched, first);
+    await judgeUnstored(watched, invitation);
     await choosePool(watched, 'invitation');
     await page.fill('#invitation', invitation.slice(0, -20));
     await fault(watched, 'invitation', 'cut short');
