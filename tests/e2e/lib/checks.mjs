@@ -118,7 +118,12 @@ export async function script(name, run) {
     scriptName = name;
     say(name);
     await part('the script', run);
+    const hasChecked = passed > 0;
     await checkEnds();
+    if (!hasChecked)
+        passed = 0; // a clean end alone proves nothing
+    if (passed + failed + skipped === 0)
+        check('the script checks or skips something', false);
     await stopAll();
     const more = skipped > 0 ? `, ${skipped} skipped` : '';
     console.log(`${name}: ${passed} passed, ${failed} failed${more}`);
