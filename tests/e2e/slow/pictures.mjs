@@ -152,7 +152,8 @@ async function judgeProblem(browser, url, name, expected) {
     const banners = () => watched.page.locator('#alarms .banner').evaluateAll((all) =>
         all.map((one) => `${one.dataset.tone}: ${one.querySelector('summary').innerText}`).join());
     await watched.waitUntilAt('');
-    await watched.until(name, async () => await banners() === expected).catch(() => {});
+    await waitFor(name, 3 * WAIT_S, () =>
+        watched.until(name, async () => await banners() === expected)).catch(() => {});
     checkEqual(`the banners of ${name}`, await banners(), expected);
     await judgeViews(watched, `problem-${name}`);
     await watched.resize(360);
@@ -189,7 +190,7 @@ async function judgeProblems(browser) {
          'warn: The seed does not answer'],
         ['proxy', await start('hidden', scene.daemon.url,
             { ...fallBack, found: 0, seed: silent, proxy: silent, 'peer-listen': '' }),
-         'warn: The proxy is down']];
+         'bad: The proxy is down']]; // after a minute, as the fall-back pool is behind it too
     for (const [name, url, expected] of cases)
         await judgeProblem(browser, url, name, expected);
     await (await scene.connect('bitaxe', 'p2wpkh')).link();
