@@ -29,7 +29,7 @@ export function folder(name) {
     return path;
 }
 
-for (const name of ['ASAN_OPTIONS', 'UBSAN_OPTIONS'])
+for (const name of ['ASAN_OPTIONS', 'UBSAN_OPTIONS', 'TSAN_OPTIONS'])
     process.env[name] = `${process.env[name] ?? ''}:log_path="${join(folder('logs'), REPORT)}"`;
 
 // The reports of all processes: { path, summary }.
