@@ -12,13 +12,15 @@ import threading
 import time
 from typing import IO
 
+from passed_steps import PassedSteps
 from step_results import DETAILS_MAX, Result, causes, total_passed
-from steps import ALL, DEFAULT, FULL, LOGS, QUICK, ROOT, STEPS, TIERS, VARIABLES, Command, Step
+from steps import (ALL, DEFAULT, FIRST, FULL, LOGS, QUICK, RELEASE, ROOT, STEPS, TIERS, Command,
+                   Step, variables_of)
 
 # These limits only end a step that hangs. An old processor takes three times as long as a new one,
 # and a patient step also waits for all others.
 SECONDS_MAX = 3600
-SECONDS_MAX_OF_ALL = 8 * 3600
+SECONDS_MAX_LONG = 8 * 3600  # for the steps of --release and --all
 CLEAN_UP_SECONDS = 20
 
 
@@ -35,15 +37,29 @@ def end_group(process: subprocess.Popen[bytes]) -> None:
 class Run:
     """Runs the steps in two lanes, patient steps and others, each in order."""
 
-    def __init__(self, steps: list[Step], logs: pathlib.Path) -> None:
+    def __init__(self, steps: list[Step], logs: pathlib.Path, top: pathlib.Path = ROOT,
+                 resumes: bool = False) -> None:
         self.steps = steps
         self.logs = logs
+        self.passed = PassedSteps(top, logs)
+        self.earlier = self.find_earlier() if resumes else {}
         self.results: dict[str, Result] = {}  # name -> Result; a missing step counts as failed
         self.changed = threading.Condition()
         self.processes: set[subprocess.Popen[bytes]] = set()
         self.is_ending = False
         self.cpu_seconds: dict[str, float] = {}  # by step
         self.count_cpu("installation")
+
+    def find_earlier(self) -> dict[str, Result]:
+        """A build that a remaining step needs runs again: its folder may have changed since."""
+        earlier: dict[str, Result] = {}
+        needed: set[str] = set()
+        for step in reversed(self.steps):
+            if step.name not in needed and (result := self.passed.find(step)):
+                earlier[step.name] = result
+            else:
+                needed.update(step.needs)
+        return earlier
 
     def run(self) -> tuple[int, int]:
         """Returns the numbers of passed and failed tests."""
@@ -77,19 +93,25 @@ class Run:
             raise
 
     def take(self, step: Step) -> None:
-        for suffix in ("log", "xml"):
-            (self.logs / f"{step.name}.{suffix}").unlink(missing_ok=True)
-        missing = [name for name in step.needs if self.wait(name).failed]
-        start = time.monotonic()
-        if missing:
-            result = Result(0, 1, [f"not run because {' '.join(missing)} failed"])
-        else:
-            result = self.run_step(step)
+        result = self.earlier.get(step.name) or self.attempt(step)
         with self.changed:
             if not self.is_ending:
-                report(step, result, time.monotonic() - start, self.cpu_seconds.get(step.name, 0))
+                if not result.failed:
+                    self.passed.add(step, result)
+                report(step, result, step.name in self.earlier)
             self.results[step.name] = result
             self.changed.notify_all()
+
+    def attempt(self, step: Step) -> Result:
+        self.passed.remove(step)
+        for suffix in ("log", "xml"):
+            (self.logs / f"{step.name}.{suffix}").unlink(missing_ok=True)
+        if missing := [name for name in step.needs if self.wait(name).failed]:
+            return Result(0, 1, [f"not run because {' '.join(missing)} failed"])
+        start = time.monotonic()
+        result = self.run_step(step)
+        return result._replace(seconds=time.monotonic() - start,
+                               cpu_seconds=self.cpu_seconds[step.name])
 
     def wait(self, name: str) -> Result:
         """Waits for the result of a step in any lane."""
@@ -99,7 +121,7 @@ class Run:
 
     def run_step(self, step: Step) -> Result:
         path = self.logs / f"{step.name}.log"
-        end = time.monotonic() + (SECONDS_MAX_OF_ALL if step in ALL else SECONDS_MAX)
+        end = time.monotonic() + (SECONDS_MAX_LONG if step in RELEASE + ALL else SECONDS_MAX)
         # With a lower priority than this, the step would starve beside other programs.
         manners = ["nice", "-n", "5"] if step.is_patient else []
         with path.open("w", encoding="utf-8") as log:
@@ -138,9 +160,9 @@ class Run:
             end_group(process)
 
     def start(self, command: list[str], log: IO[str]) -> subprocess.Popen[bytes]:
-        wanted = {name for word in command for name in VARIABLES.get(word, [])}
         environment = {
-            **{k: v for k, v in os.environ.items() if k in wanted or not k.startswith("SHOAL_")},
+            **{k: v for k, v in os.environ.items() if not k.startswith("SHOAL_")},
+            **variables_of(command),
             "ASAN_OPTIONS": "detect_stack_use_after_return=1",
             "UBSAN_OPTIONS": "print_stacktrace=1",
         }
@@ -160,16 +182,25 @@ class Run:
         return process
 
 
-def report(step: Step, result: Result, seconds: float, cpu_seconds: float) -> None:
+def report(step: Step, result: Result, is_earlier: bool) -> None:
     parts = [f"{result.passed} passed"]
     parts += [f"{result.failed} failed"] if result.failed else []
     parts += [f"{len(result.skips)} skipped"] if result.skips else []
-    verdict = "FAILED" if result.failed else "ok"
-    times = f"{seconds:6.1f} s {cpu_seconds:5.0f} s CPU"
-    print(f"{step.name:<14}{verdict:<7}{times}  {', '.join(parts)}")
+    parts += ["in an earlier run"] if is_earlier else []
+    verdict = "FAILED" if result.failed else "ok" if result.passed else "skipped"
+    times = f"{result.seconds:6.1f} s {result.cpu_seconds:5.0f} s CPU"
+    print(f"{step.name:<14}{verdict:<8}{times}  {', '.join(parts)}")
     for line in [*result.details, *(f"skipped: {skip}" for skip in result.skips)]:
         print(f"    {line.strip()}")
     sys.stdout.flush()
+
+
+def report_gaps(results: dict[str, Result]) -> None:
+    """Repeats all that the run has not proved."""
+    if skips := [f"{name}: {skip}" for name, result in results.items() for skip in result.skips]:
+        print(f"{len(skips)} skipped:", *skips, sep="\n    ")
+    if failed := [name for name, result in results.items() if result.failed]:
+        print("failed steps:", *failed)
 
 
 def explain(result: Result, log: pathlib.Path) -> Result:
@@ -180,15 +211,21 @@ def explain(result: Result, log: pathlib.Path) -> Result:
     return result._replace(details=[*shown, f"see {os.path.relpath(log, ROOT)}"])
 
 
+def with_needs(names: list[str]) -> list[Step]:
+    """These steps in this order, each once, and after those that it needs."""
+    known = {step.name: step for step in STEPS}
+    steps = [step for name in names for step in [*with_needs(known[name].needs), known[name]]]
+    return list({step.name: step for step in steps}.values())
+
+
 def choose(arguments: argparse.Namespace) -> list[Step]:
     """Returns the selected steps in order, including those that they need."""
-    if not arguments.only and not arguments.quick:
-        return STEPS if arguments.all else DEFAULT + FULL if arguments.full else DEFAULT
-    wanted = set(arguments.only or QUICK)
-    for step in reversed(STEPS):
-        if step.name in wanted:
-            wanted.update(step.needs)
-    return [step for step in STEPS if step.name in wanted]
+    if arguments.only or arguments.quick:
+        return sorted(with_needs(arguments.only or QUICK), key=STEPS.index)
+    if arguments.release or arguments.all:
+        steps = STEPS if arguments.all else DEFAULT + FULL + RELEASE
+        return with_needs(FIRST + [step.name for step in steps])
+    return DEFAULT + FULL if arguments.full else DEFAULT
 
 
 def installations(steps: list[Step]) -> list[Command]:
@@ -201,7 +238,7 @@ def installations(steps: list[Step]) -> list[Command]:
 def read_arguments(words: list[str]) -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="tests/run")
     tier = parser.add_mutually_exclusive_group()
-    for option in ("--quick", "--full", "--all"):
+    for option in ("--quick", "--full", "--release", "--all"):
         tier.add_argument(option, action="store_true")
     parser.add_argument("--only", metavar="STEP", action="append", choices=[s.name for s in STEPS])
     parser.add_argument("--list", action="store_true")
@@ -227,7 +264,13 @@ def main() -> int:
         signal.signal(number, lambda *_: sys.exit(1))
     print("running; a line follows for each step:", *(step.name for step in steps), flush=True)
     start = time.monotonic()
-    passed, failed = Run(steps, LOGS).run()
+    is_long = (arguments.release or arguments.all) and not arguments.only
+    run = Run(steps, LOGS, resumes=is_long)
+    passed, failed = run.run()
+    if is_long:
+        report_gaps(run.results)
+        if run.passed.tree is None:
+            print("This run cannot be resumed: the tree has changed, or is no checkout of git.")
     print(f"{(time.monotonic() - start) / 60:.1f} minutes; logs are in {LOGS.relative_to(ROOT)}/")
     print(f"{passed} passed, {failed} failed")
     return 1 if failed else 0

@@ -3,6 +3,7 @@
 
 import contextlib
 import io
+import os
 import pathlib
 import shutil
 import subprocess
@@ -10,12 +11,13 @@ import sys
 import tempfile
 import time
 import unittest
+import unittest.mock
 
 sys.dont_write_bytecode = True
 
-from run_steps import Run, choose, end_group, installations, read_arguments
-from step_results import count_again, count_ctest
-from steps import ROOT, STEPS, Step
+from run_steps import Run, choose, end_group, installations, read_arguments, report_gaps
+from step_results import count_again, count_ctest, count_each
+from steps import E2E, PREVIOUS, ROOT, STEPS, VERSION, Step, seeds_of, version_number
 
 
 def shell(name: str, script: str, *needs: str) -> Step:
@@ -37,13 +39,115 @@ class Tiers(unittest.TestCase):
         self.assertEqual(npm, ["tests/support/npm_install", "tests/e2e"])
 
     def test_needed_steps_come_first(self) -> None:
-        for options in ("", "--quick", "--full", "--all"):
+        for options in ("", "--quick", "--full", "--release", "--all"):
             done: set[str] = set()
             for step in chosen(*options.split()):
                 self.assertLessEqual(set(step.needs), done, step.name)
                 self.assertNotIn(step.name, done)
                 done.add(step.name)
         self.assertEqual(len(done), len(STEPS))
+
+    def test_each_tier_includes_the_one_before(self) -> None:
+        tiers = [{step.name for step in chosen(*options.split())}
+                 for options in ("", "--full", "--release", "--all")]
+        for lower, higher in zip(tiers, tiers[1:]):
+            self.assertLess(lower, higher)
+
+    def test_release_begins_with_what_users_install(self) -> None:
+        names = [step.name for step in chosen("--release")]
+        self.assertEqual(names[:3], ["build", "release", "package"])
+        self.assertLess(names.index("e2e-slow"), names.index("unit"))
+
+    def test_release_has_each_slow_script_once(self) -> None:
+        words = [word for step in chosen("--release") for word in step.commands[0]]
+        self.assertCountEqual([word for word in words if word.startswith("slow/")],
+                              [f"slow/{path.stem}" for path in ROOT.glob("tests/e2e/slow/*.mjs")])
+
+    def test_upgrades_get_the_previous_release(self) -> None:
+        *_, previous, upgrade = chosen("--only", "upgrade")
+        self.assertEqual(previous.commands, [[PREVIOUS]])
+        self.assertLess({f"SHOAL_RELEASED={ROOT}/build/previous/shoal", "slow/earlier_release",
+                         "systemd"}, set(upgrade.commands[0]))
+
+    def test_seeds_follow_the_version(self) -> None:
+        self.assertEqual(seeds_of(version_number("project(shoal VERSION 1.12.3 LANGUAGES C)"), 10),
+                         ["--seed", "11203000", "--last-seed", "11203009"])
+        searches = [command for step in chosen("--release") for command in step.commands
+                    if "--last-seed" in command]
+        self.assertEqual({words[words.index("--seed") + 1] for words in searches},
+                         {f"{VERSION}000"})
+        self.assertTrue(any("--rest" in words for words in searches))
+
+
+class Resumes(unittest.TestCase):
+    def setUp(self) -> None:
+        self.top = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.output = self.enterContext(contextlib.redirect_stdout(io.StringIO()))
+        self.enterContext(unittest.mock.patch.dict(
+            os.environ, clear=True, PATH=os.environ["PATH"], TOP=str(self.top)))
+        self.change("git init; git config user.name Ada; git config user.email ada@example.org;"
+                    "mkdir logs; echo logs >.gitignore; : >code; git add .; git commit -m one")
+
+    def change(self, script: str) -> None:
+        subprocess.run(["sh", "-ec", script], cwd=self.top, check=True, capture_output=True)
+
+    def step(self, name: str, script: str = "", *needs: str) -> Step:
+        start = f'cd "$TOP"; printf {name} >>logs/ran; echo 2 passed, 0 failed'
+        return shell(name, f"{start}; {script}", *needs)
+
+    def ran(self, *steps: Step, resumes: bool = True) -> str:
+        """The names of the steps whose commands were started."""
+        (self.top / "logs/ran").write_text("")
+        self.last = Run(list(steps), self.top / "logs", self.top, resumes)
+        self.totals = self.last.run()
+        return (self.top / "logs/ran").read_text()
+
+    def test_counts_times_and_skips_are_kept(self) -> None:
+        step = self.step("a", "echo skipped: no helm")
+        self.assertEqual(self.ran(step), "a")
+        seconds = self.last.results["a"].seconds
+        self.assertEqual(self.ran(step), "")
+        self.assertEqual((self.totals, self.last.results["a"].seconds), ((2, 0), seconds))
+        report_gaps(self.last.results)
+        self.assertIn("a: no helm", self.output.getvalue())
+
+    def test_failed_step_runs_again_with_its_builds(self) -> None:
+        steps = [self.step("a"), self.step("b", "", "a"), self.step("c", "", "a"),
+                 self.step("d", "false", "b")]
+        self.assertEqual([self.ran(*steps), self.ran(*steps)], ["abcd", "abd"])
+
+    def test_interrupted_step_runs_again(self) -> None:
+        steps = [self.step(name) for name in "abc"]
+        interrupted = steps[1]._replace(count_results=lambda *_: sys.exit(1))  # as on a signal
+        self.assertRaises(SystemExit, self.ran, steps[0], interrupted, steps[2])
+        self.assertEqual((self.ran(*steps), self.totals), ("bc", (6, 0)))
+
+    def test_any_change_of_the_tree_repeats_a_step(self) -> None:
+        for script in (":", "echo 1 >code", "echo 2 >code", "git commit -am two", "echo 1 >new",
+                       "echo 2 >new", "chmod +x code", "rm code", ": >logs/a.passed"):
+            self.change(script)
+            self.assertEqual([self.ran(self.step("a")) for _ in range(2)], ["a", ""], script)
+        self.change("touch -d 2020-01-01 .gitignore; git commit --amend -m reworded")
+        self.assertEqual(self.ran(self.step("a")), "")
+
+    def test_change_during_the_run_proves_nothing(self) -> None:
+        steps = [self.step("a", "echo 1 >code"), self.step("b", ": >code")]
+        self.assertEqual([self.ran(*steps), self.ran(*steps)], ["ab", "ab"])
+
+    def test_new_variable_repeats_the_step_that_reads_it(self) -> None:
+        steps = [self.step("a"), self.step("b")]
+        steps[1].commands[0].append(E2E)
+        self.ran(*steps)
+        os.environ["SHOAL_BITCOIND"] = "bitcoind"
+        self.assertEqual(self.ran(*steps), "b")
+
+    def test_failure_in_another_tier_cancels_a_pass(self) -> None:
+        step = self.step("a", "mkdir logs/once")
+        self.assertEqual([self.ran(step), self.ran(step, resumes=False), self.ran(step)], ["a"] * 3)
+
+    def test_tree_without_git_never_resumes(self) -> None:
+        shutil.rmtree(self.top / ".git")
+        self.assertEqual([self.ran(self.step("a")) for _ in range(2)], ["a", "a"])
 
 
 class Ends(unittest.TestCase):
@@ -65,7 +169,7 @@ class Counts(unittest.TestCase):
 
     def totals(self, *steps: Step) -> tuple[int, int]:
         with contextlib.redirect_stdout(self.output):
-            return Run(list(steps), self.folder).run()
+            return Run(list(steps), self.folder, self.folder).run()
 
     def ctest(self, name: str, tests: str) -> Step:
         (self.folder / name).mkdir()
@@ -86,6 +190,34 @@ class Counts(unittest.TestCase):
     def test_all_skips_are_listed_beside_a_failure(self) -> None:
         self.totals(shell("a", "seq -f 'skipped: part %g' 30; echo FAILED x; false"))
         self.assertEqual(self.output.getvalue().count("    skipped: part "), 30)
+
+    def script(self, body: str) -> Step:
+        """The real tests/e2e/run and its checks, with one script and without programs."""
+        e2e = self.folder / "e2e"
+        if not e2e.exists():
+            for name in ("bin/shoal", "bin/devchain", "bin/miner", "support/npm_install"):
+                (self.folder / name).parent.mkdir(exist_ok=True)
+                (self.folder / name).touch(0o755)
+            e2e.mkdir()
+            shutil.copy(ROOT / E2E, e2e)
+            (e2e / "lib").symlink_to(ROOT / "tests/e2e/lib")
+        (e2e / "a.mjs").write_text("import { check, script, skip } from './lib/checks.mjs';"
+                                   f"await script('a', () => {{ {body} }});")
+        return Step("a", [], [["env", f"TMPDIR={self.folder}", str(e2e / "run"),
+                               "--build", str(self.folder), "a"]])
+
+    def test_wholly_skipped_script_is_no_pass(self) -> None:
+        self.assertEqual(self.totals(self.script("skip('all', 'no helm')")), (0, 0))
+        self.assertRegex(self.output.getvalue(), r"^a +skipped .*\n +skipped: a: all: no helm")
+        self.assertEqual(self.totals(self.script("skip('b', 'no helm'); check('c', 1)")), (2, 0))
+
+    def test_empty_or_aborted_script_fails(self) -> None:
+        for body in ("", "skip('b', 'no helm'); process.exit(0)"):
+            self.assertEqual(self.totals(self.script(body)), (0, 1))
+
+    def test_totals_of_several_commands_add_up(self) -> None:
+        commands = [["echo", "2 passed, 0 failed"]] * 2 + [["false"]]
+        self.assertEqual(self.totals(Step("a", [], commands, count_each)), (4, 1))
 
     def test_vectors_count_once(self) -> None:
         first = shell("a", "echo 50 passed, 0 failed")

@@ -27,6 +27,8 @@ class Result(NamedTuple):
     details: Sequence[str] = ()  # lines that help to find the cause of a failure
     skips: Sequence[str] = ()
     names: frozenset[str] = frozenset()  # of passed tests that another build can run too
+    seconds: float = 0
+    cpu_seconds: float = 0
 
 
 def total_passed(results: Sequence[Result]) -> int:
@@ -57,6 +59,12 @@ def count_totals(log: pathlib.Path, is_good: bool) -> Result:
     if not totals or not is_good or passed + len(skips) == 0:
         failed = max(failed, 1)
     return Result(passed, failed, skips=skips)
+
+
+def count_each(log: pathlib.Path, is_good: bool) -> Result:
+    """For several commands, each with one line of totals."""
+    passed = sum(int(count) for count, _ in TOTALS.findall(read(log)))
+    return count_totals(log, is_good)._replace(passed=passed)
 
 
 def count_again(log: pathlib.Path, is_good: bool) -> Result:

@@ -2,10 +2,11 @@
 
 import os
 import pathlib
+import re
 from collections.abc import Callable, Sequence
 from typing import NamedTuple
 
-from step_results import Result, count_again, count_ctest, count_one, count_totals
+from step_results import Result, count_again, count_ctest, count_each, count_one, count_totals
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 BUILD = ROOT / "build"
@@ -16,7 +17,7 @@ Command = list[str]
 
 class Step(NamedTuple):
     name: str  # as on the command line
-    needs: list[str]  # steps further up that must pass first
+    needs: list[str]  # builds further up that must pass first
     commands: list[Command]  # run in order until one fails
     count_results: Callable[[pathlib.Path, bool], Result] = count_totals  # from log and success
     # Without time limits of its own: it runs beside the other steps, at a lower priority.
@@ -60,10 +61,47 @@ def vectors(preset: str) -> list[Command]:
     return [[str(folder_of(preset) / "tests/vectors"), CASES]]
 
 
+def variables_of(command: Command) -> dict[str, str]:
+    names = [name for word in command for name in VARIABLES.get(word, [])]
+    return {name: os.environ[name] for name in names if name in os.environ}
+
+
+def version_number(cmake_lists: str) -> int:
+    """10203 for version 1.2.3."""
+    (parts,) = re.findall(r"project\(shoal VERSION (\d+)\.(\d+)\.(\d+)", cmake_lists)
+    return int("".join(part.zfill(2) for part in parts))
+
+
+def seeds_of(version: int, count: int) -> list[str]:
+    """Each version has its own thousand seeds. A fix does not replace the seed that has failed."""
+    return ["--seed", str(1000 * version), "--last-seed", str(1000 * version + count - 1)]
+
+
+def stories(name: str, count: int, *options: str) -> Step:
+    # One job leaves the other cores to the scripts with time limits.
+    command = [SEARCH, *options, "--jobs", "1", *seeds_of(VERSION, count)]
+    return Step(name, ["tools-build"], [command], is_patient=True)
+
+
+def scenarios(step: str, names: Sequence[str], *options: str) -> Step:
+    commands = [command for name in names for command in sim("--scenario", name, *options)]
+    return Step(step, ["build"], commands, count_each, is_patient=True)
+
+
+def scripts(folder: str, containing: bytes = b"") -> list[str]:
+    paths = sorted((ROOT / "tests/e2e" / folder).glob("*.mjs"))
+    return [folder + path.stem for path in paths if containing in path.read_bytes()]
+
+
+VERSION = version_number((ROOT / "CMakeLists.txt").read_text(encoding="utf-8"))
 PROGRAMS = ["all", "testnet/all"]
 # tests/speeds.cmake explains the labels short, long and slow.
 WORLD = "^world_"
 WITHOUT_THREADS = "^(dht|sharechain|standings|stratum)_"
+# --release has these parts of three long runs, and --all has the rest.
+THREADS_CORE = "^(store|net|http)_"
+ARM_CORE = "^(base|coin|pow|store)_|^world_cluster$"
+V2_CORE = "^world_(cash|connect|extranonce|fallback|job_time|merged|needs|split|upstream|watch)[.]"
 SLOW_SCENARIOS = "black-holes,nat,flood,eclipse,churn,catch-up-120,catch-up-v2,decade,replay"
 # The scenarios of the credit watch, with their numbers of seeds. Seeds take three coins in turn.
 CREDIT_SEEDS = {"majority": 3, "mishaps": 100, "minority": 100, "search-credit": 100, "return": 100,
@@ -74,12 +112,18 @@ FUZZ = "tests/fuzz/run"
 TIDY = "tests/lint/tidy"
 SEARCH = "build/tests/unit/world_search"
 E2E = "tests/e2e/run"
+PREVIOUS = "tests/support/previous_release"
 # A node takes each variable SHOAL_* for a setting, so a program gets only those that it reads.
 VARIABLES = {
     "tests/chain_data/run": ["SHOAL_CHAIN_DATA"],
-    E2E: ["SHOAL_BITCOINCASHD", "SHOAL_BITCOIND", "SHOAL_DOGECOIND", "SHOAL_RELEASED"],
+    E2E: ["SHOAL_BITCOINCASHD", "SHOAL_BITCOIND", "SHOAL_DOGECOIND"],
+    PREVIOUS: ["SHOAL_RELEASED"],
 }
 E2E_PACKAGES = ["web", "e2e", "browser"]
+UPGRADE_SCRIPTS = [name for folder in ("slow/", "")
+                   for name in scripts(folder, b"env.SHOAL_RELEASED")]
+# bitcoin_cash measures memory only in a build without sanitizers.
+SLOW_SCRIPTS = [name for name in [*scripts("slow/"), "bitcoin_cash"] if name not in UPGRADE_SCRIPTS]
 
 # Each of the two lanes of a tier begins with the steps that use one core, and ends with those that
 # use all, so that no core is idle at the end.
@@ -98,7 +142,8 @@ FULL = [
          packages=["lint"], npm=["tests/lint"]),
     Step("symbols", ["build"], [["tests/lint/symbols"]], is_patient=True),
     Step("docs", ["build"], [["tests/docs/run"]], is_patient=True, packages=["lint"]),
-    Step("runner", [], [["tests/support/run_steps_test.py"]], is_patient=True, packages=["build"]),
+    Step("runner", [], [["tests/support/run_steps_test.py"]], is_patient=True,
+         packages=["build", "lint"]),
     Step("scripts", [], [["tests/package/scripts"]], is_patient=True, packages=["build", "lint"]),
     Step("publish", [], [["tests/package/publish"]], is_patient=True, packages=["lint"]),
     Step("tools-build", ["build"], build_more("dev", "tests/all", "unit_tests"), count_one),
@@ -116,6 +161,45 @@ FULL = [
     Step("fuzz", ["asan-build"], [[FUZZ]], is_patient=True),
     Step("tidy", ["build"], [[TIDY, "--recent"]], is_patient=True, packages=["lint"]),
     ctest("asan", "asan-build", "asan", "-L", "short|long"),
+]
+INSTALLED = [
+    Step("release", ["build"], [["node/packaging/release"], ["tests/package/release"]],
+         packages=[*E2E_PACKAGES, "release", "cross", "package-test"], npm=["tests/e2e"]),
+    Step("package", [], [["tests/package/run"]],
+         packages=["build", "web", "package", "package-test"]),
+    Step("previous", [], [[PREVIOUS]], count_one, packages=["build", "web", "release"]),
+    Step("upgrade", ["tools-build", "previous"],
+         [["env", f"SHOAL_RELEASED={BUILD}/previous/shoal", E2E, "--build", "build",
+           *UPGRADE_SCRIPTS]], packages=[*E2E_PACKAGES, "ansible"], npm=["tests/e2e"]),
+    Step("e2e-slow", ["tools-build"], [[E2E, "--build", "build", *SLOW_SCRIPTS]],
+         packages=[*E2E_PACKAGES, "proxy", "tor", "site"], npm=["tests/e2e"]),
+]
+SEARCHES = [
+    scenarios("sim-slow", SLOW_SCENARIOS.split(","), "--small"),
+    # The kept seeds, and 50 from 1000 * VERSION on.
+    scenarios("seeds-sim", ["search-seeds"], "--seed", str(VERSION)),
+    scenarios("seeds-credit", ["mishaps", "minority", "search-credit", "return", "tiny-pool"],
+              *seeds_of(VERSION, 3)),
+    stories("seeds-world", 90),
+    stories("seeds-fast", 10, "--fast-blocks", "during"),
+    stories("seeds-devices", 30, "--devices", "real"),
+    stories("seeds-failing", 10, "--devices", "failing"),
+    stories("seeds-rest", 10, "--rest"),
+]
+RELEASE = [
+    *INSTALLED,
+    *SEARCHES,
+    ctest("world-v2-core", "tools-build", "dev", "-C", "all", "-L", "v2", "-R", V2_CORE),
+    Step("tsan-build", [], build("tsan", *PROGRAMS, "unit_tests", "bad_peer"), count_one,
+         packages=["build", "test", "web"]),
+    ctest("tsan-core", "tsan-build", "tsan", "-L", "unit", "-R", THREADS_CORE),
+    Step("tsan-e2e", ["tsan-build"], [[E2E, "--build", "build/tsan", "web", "peers"]], count_again,
+         packages=E2E_PACKAGES, npm=["tests/e2e"]),
+    Step("arm64-build", [],
+         [["tests/support/arm64_root"], *build("arm64", *PROGRAMS, "tests/all", "unit_tests")],
+         count_one, packages=["build", "test", "arm64"]),
+    ctest("arm64-core", "arm64-build", "arm64", "-L", "unit", "-R", ARM_CORE),
+    ctest("arm64-vectors", "arm64-build", "arm64", "-R", "^vectors$"),
 ]
 ALL = [
     Step("second-all", ["build"], [[SECOND]], count_again, is_patient=True),
@@ -137,24 +221,16 @@ ALL = [
     Step("search-rest", ["unit-build"], [[SEARCH, "--rest", "--last-seed", "50"]], is_patient=True),
     Step("tidy-all", ["build"], [[TIDY]], is_patient=True, packages=["lint"]),
     ctest("unit-long", "tools-build", "dev", "-L", "long"),
-    ctest("world-v2", "tools-build", "dev", "-C", "all", "-L", "v2"),
+    ctest("world-v2", "tools-build", "dev", "-C", "all", "-L", "v2", "-E", V2_CORE),
     ctest("asan-slow", "asan-build", "asan", "-L", "slow"),
-    Step("e2e-slow", ["tools-build"], [[E2E, "--build", "build", "--slow"]],
-         packages=[*E2E_PACKAGES, "proxy", "tor", "site", "ansible"], npm=["tests/e2e"]),
-    Step("package", [], [["tests/package/run"]],
-         packages=["build", "web", "package", "package-test"]),
-    Step("release", ["build"], [["node/packaging/release"], ["tests/package/release"]],
-         packages=[*E2E_PACKAGES, "release", "cross", "package-test"], npm=["tests/e2e"]),
     Step("fuzz-guided", [], [*build("fuzz", "fuzzers"), [FUZZ, "--guided", "6"]],
          packages=["build", "fuzz"]),
-    Step("tsan-build", [], build("tsan", "unit_tests"), count_one, packages=["build", "test"]),
-    ctest("tsan", "tsan-build", "tsan", "-L", "unit", "-E", WITHOUT_THREADS),
-    Step("arm64-build", [],
-         [["tests/support/arm64_root"], *build("arm64", *PROGRAMS, "tests/all", "unit_tests")],
-         count_one, packages=["build", "test", "arm64"]),
-    ctest("arm64", "arm64-build", "arm64", "-L", "unit"),
+    ctest("tsan", "tsan-build", "tsan", "-L", "unit", "-E", f"{WITHOUT_THREADS}|{THREADS_CORE}"),
+    ctest("arm64", "arm64-build", "arm64", "-L", "unit", "-E", ARM_CORE),
 ]
 # A tier runs its own steps and those of the tiers before it.
-TIERS = {"default": DEFAULT, "full": FULL, "all": ALL}
-STEPS = [*DEFAULT, *FULL, *ALL]
+TIERS = {"default": DEFAULT, "full": FULL, "release": RELEASE, "all": ALL}
+STEPS = [*DEFAULT, *FULL, *RELEASE, *ALL]
 QUICK = ["lint", "symbols", "docs", "vectors", "unit", "world"]
+# --release and --all begin with these. The searches use the time in which the scripts wait.
+FIRST = [*(step.name for step in INSTALLED), *QUICK, *(step.name for step in SEARCHES)]
