@@ -5,6 +5,7 @@ so users never see a part of a release.
 """
 
 import hashlib
+import os
 import pathlib
 import re
 import shutil
@@ -25,7 +26,10 @@ ARCHIVES = [DIST / f"shoal-{VERSION}-linux-{name}.tar.gz" for name in PROCESSORS
 IMAGES = [DIST / f"shoal-{VERSION}-image-{name}.oci.tar" for name in PROCESSORS]
 SOURCES = DIST / f"shoal-{VERSION}-debian-sources.tar"
 FILES = [*PACKAGES, *ARCHIVES, *IMAGES, SOURCES]
-BUILD_AGAIN = 'run "node/packaging/release", then "node/packaging/publish sources"'
+BUILD_AGAIN = 'run "tests/run --only release", then "node/packaging/publish sources"'
+# What the packages and the manual say until the project has a public address.
+PLACEHOLDERS = (r"@shoal\.invalid|no\s+downloads\s+yet|not\s+published\s+anywhere"
+                r"|no\s+public\s+(repository|bug\s+tracker)")
 
 
 def fail(message: str) -> NoReturn:
@@ -46,13 +50,31 @@ def check_tag(tag: str) -> None:
         fail(f"the checkout has changes: commit or remove them\n{changes}")
 
 
+def check_placeholders() -> None:
+    names = git("ls-files", "*.md", "node/packaging/CMakeLists.txt").splitlines()
+    found = [f"{name}: {' '.join(match[0].split())}" for name in names
+             for match in re.finditer(PLACEHOLDERS, (TOP / name).read_text(encoding="utf-8"))]
+    if found:
+        fail("\n    ".join(["replace these placeholders (docs/development/releasing.md):", *found]))
+
+
 def read_notes() -> str:
-    """The section of this version. GitHub shows each line break, so wrapped lines are joined."""
+    """The section of this version. Relative links would not work on the release page."""
     text = (TOP / NOTES).read_text(encoding="utf-8")
     section = text.partition(f"\n## {VERSION}\n")[2].partition("\n## ")[0].strip()
     if not section:
         fail(f'{NOTES} has no text under "## {VERSION}": write the release notes')
-    return re.sub(r"(?<=\S)\n *(?=[^-\s])", " ", section)
+    return re.sub(r"\[([^][]*)\]\((?!https?:)[^)]*\)", r"\1", section)
+
+
+def release_page() -> str:
+    """GitHub shows each line break, so wrapped lines are joined."""
+    text = pathlib.Path(__file__).with_name("page.txt").read_text().replace("VERSION", VERSION)
+    if repository := os.environ.get("GITHUB_REPOSITORY"):  # only the workflow attests its files
+        text += ("To check that GitHub has built the file from this repository, run "
+                 f"`gh attestation verify FILE --repo {repository}`.\n")
+    text += f"\n## If you already run shoal\n\n{read_notes()}"
+    return re.sub(r"(?<=\S)\n *(?=[^-\s])", " ", text)
 
 
 def sum_line(path: pathlib.Path) -> str:
@@ -87,7 +109,8 @@ def upload(tag: str, notes: str) -> None:
 
 def main(command: str, tag: str) -> None:
     check_tag(tag)
-    notes = read_notes()
+    check_placeholders()
+    notes = release_page()
     if command == "upload":
         upload(tag, notes)
 
