@@ -18,7 +18,7 @@ from .processes import BIN, SIGNALS, TOP, Process, output, stop
 from .state import STATE, Cluster, State, holder_of, locked, read_state
 
 MAINLINE = TOP / "testnet/mainline.py"
-TEMPORARY = ".temporary-testnet"  # this file marks a directory that `down` removes
+TEMPORARY = ".temporary-testnet"  # `down` removes a directory whose own path is in this file
 PATH_BYTES_MAX = 107 - len("/node16/control.sock")  # the limit of a Unix socket
 OWN_PROCESS = re.compile(r"ports|mainline|coin|coin-peer|aux-coin|node\d*|miner-(\d+|on-demand)")
 
@@ -27,14 +27,18 @@ def default_folder() -> Path:
     return Path(tempfile.gettempdir()).resolve() / f"shoal-testnet-{os.getuid()}"
 
 
-def folder_of(options: Namespace) -> Path:
-    folder: Path = options.data or default_folder()
-    if os.path.lexists(folder) and not folder.is_dir():
+def check_folder(folder: Path) -> None:
+    if folder.is_symlink() or folder.exists() and not folder.is_dir():
         raise Misuse(f"{folder} is not a directory: name one with --data")
     if folder.exists() and folder.lstat().st_uid != os.getuid():
         raise Failure(f"{folder} belongs to another user: name another directory with --data")
     if len(bytes(folder)) > PATH_BYTES_MAX:
         raise Misuse(f"{folder} is longer than {PATH_BYTES_MAX} bytes: use a shorter --data")
+
+
+def folder_of(options: Namespace) -> Path:
+    folder: Path = options.data or default_folder()
+    check_folder(folder)
     return folder
 
 
@@ -43,13 +47,30 @@ def running_in(folder: Path) -> list[Process]:
     return [process for name in names if (process := Process(folder, name)).is_running()]
 
 
-def empty(folder: Path) -> None:
-    """Keeps the directory itself, which is the lock."""
-    for path in folder.iterdir():
+def is_temporary(folder: Path) -> bool:
+    """A copy of a temporary directory is not."""
+    return (folder / TEMPORARY).exists() and (folder / TEMPORARY).read_bytes() == bytes(folder)
+
+
+def claim_temporary(folder: Path) -> None:
+    """Removes what a crash has left, but keeps the directory itself, which is the lock."""
+    paths = [path for path in folder.iterdir() if path.name != TEMPORARY]
+    if paths and not is_temporary(folder):
+        raise Failure(f"{folder} has files that are not temporary: move it, or use --data")
+    for path in paths:
         if path.is_dir():
             shutil.rmtree(path)
         else:
             path.unlink()
+    (folder / TEMPORARY).write_bytes(bytes(folder))
+
+
+def claim_kept(folder: Path) -> None:
+    is_new = not holder_of(folder).pid_file.exists() and not (folder / "pool").exists()
+    for path in (folder / STATE, folder / listing.FILE):
+        if is_new and path.exists():
+            raise Failure(f"a new cluster would overwrite {path}: use another --data")
+    (folder / TEMPORARY).unlink(missing_ok=True)
 
 
 def plan(folder: Path, options: Namespace) -> State:
@@ -135,15 +156,17 @@ def up(options: Namespace) -> Cluster:
     if not options.data and not options.detach and running_in(folder):
         folder = Path(tempfile.mkdtemp(prefix="shoal-testnet."))
     folder.mkdir(0o700, parents=True, exist_ok=True)
+    check_folder(folder)  # another user may have made it during the build
     with locked(folder, options.timeout):
         if running_in(folder):
             raise Failure(
                 f'a cluster is already running in {folder}: end it with "testnet/run down", '
                 "or give the new one another --data"
             )
-        if not options.data:
-            empty(folder)
-            (folder / TEMPORARY).touch()
+        if options.data:
+            claim_kept(folder)
+        else:
+            claim_temporary(folder)
         cluster = Cluster(folder, plan(folder, options), options.timeout)
         try:
             start_all(cluster, options)
@@ -163,7 +186,7 @@ def stop_all(folder: Path) -> None:
     for prefix in ("miner", "node", ""):
         stop(process for process in running_in(folder) if process.name.startswith(prefix))
     (folder / listing.FILE).unlink(missing_ok=True)
-    if (folder / TEMPORARY).exists():
+    if is_temporary(folder):
         shutil.rmtree(folder)
 
 

@@ -159,6 +159,19 @@ async function tryDirectories() {
     check('a temporary directory is removed', !existsSync(data));
 }
 
+async function tryFilesOfTheUser() {
+    const usual = 'tmp/shoal-testnet-$(id -u)';
+    await output(`mkdir tmp/own; echo mine >tmp/own/state.json; ln -s own ${usual}`);
+    await refuses('--detach', MISUSED, '--data');
+    await refuses('--detach --data tmp/own', FAILED, 'state.json');
+    await output(`rm ${usual}; mv tmp/own ${usual}`);
+    await refuses('--detach', FAILED, '--data');
+    checkEqual('a file of the user is kept', await output(`cat ${usual}/state.json`), 'mine\n');
+    await output(`rm -r ${usual}; testnet/run --detach --no-miners; cp -a ${usual} tmp/copy`);
+    await run('down --data tmp/copy');
+    check('so is a copy of a temporary directory', existsSync(join(HOME, 'tmp/copy/pool')));
+}
+
 async function tryFullNode(name, program) {
     if (program === undefined)
         throw new MissingProgram(`${name} is not installed`);
@@ -204,7 +217,7 @@ await script('testnet', async () => {
     const before = processes().join();
     for (const [name, story] of Object.entries({
         recipes: tryRecipes, nodes: tryNodes, tie: tryTie, daemon: tryDaemon,
-        directories: tryDirectories,
+        directories: tryDirectories, files: tryFilesOfTheUser,
         litecoind: () => tryFullNode('litecoind', findProgram('litecoind')),
         bitcoind: () => tryFullNode('bitcoind', process.env.SHOAL_BITCOIND),
         device: tryDevice })) {
