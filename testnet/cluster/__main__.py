@@ -22,8 +22,7 @@ def print_start(cluster: Cluster) -> None:
     print('Try "testnet/run status", "testnet/run kill 1" or "testnet/run down". --help has more.')
 
 
-def run_demo(options: Namespace) -> None:
-    cluster = life.up(options)
+def run_demo(cluster: Cluster, options: Namespace) -> None:
     holder = holder_of(cluster.folder)
     try:
         story = Story(cluster)
@@ -69,7 +68,9 @@ def main() -> int:
         elif options.detach:
             print_start(life.up(options))
         else:
-            run_demo(options)
+            cluster = life.up(options)
+            with life.guarded(cluster.folder):
+                run_demo(cluster, options)
     except KeyboardInterrupt:
         return 128 + signal.SIGINT
     except BrokenPipeError:

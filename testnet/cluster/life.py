@@ -4,9 +4,11 @@ import os
 import re
 import shutil
 import signal
+import subprocess
 import tempfile
 from argparse import Namespace
-from contextlib import suppress
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
 from pathlib import Path
 
 from . import build, listing, miners, network, ports
@@ -204,3 +206,18 @@ def down(folder: Path, timeout_s: float) -> None:
         print(f"Stopped. The next start with --data {folder} continues its chains.")
     else:
         print(f"Stopped and removed {folder} (--data DIR keeps the chains).")
+
+
+@contextmanager
+def guarded(folder: Path) -> Iterator[None]:
+    """Takes the cluster down if this process is killed, which closes the guard's input."""
+    with subprocess.Popen(
+        ["sh", "-c", 'read -r _; exec "$0" down --data "$1"', TOP / "testnet/run", folder],
+        stdin=subprocess.PIPE,
+        stdout=subprocess.DEVNULL,
+        start_new_session=True,
+    ) as guard:
+        try:
+            yield
+        finally:
+            guard.kill()

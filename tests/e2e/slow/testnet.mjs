@@ -172,6 +172,15 @@ async function tryFilesOfTheUser() {
     check('so is a copy of a temporary directory', existsSync(join(HOME, 'tmp/copy/pool')));
 }
 
+// As the time limit of a CI job does it.
+async function tryKilledDemo() {
+    await output(`setsid testnet/run ${AS_BUILT} --no-miners >tmp/demo.log 2>&1 &
+                  until grep -qs testnet.json tmp/demo.log; do kill -0 $!; sleep 0.1; done
+                  kill -9 -$!`);
+    await checkReached('a killed demo takes its cluster down', WAIT_S, () =>
+        !readdirSync(join(HOME, 'tmp')).some((name) => name.startsWith('shoal-testnet')));
+}
+
 async function tryFullNode(name, program) {
     if (program === undefined)
         throw new MissingProgram(`${name} is not installed`);
@@ -217,7 +226,7 @@ await script('testnet', async () => {
     const before = processes().join();
     for (const [name, story] of Object.entries({
         recipes: tryRecipes, nodes: tryNodes, tie: tryTie, daemon: tryDaemon,
-        directories: tryDirectories, files: tryFilesOfTheUser,
+        directories: tryDirectories, files: tryFilesOfTheUser, killed: tryKilledDemo,
         litecoind: () => tryFullNode('litecoind', findProgram('litecoind')),
         bitcoind: () => tryFullNode('bitcoind', process.env.SHOAL_BITCOIND),
         device: tryDevice })) {
