@@ -185,7 +185,9 @@ def fault(cluster: Cluster, options: Namespace) -> None:
 
 def wait(cluster: Cluster, _options: Namespace) -> None:
     """wait until all running nodes work on the same link and block"""
-    network.await_agreement(cluster, running_nodes(cluster))
+    nodes = running_nodes(cluster)
+    network.await_agreement(cluster, nodes)
+    network.await_shares(cluster, nodes)
 
 
 READING = [status, logs, shoal, wait]

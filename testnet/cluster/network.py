@@ -4,6 +4,8 @@ A split needs no firewall: each node bans the addresses of the other groups, and
 connections that it has dialled. Inbound ones all come from 127.0.0.1, so both sides need their ban.
 """
 
+import time
+
 from .daemons import daemons_of
 from .errors import Failure, NotRunning, NotYet
 from .nodes import Node, running_nodes
@@ -11,6 +13,7 @@ from .ports import NODES_MAX, peer_host
 from .state import Cluster
 
 BAN_S = 365 * 86400
+SHARES_S = 20  # a node reports a change of chain within 10 s, and is then asked for its shares
 NUMBERS = range(1, NODES_MAX + 1)
 
 
@@ -102,3 +105,15 @@ def await_agreement(cluster: Cluster, nodes: list[Node], allows_tie: bool = Fals
         "the nodes to agree",
         lambda: check_agreement(nodes, daemon.call("getbestblockhash"), allows_tie),
     )
+
+
+def await_shares(cluster: Cluster, nodes: list[Node]) -> None:
+    """Accepts a lasting difference, because nodes do not exchange shares that are too old."""
+    deadline = time.monotonic() + SHARES_S
+
+    def check() -> None:
+        sets = {frozenset(share[0] for share in node.ask("loose")["shares"]) for node in nodes}
+        if len(sets) > 1 and time.monotonic() < deadline:
+            raise NotYet("they have different uncredited shares")
+
+    cluster.wait_for("the nodes to agree", check)

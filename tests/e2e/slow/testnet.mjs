@@ -114,7 +114,10 @@ async function tryNodes() {
 async function tryTie() {
     await run('--detach --cash --nodes 2 --no-miners', 'split 1 2', 'mine', 'mine --node 2');
     const links = (await column('link')).split(',');
-    await run('heal', 'mine', 'wait', 'mine 2');
+    await run('heal', 'mine', 'wait');
+    check('"wait" includes the shares of the other side',
+          (await run('shoal 1 loose', 'shoal 1 credits')).includes(links[1]));
+    await run('mine 2');
     const credits = await run('shoal 2 credits');
     check('two chains of equal work are both credited', links.every((id) => credits.includes(id)));
 }
