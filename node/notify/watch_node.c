@@ -226,14 +226,16 @@ static void see_problem(void *context, const struct view_problem *problem)
         keep_open(check->watch, problem->kind, problem->coin);
         return;
     }
-    // A refused or lost block is no short interruption that might end by itself.
+    // A refused or lost block is no short interruption that might end by itself. Nor is the
+    // reminder, which would lose its advice in a message about another problem.
     const struct watch_problem seen = {
         .code = view_problem_code(problem->kind, problem->coin),
         .text = problem->text,
         .advice = problem->advice,
         .payee = problem->payee,
         .effect = problem->names_upstream ? view_problem_code(PROBLEM_UPSTREAM, COIN_OWN) : NULL,
-        .is_urgent = view_problem_row(problem->kind)->is_about_block,
+        .is_urgent = view_problem_row(problem->kind)->is_about_block ||
+                     problem->kind == PROBLEM_UPDATE_REMINDER,
         .happened_at = problem->happened_at,
         .affected = problem->affected};
     watch_node_see(check->watch, &seen, check->look);

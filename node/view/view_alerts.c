@@ -99,7 +99,7 @@ static const char *title_of(const struct view *view, const struct view_problem *
 static void add(struct alerts *alerts, const struct view_problem *problem, const char *title)
 {
     const struct view *view = alerts->view;
-    bool is_calm = problem->kind == PROBLEM_BORROWING ||
+    bool is_calm = problem->kind == PROBLEM_BORROWING || problem->kind == PROBLEM_UPDATE_REMINDER ||
                    (problem->kind == PROBLEM_NO_DAEMON && !has_had_daemon(view, problem->coin) &&
                     daemon_of(view, problem->coin) == OWN_DAEMON_SYNCING);
     if (alerts->count == ALERTS_MAX)

@@ -10,6 +10,8 @@ static const struct problem_action read_choice = {"Read what to do", "#/manual/c
 static const struct problem_action read_efficiency = {"Read what to do", "#/manual/efficiency"};
 static const struct problem_action read_credit = {"Read what to do", "#/manual/large-miners"};
 static const struct problem_action read_authority = {"Read what to do", "#/manual/authority-key"};
+static const struct problem_action read_upgrade = {"Read what to do",
+                                                   "#/manual/coins?at=what-to-update"};
 static const struct problem_action choose_lender = {"Choose a lender", "#/settings/lender"};
 static const struct problem_action lend = {"Turn on lending", "#/settings/templates"};
 static const struct problem_action change_proxy = {"Change the proxy", "#/settings/proxy"};
@@ -182,6 +184,9 @@ static const struct problem_kind_row kinds[PROBLEM_KINDS_COUNT] = {
                                      "The warning about the guests' work has ended", SUBJECT_OWN,
                                      .cost = COST_NONE, .action = &read_credit,
                                      .is_alert_only = true},
+    [PROBLEM_UPDATE_REMINDER] = {"update_reminder", "Check for a newer shoal",
+                                 "The reminder to update has ended", SUBJECT_OWN, .cost = COST_NONE,
+                                 .action = &read_upgrade, .is_alert_only = true},
     [PROBLEM_RECEIVER] = {"notify", "Notifications do not arrive", "Notifications arrive again",
                           SUBJECT_OWN, .cost = COST_NONE, .action = &change_receivers},
 };

@@ -59,7 +59,8 @@ enum problem_kind {
     PROBLEM_BLOCKS_ONLY,  // the daemon accepts no transactions from its peers
     PROBLEM_NOT_CREDITED, // a strike or a rest of the credit watch
     PROBLEM_GUESTS_NOT_CREDITED,
-    PROBLEM_RECEIVER, // a receiver of notifications fails; only node/notify finds this one
+    PROBLEM_UPDATE_REMINDER, // the coin's upgrade is near, and this release follows its draft
+    PROBLEM_RECEIVER,        // a receiver of notifications fails; only node/notify finds this one
     PROBLEM_KINDS_COUNT,
 };
 

@@ -757,6 +757,7 @@ static void find_all(struct problem_search *search)
     for_each_coin(search, problem_find_borrowing);
     problem_find_lending_off(search);
     problem_find_devices(search); // last: they can last for months, and have their own list
+    problem_find_update_reminder(search);
 }
 
 static void run(struct problem_search search, void (*find)(struct problem_search *))

@@ -1,6 +1,9 @@
 // The problems of a coin that changes to fast blocks otherwise than the pool.
+#include "node/base/text/calendar.h"
 #include "node/view/view_problems_search.h"
 #include "node/view/view_upstream.h"
+
+#define REMINDER_S (INT64_C(30) * 86400)
 
 void problem_find_disagreement(struct problem_search *search)
 {
@@ -53,6 +56,25 @@ void problem_find_coin_upgrade(struct problem_search *search, const struct backe
         return;
     }
     problem_add_worded(search, problem);
+}
+
+// Neither a daemon nor a few peers reveal rules that have changed but kept their date. This is a
+// kind of its own, because an open PROBLEM_COIN_UPGRADE would not be notified again for real
+// evidence. A release with the final rules needs no reminder.
+void problem_find_update_reminder(struct problem_search *search)
+{
+    int64_t due = search->view->pool->chain->fast_time;
+    int64_t left_s = due - wall_seconds(view_now(search->view).wall);
+    char when[CALENDAR_TEXT_SIZE];
+    if (due == 0 || left_s <= 0 || left_s > REMINDER_S)
+        return;
+    calendar_write_time(due, 0, when);
+    write_text(&search->text, "This release of shoal follows a draft of the coin's May upgrade.");
+    write_format(&search->advice,
+                 "Check for a newer shoal, and update your full node, before %s UTC. If the final "
+                 "rules differ, this release cannot mine in the pool after that time.",
+                 when);
+    problem_add(search, (struct view_problem){.kind = PROBLEM_UPDATE_REMINDER});
 }
 
 // The warning must not count as solved when the disagreement takes its place.

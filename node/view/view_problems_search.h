@@ -70,6 +70,7 @@ bool problem_is_waste_undecided(const struct view *view, enum problem_kind kind,
 // view_problems_activation.c
 void problem_find_disagreement(struct problem_search *search);
 void problem_find_coin_upgrade(struct problem_search *search, const struct backend_view *daemons);
+void problem_find_update_reminder(struct problem_search *search);
 bool problem_is_activation_undecided(const struct view *view, enum problem_kind kind);
 
 #endif

@@ -4,9 +4,8 @@
 #include "node/mining/swarm/swarm_state.h"
 
 static const char advice[] =
-    "Most peers run a release of shoal with new rules from that block on. Install it from your "
-    "usual source, and restart or upgrade the node (\"shoal upgrade\"). Mining continues, but from "
-    "that "
+    "Most peers run a release of shoal with new rules from that block on. Install it as \"Back "
+    "up and upgrade\" in the manual describes. Mining continues, but from that "
     "block on the updated nodes do not credit the work of this version.";
 
 uint32_t swarm_rules_switch(const struct swarm *swarm)

@@ -15,6 +15,7 @@
 #define DISAGREE     "full node and this release disagree about the upgrade: update both"
 #define PROVISIONAL  "empty block until the daemon's template"
 #define OTHER_CHAIN  "violates the pool's rules"
+#define REMINDER     "\"code\":\"update_reminder\""
 #define VALID        "block checked by the coin daemon: valid"
 
 // The chain is young, so that single blocks move its median time. With a start after T, block 1 is
@@ -233,6 +234,45 @@ WORLD_TEST(daemon_is_behind_from_two_levels_on)
     rig_submit(scene.rig, SHARE_BLOCK);
     world_advance(world, 11 * MINUTE);
     assert_true(has_reason(site, "daemon_behind"));
+}
+
+static bool is_reminded(struct shoal *node)
+{
+    return json_text_equals(
+        json_get(json_first(json_get(shoal_ask(node, "status"), "alerts")), "code"),
+        "update_reminder");
+}
+
+WORLD_TEST(owner_is_reminded_once_30_days_before_the_upgrade_and_no_check_fails)
+{
+    struct scene scene = prepare(world, T - 30 * 86400 - 120);
+    struct inbox *hook = inbox_new(world, "hook");
+    shoal_configure(scene.node, "notify-away = 1\nnotify = http://hook/");
+    scene_start(&scene);
+    world_advance(world, MINUTE);
+    assert_false(is_reminded(scene.node));
+    world_until(world, inbox_count(hook, REMINDER) == 1, 2 * MINUTE);
+    assert_true(is_reminded(scene.node));
+    assert_false(has_problem(scene.node, "update_reminder"));
+    assert_string_not_equal(text_at(shoal_ask(scene.node, "status"), "verdict.code"),
+                            "update_reminder");
+    assert_contains(shoal_run(scene.node, "status --check --strict"), "2027-05-15");
+    shoal_stop(scene.node);
+    shoal_start(scene.node);
+    world_advance(world, MINUTE);
+    assert_true(is_reminded(scene.node));
+    assert_int_equal(inbox_count(hook, REMINDER), 1);
+}
+
+WORLD_TEST(node_without_a_daemon_is_reminded_until_the_upgrade)
+{
+    struct scene scene = prepare(world, T - 200);
+    scene_start(&scene);
+    struct shoal *borrower = loans_add_borrower(&scene, "borrower", scene.node);
+    loans_start(&scene, borrower, "ben");
+    assert_true(is_reminded(borrower));
+    world_advance(world, 200 * SECOND);
+    assert_false(is_reminded(borrower));
 }
 
 WORLD_TEST(daemon_with_a_later_time_causes_a_warning_before_and_after_that_of_the_pool)

@@ -23,6 +23,7 @@ enum cause {
     CAUSE_ACTIVATION, // its daemon has another one
     CAUSE_UPGRADE,    // the same, or fast blocks are due and it has no template
     CAUSE_UPDATE,     // that daemon has just got the right one, and refuses its own last template
+    CAUSE_DRAFT,      // by its clock, fast blocks are not due yet
     CAUSE_NO_WORK,
     CAUSE_AWAY,     // the devices may be at a fall-back pool
     CAUSE_SPLIT,    // a device cannot take part in it
@@ -54,6 +55,7 @@ static const struct {
     {"daemon_disagrees", CAUSE_ACTIVATION, false},
     {"work_refused", CAUSE_UPDATE, false},
     {"coin_upgrade", CAUSE_UPGRADE, true},
+    {"update_reminder", CAUSE_DRAFT, true},
     {"borrowing", CAUSE_DAEMON, true},
     {"untrusted_lender", CAUSE_DAEMON, true},
     {"lender_lost", CAUSE_DAEMON, true},
@@ -182,6 +184,8 @@ static void update_causes(const struct judge *judge, const struct site *site,
         [CAUSE_UPGRADE] = own->coins[COIN_OWN].disagrees.is_on || (!own->has_work.is_on && is_due),
         [CAUSE_UPDATE] = problems->causes[COIN_OWN][CAUSE_ACTIVATION].is_on &&
                          !own->coins[COIN_OWN].disagrees.is_on,
+        [CAUSE_DRAFT] = stage->plan->activation != ACTIVATION_NEVER &&
+                        stage_now(stage) + site->clock_ahead_ms < stage->plan->activation_ms,
         [CAUSE_NO_WORK] = !own->has_work.is_on,
         [CAUSE_AWAY] =
             !spell_has_lasted(&own->has_work, return_ms) ||
@@ -238,7 +242,8 @@ static void read_message(struct judge *judge, const struct site *site,
     bool names_source = strstr(text, "full node") != NULL || strstr(text, "template") != NULL ||
                         strstr(text, "empty block") != NULL || strstr(text, "mines empty") != NULL;
     check_cause(judge, site, problems, code, text_at(body, "title"));
-    if (strstr(code, "block_") != NULL) // such a message has no other problem
+    // Such a message has no other problem.
+    if (strstr(code, "block_") != NULL || strcmp(code, "update_reminder") == 0)
         return;
     for (enum trouble trouble = TROUBLE_DAEMON; trouble <= TROUBLE_AUX_DAEMON; trouble++)
         problems->is_notified[trouble] |=

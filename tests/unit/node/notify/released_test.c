@@ -111,7 +111,8 @@ static void codes_of_problems_stay(void **state)
                         "lender_lost borrowing aux_borrowing lending_off "
                         "daemon_late aux_daemon_late "
                         "work_wasted aux_work_wasted miner_unserved old_tips "
-                        "blocks_only aux_blocks_only not_credited guests_not_credited notify ");
+                        "blocks_only aux_blocks_only not_credited guests_not_credited "
+                        "update_reminder notify ");
     buffer_clear(&codes);
 }
 
