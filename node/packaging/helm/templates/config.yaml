@@ -2,12 +2,6 @@
 {{- if gt (int .Values.replicas) 1 }}
 {{- $seeds := list (printf "%s-peers:8400" .Release.Name) $config.SHOAL_SEED }}
 {{- $_ := set $config "SHOAL_SEED" (compact $seeds | uniq | join ",") }}
-{{- if $config.SHOAL_NODE_NAME }}
-{{- fail "several replicas need different names: remove config.SHOAL_NODE_NAME, and each has that of its pod" }}
-{{- end }}
-{{- if and (regexMatch "(?i)(^|,)\\s*owners\\s" (toString $config.SHOAL_NOTIFY)) (not $config.SHOAL_NOTIFY_SECRET) }}
-{{- fail "several replicas need one secret for the owners' topics: set config.SHOAL_NOTIFY_SECRET to the output of: kubectl exec POD -- shoal notify-secret" }}
-{{- end }}
 {{- if ne (.Values.config.SHOAL_FIRST_NODE | default 0 | toString) "0" }}
 {{- fail "with SHOAL_FIRST_NODE, each pod would start a share-chain of its own: set it to 0. The chart adds the other pods to SHOAL_SEED" }}
 {{- end }}
