@@ -2,6 +2,17 @@
 # on which the tests run; of libcurl and libsecp256k1, the first with all that the node uses.
 include(CheckIncludeFile)
 
+# No package can fix these two, so they come before the advice on libraries.
+if(CMAKE_SIZEOF_VOID_P LESS 8)
+  message(FATAL_ERROR " shoal needs a 64-bit system, but this compiler builds 32-bit programs.")
+endif()
+check_include_file(gnu/libc-version.h HAS_GLIBC)
+if(NOT HAS_GLIBC)
+  unset(HAS_GLIBC CACHE)
+  message(FATAL_ERROR " shoal needs glibc, but this system has another C library, such as musl.\n"
+    " Use the container instead (docs/reference/platforms.md, Containers).")
+endif()
+
 set(missing "")
 
 if(NOT PKG_CONFIG_FOUND)
@@ -59,13 +70,6 @@ find_library(MSGPACK_LIBRARY NAMES msgpack-c msgpackc)
 if(NOT MSGPACK_LIBRARY)
   string(APPEND missing " shoal needs msgpack-c, but its development files are not installed "
     "(Debian: libmsgpack-dev).\n")
-endif()
-
-check_include_file(sys/queue.h HAS_SYS_QUEUE)
-if(NOT HAS_SYS_QUEUE)
-  unset(HAS_SYS_QUEUE CACHE)
-  string(APPEND missing " shoal needs <sys/queue.h>, which this C library lacks "
-    "(Alpine: bsd-compat-headers).\n")
 endif()
 
 if(CMAKE_C_COMPILER_ID STREQUAL GNU AND CMAKE_C_COMPILER_VERSION VERSION_LESS 12)
