@@ -201,12 +201,8 @@ def helm_replicas(check: Check, folder: pathlib.Path) -> None:
           "StatefulSet" in single and "NODE_NAME" not in single, single)
     sums = re.findall(r"checksum/settings: \w+", alone + seeded + site())
     check("only changed settings restart them", sums[0] == sums[2] != sums[1], sums)
-    said = site(SHOAL_NODE_NAME="a")
-    check("the chart refuses one name for all", "need different names" in said, said)
-    owners = "owners http://127.0.0.1"
-    said = site(SHOAL_NOTIFY=owners)
-    check("and owners' topics without a common secret", "need one secret" in said and
-          "StatefulSet" in site(SHOAL_NOTIFY=owners, SHOAL_NOTIFY_SECRET="s"), said)
+    said = site(SHOAL_NODE_NAME="a", SHOAL_NOTIFY="owners http://127.0.0.1")
+    check("values that earlier charts accepted still render", "kind: StatefulSet" in said, said)
 
 
 def helm_upgrade(check: Check, folder: pathlib.Path, kubectl: list[str], port: str) -> None:

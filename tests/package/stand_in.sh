@@ -29,6 +29,7 @@ install_package() {
 
 case $program in sudo | apt-get) echo "$program $*" >>"$root/calls" ;; esac
 case "$program $*" in
+'getconf LONG_BIT') echo "${LONG_BIT-64}" ;;
 'id -u') echo 1000 ;;
 sudo*)
     cut -d ' ' -f 5 /proc/$$/stat >"$root/group"
