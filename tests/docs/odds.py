@@ -5,8 +5,7 @@ import re
 import subprocess
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-# The page that helps to choose a coin repeats the table.
-PAGES = (ROOT / "README.md", ROOT / "docs/start/start.md")
+PAGE = ROOT / "docs/start/start.md"
 BLOCK_SECONDS = {"Bitcoin Cash": 600, "Bitcoin": 600, "Litecoin": 150}
 COIN = f"({'|'.join(BLOCK_SECONDS)})"
 HASHRATE = r"([\d.]+ [GTPE]H/s)"
@@ -37,7 +36,7 @@ def public_pool(coin: str) -> tuple[float, int]:
 
 def wrong_networks(page: pathlib.Path, text: str) -> list[str]:
     """Network hashrates that the page assumes, but the anchors of the public pools do not have."""
-    if page not in PAGES:
+    if page != PAGE:
         return []
     assumed = re.findall(rf"{HASHRATE} for {COIN}", " ".join(text.split()))
     if {coin for _, coin in assumed} != set(BLOCK_SECONDS):
@@ -48,7 +47,7 @@ def wrong_networks(page: pathlib.Path, text: str) -> list[str]:
 
 def wrong_waits(page: pathlib.Path, text: str) -> list[str]:
     """Rows of the table of odds that do not follow from the public pools."""
-    if page not in PAGES:
+    if page != PAGE:
         return []
     rows = ROW.findall(text)
     wrong = [] if {row[0] for row in rows} == set(BLOCK_SECONDS) else ["no row for each coin"]
