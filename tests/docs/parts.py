@@ -6,6 +6,7 @@ from collections.abc import Callable, Iterator
 import api_reference
 import devices
 import metrics
+import problems
 
 PART = re.compile(r"<!-- (?P<name>\w+): begin -->\n(?P<old>.*?)<!-- (?P=name): end -->", re.DOTALL)
 
@@ -28,6 +29,7 @@ PARTS: dict[str, Callable[[Help], str]] = {
     "api": api,
     "devices": lambda _help_of: devices.markdown(),
     "metrics": lambda _help_of: metrics.of_node(),
+    "problems": lambda _help_of: problems.markdown(),
     "worker_metrics": lambda _help_of: metrics.of_workers(),
 }
 

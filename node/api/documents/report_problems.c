@@ -122,7 +122,7 @@ static const struct column alert_columns[] = {
     COLUMN("code", view_alert, code, TEXT,
            "Kind of the problem, as in notifications, or \"starting\"."),
     COLUMN("severity", view_alert, severity, TEXT,
-           "\"loss\" while the owner loses money; \"info\" needs no action.",
+           "\"loss\" while the owner loses money; \"info\" is only a notice.",
            .words = VIEW_SEVERITIES),
     COLUMN("title", view_alert, title, TEXT, "The cause, in one line."),
     COLUMN("text", view_alert, text, TEXT, "The cause and its effects, in sentences."),
