@@ -260,7 +260,7 @@ async function finish() {
     }
     const { isFounder, hasProxy, device, ports } = stateOf(inputs).start;
     const { account: name, account_password: password } = typedIn('account');
-    leave({ account: { name, password }, isFounder: isFounder && !hasProxy, device,
+    leave({ account: { name, password }, code: codeField.value.trim(), isFounder: isFounder && !hasProxy, device,
             moved: movedPage(typedIn('ports'), { http_port: String(ports.http_port.port) }) });
 }
 

@@ -72,9 +72,10 @@ function showMoved(address) {
 
 /**
  * @param {{ account: { name: string, password: string }, isFounder?: boolean, device?: string,
- *     moved?: string | null }} answers - moved: the address of the dashboard, if it is not that of this page.
+ *     code?: string, moved?: string | null }} answers - code: that of the setup. moved: the address of the
+ *     dashboard, if it is not that of this page.
  */
-export async function showRunning({ account, isFounder = false, device, moved = null }) {
+export async function showRunning({ account, code = '', isFounder = false, device, moved = null }) {
     const connect = makeConnect(device);
     const invitation = makeInvitation(makeFold);
     byId('answers').remove();
@@ -90,6 +91,8 @@ export async function showRunning({ account, isFounder = false, device, moved = 
     // This address now serves the dashboard, so links to its pages change only the hash.
     addEventListener('hashchange', () => location.reload());
     let isSignedIn = false;
+    // On Umbrel, the code is the password of the existing account. Elsewhere, repeated tries would lock it.
+    let mayTryCode = account.password === '' && code !== '';
     for (let misses = 1; ;) {
         const restMs = misses > 0 && misses < PATIENCE ? STARTING_MS : POLL_MS;
         await new Promise((done) => { setTimeout(done, restMs); });
@@ -101,8 +104,10 @@ export async function showRunning({ account, isFounder = false, device, moved = 
         if (status === null)
             continue;
         fillConnect(connect, status.stratum, true);
-        invitation.card.hidden = !isFounder || !isSignedIn;
+        isSignedIn ||= mayTryCode && await signIn({ ...account, password: code }) !== null;
+        mayTryCode = false;
+        invitation.card.hidden = !isFounder || (!isSignedIn && account.password !== '');
         if (!invitation.card.hidden)
-            invitation.show('admin', await read('dht'));
+            invitation.show(isSignedIn ? 'admin' : 'public', isSignedIn ? await read('dht') : null);
     }
 }

@@ -209,9 +209,10 @@ async function judgeNewcomer(browser) {
 }
 
 // A node that has an account, on a day when Bitcoin Cash has ten times as many blocks.
+// As on Umbrel, its password is the code.
 async function judgeLatecomer(browser) {
     execFileSync(SHOAL, ['account', 'add', 'admin', '--role', 'admin', '--data',
-                         folder('latecomer-data')], { input: 'the earlier password\n' });
+                         folder('latecomer-data')], { input: `${CODE}\n` });
     const node = await startFurther('latecomer', 9, clockVariables(CASH_ACTIVATION_S + 86400));
     const watched = await WatchedPage.open(browser, node.url, PHONE);
     const { page } = watched;
@@ -229,6 +230,14 @@ async function judgeLatecomer(browser) {
     await page.locator('#answers').waitFor();
     await watched.checkText('the odds follow the fast blocks', '#kind .option:has(:checked)',
                             (text) => /^Bitcoin Cash[^]*about \d(\.\d)?\syears/.test(text));
+    await choosePool(watched, 'new');
+    await page.fill('#pool_name', 'late');
+    await page.uncheck('#rendezvous');
+    await enterDaemon(watched, { url: DAEMON.SHOAL_DAEMON, ...RPC });
+    await page.fill('#hashrate', '1 MH/s');
+    await finish(watched);
+    await watched.checkReached('the code signs the founder in, who can then invite', async () =>
+        await page.locator('#invitation [name="address"]').count() === 1);
     await watched.close();
     await node.process.stop();
 }

@@ -5,8 +5,8 @@ name: shoal
 version: "0.4.0"
 tagline: Mine together, without a pool operator
 description: >-
-  On the first start, the app asks for a code: it is the password that Umbrel shows for this app. Later, sign in
-  as admin with that password to change settings.
+  On the first start, the app asks for a code: it is the password that Umbrel shows for this app. Leave the field
+  for a new password empty. Later, sign in as admin with Umbrel's password for the app to change settings.
 
 
   shoal is a decentralized mining pool. Your node connects to the nodes of other miners, agrees with them on
