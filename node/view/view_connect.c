@@ -184,6 +184,10 @@ static void begin_page(const struct view *view, const struct connect_question *q
         miners_tls_certificate(miners->tls, page->certificate);
     check_addresses(view->pool, page);
     find_own_ip(view, page);
+    const struct worker_counts counts =
+        miner_book_count_workers(view->books->miner_book, NULL, page->now);
+    for (size_t i = 0; i < WORKER_STATES_COUNT; i++)
+        page->known_workers += counts.of[i];
     stratum_each_refused(miners->stratum, add_refusal, page);
 }
 

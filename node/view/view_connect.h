@@ -39,7 +39,7 @@ struct view_connect {
     bool has_segwit, has_cashaddr;
     bool has_aux, has_aux_daemon, is_aux_refused, is_local_only;
     char certificate[VIEW_CERTIFICATE_SIZE]; // the self-signed one, if miners get it
-    uint64_t connections, shares;
+    uint64_t connections, shares, known_workers;
     size_t refusals_count;
     struct view_refusal refusals[VIEW_REFUSALS_MAX];
     // Private

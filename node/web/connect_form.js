@@ -151,9 +151,8 @@ function* auxFields({ aux_name: name, aux_beginnings: beginnings }) {
 /**
  * @param {Api['Connect']} pool
  * @param {string} chosen - Id of a device, which is not asked again.
- * @param {number} connected - Miners so far, for the proposed name.
  */
-function makeFields(pool, chosen, connected) {
+function makeFields(pool, chosen) {
     const devices = devicesFor(pool.algorithm);
     const isChosen = devices.some(({ id }) => id === chosen);
     const device = makeField({ name: 'device', label: 'Device', value: isChosen ? chosen : undefined,
@@ -165,7 +164,8 @@ function makeFields(pool, chosen, connected) {
     const form = make('form', { class: 'form', autocomplete: 'off', novalidate: '' },
         makeWideField({ name: 'address', label: `Your ${pool.coin_name} address`, value: keptAddress() }, ''),
         ...auxFields(pool), ...(isChosen ? [] : [device]),
-        makeField({ name: 'worker', label: 'Device name', value: `miner${connected + 1}`, optional: true }),
+        makeField({ name: 'worker', label: 'Device name', value: `miner${pool.known_workers + 1}`,
+                    optional: true }),
         makeField({ name: 'host', label: 'Node’s address' }),
         make('p', { class: 'field-hint', id: 'host-advice' }),
         make('details', { class: 'field is-wide' },
@@ -251,7 +251,7 @@ export class ConnectForm {
 
     /** @param {Api['Connect']} answer */
     begin(answer) {
-        this.form = makeFields(answer, this.device, this.stratum?.sessions_authorized ?? 0);
+        this.form = makeFields(answer, this.device);
         this.form.addEventListener('submit', (event) => event.preventDefault());
         this.form.addEventListener('input', () => {
             this.isInUse = true;

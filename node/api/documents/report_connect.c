@@ -78,6 +78,8 @@ static const struct column connect_columns[] = {
     COLUMN("connections", view_connect, connections, COUNT,
            "Connected miners with this address and worker name."),
     COLUMN("shares", view_connect, shares, COUNT, "Accepted shares of these connections."),
+    COLUMN("known_workers", view_connect, known_workers, COUNT,
+           "Workers of all addresses that the node remembers, connected or not."),
     LIST("refused", put_refusals, refusal_schema,
          "Up to 3 miners that were refused in the last 15 minutes and have not connected since. "
          "Without a role: only those with this address, or from the client's IP address or home "

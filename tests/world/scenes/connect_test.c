@@ -33,6 +33,19 @@ WORLD_TEST(addresses_are_checked_as_a_login_checks_them)
     assert_contains(text_at(answer, "aux_problem"), "converted from the payout address");
 }
 
+// The form numbers the next device by this count, and must not propose a name that is taken.
+WORLD_TEST(known_workers_include_one_that_has_left)
+{
+    struct scene scene = scene_prepare_merged(world);
+    scene_start(&scene);
+    const struct rig_share share = rig_find_bits(scene.rig, scene.pool.easiest_bits, 0);
+    assert_string_equal(rig_send(scene.rig, &share), "accepted");
+    rig_start(scene.node, "max.miner2");
+    rig_disconnect(scene.rig);
+    world_advance(world, HOUR);
+    assert_int_equal(integer_at(shoal_ask(scene.node, "connect"), "known_workers"), 2);
+}
+
 WORLD_TEST(miners_learn_that_the_auxiliary_daemon_has_no_work)
 {
     struct scene scene = scene_prepare_merged(world);
