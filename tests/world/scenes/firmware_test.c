@@ -307,5 +307,8 @@ WORLD_TEST_V1(unknown_slow_device_has_a_share_within_twenty_minutes, "it states 
             rig_mine(rig, 50e3);
     }
     assert_int_equal(inbox_count(phone, "worker_away"), 0);
-    world_until(world, inbox_count(phone, "worker_away") == 1, HOUR);
+    // A silence must last ten of its intervals, which these few shares estimate.
+    int64_t silence_ms = 10 * 20 * MINUTE / (int64_t)rig_stats(rig)->accepted;
+    world_until(world, inbox_count(phone, "worker_away") == 1,
+                silence_ms > HOUR ? silence_ms : HOUR);
 }
