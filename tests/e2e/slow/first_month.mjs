@@ -24,6 +24,7 @@ const SHARE_MS = 1000;
 const HASHES_MAX = 100; // for a share that takes two
 const ALARM_S = 240;
 const SETTLED_SHARES = 40; // the node looks at its address and its workers every ten seconds
+const SAVED_SHARES = 105; // and a power cut can cost what it has learnt in the last 90 s
 const { address } = addressOf('bitcoincash', 'p2pkh', 'owner');
 const { address: bitcoinAddress } = addressOf('bitcoin', 'p2wpkh', 'owner');
 
@@ -146,9 +147,9 @@ async function installFullNode(story) {
     await judgeSyncing(story, 'after the paste');
 }
 
-function settle({ devices }) {
+function settle({ devices }, shares = SETTLED_SHARES) {
     return waitFor('steady work', ALARM_S, () =>
-        devices.every((device) => device.sharesAt(0) >= SETTLED_SHARES));
+        devices.every((device) => device.sharesAt(0) >= shares));
 }
 
 async function cutPower(story, addressAfter) {
@@ -173,7 +174,7 @@ async function checkNotified(watched, name, isRight) {
 }
 
 async function changeAddress(story) {
-    await settle(story);
+    await settle(story, SAVED_SHARES);
     await cutPower(story, NEW_ADDRESS);
     const { watched, machine, devices } = story;
     const hasBoth = (text) => text.includes(FIRST_ADDRESS) && text.includes(NEW_ADDRESS);
