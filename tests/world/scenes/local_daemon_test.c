@@ -168,7 +168,7 @@ WORLD_TEST(borrower_is_told_that_its_new_daemon_rejects_the_login)
 
 static bool reports_daemon(struct shoal *node, const char *document, const char *list)
 {
-    return strstr(json_as_text(shoal_world(node), value_at(shoal_ask(node, document), list)),
+    return strstr(json_as_text(shoal_world(node), value_at(shoal_ask(node, "%s", document), list)),
                   "\"code\":\"daemon\"") != NULL;
 }
 
