@@ -4,7 +4,7 @@
 //
 // The script runs in namespaces of its own (netns.mjs), and those of homes and routers last only as
 // long as its processes. So nothing is added to the machine's network, and nothing remains.
-import { readlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, readlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { MissingProgram, WAIT_S, waitFor } from './checks.mjs';
@@ -19,6 +19,7 @@ export const NEARBY = '10.0.0.1';
 
 const RELAY = fileURLToPath(new URL('relay.mjs', import.meta.url));
 const FORWARDING = '/proc/sys/net/ipv4/ip_forward';
+const NO_LINK_LOCAL = '/proc/sys/net/ipv6/conf/default/addr_gen_mode';
 const UDP_TIMEOUTS_S = { udp_timeout: 30, udp_timeout_stream: 120 }; // the defaults of Linux
 // miniupnpd maps no port if its outside address is a reserved one, such as 198.18.N.2. The script's
 // internet has no route to the real owner of this network.
@@ -84,6 +85,10 @@ export async function enterInternet(url) {
                       'link add probe type veth', 'link delete probe']);
         await run([], ['nft', '--check', '-f', '-'], `${routerRules(false)}\n`);
         writeFileSync(FORWARDING, '1');
+        // A new cable would get its IPv6 address up to two seconds later. Chromium takes that for
+        // a change of network, and aborts the requests of a page that is loading.
+        if (existsSync(NO_LINK_LOCAL))
+            writeFileSync(NO_LINK_LOCAL, '1');
         return '';
     } catch (error) {
         return `no veth or nftables (node/packaging/install-packages e2e): ${error.message}`;
