@@ -2,7 +2,9 @@
 // old pool, a daemon that syncs, and a second node without one. Both nodes are behind routers.
 import { createHmac } from 'node:crypto';
 import { addressOf } from '../lib/addresses.mjs';
+import { readTransaction } from '../lib/block.mjs';
 import { withBrowser } from '../lib/browser.mjs';
+import { Reader } from '../lib/bytes.mjs';
 import { judgeStep, openPhone } from '../lib/calm_phone.mjs';
 import { WAIT_S, check, checkEqual, checkReached, script, skip, waitFor } from '../lib/checks.mjs';
 import { USUAL_DAY_S, setClock } from '../lib/clock.mjs';
@@ -43,6 +45,13 @@ class Device extends StratumMiner {
         const work =
             this.accepted().reduce((sum, { target }) => sum + 2 ** 256 / Number(target), 0);
         return 1000 * work / (Date.now() - this.begunAt);
+    }
+
+    /** The coins of its job's first payout. A new template would have the latest fees, too. */
+    payout() {
+        const { coinbase1, coinbase2 } = this.job;
+        const hex = coinbase1 + this.extranonce1 + '0'.repeat(this.extranonce2Digits) + coinbase2;
+        return Number(readTransaction(new Reader(Buffer.from(hex, 'hex'))).outputs[0].amount) / 1e8;
     }
 }
 
@@ -112,8 +121,9 @@ async function judgeFigures(watched, what, truth) {
 const about = (value, part = 0.1) => [value * (1 - part), value * (1 + part)];
 
 function minerFigures(miner) {
+    const ageS = (Date.now() - miner.accepted().at(-1).sentAt) / 1000;
     return { 'Last 10 minutes': about(miner.hashrate()), 'So far': about(miner.hashrate()),
-             Shares: [miner.accepted().length], 'Last share': [0, 5] };
+             Shares: [miner.accepted().length], 'Last share': [ageS - 5, ageS + 5] };
 }
 
 /** @param {string} states of the steps miner, install, sync, peers and pool */
@@ -149,17 +159,22 @@ async function installDaemon(story) {
     await judgeAtOldPool(story, 'hour-08-synced', 'done done done active waiting');
 }
 
+/** The first payout of each block of the pool, in coins; the newest first. */
+async function payments({ rpc }) {
+    const amounts = [];
+    for (let height = await rpc.call('getblockcount'); height > BLOCKS; height--) {
+        const hash = await rpc.call('getblockhash', height);
+        amounts.push((await rpc.call('getblock', hash, 2)).tx[0].vout[0].value);
+    }
+    return amounts;
+}
+
 // On regtest, each share is a block. A hashrate says nothing about the income per day there.
 async function poolFigures({ miner, coin }) {
-    let paid = 0;
-    for (let height = await coin.rpc.call('getblockcount'); height > BLOCKS; height--) {
-        const hash = await coin.rpc.call('getblockhash', height);
-        paid += (await coin.rpc.call('getblock', hash, 2)).tx[0].vout[0].value;
-    }
-    const coins = (await coin.rpc.call('getblocktemplate', {})).coinbasevalue / 1e8;
+    const paid = (await payments(coin)).reduce((sum, amount) => sum + amount, 0);
     return { ...minerFigures(miner), Miners: [1], Nodes: [2], 'Your place': [1],
              'Pool hashrate': about(miner.hashrate(), 0.2),
-             'Next payment': about(coins, 0.01), 'Paid this month': about(paid, 0.01) };
+             'Next payment': about(miner.payout(), 0.01), 'Paid this month': about(paid, 0.01) };
 }
 
 async function meetSecondNode(story, dht) {
@@ -176,8 +191,7 @@ async function meetSecondNode(story, dht) {
     await judgeFigures(watched, 'in the pool', () => poolFigures(story));
     await judgeStep(watched, 'hour-10-in-the-pool');
     await watched.goTo('payments');
-    const { coinbasevalue: sats } = await coin.rpc.call('getblocktemplate', {});
-    await watched.waitForText('main', (sats / 1e8).toFixed(2));
+    await watched.waitForText('main', (await payments(coin))[0].toFixed(8));
     await judgeStep(watched, 'hour-11-payments');
 }
 
