@@ -2,9 +2,6 @@
 // 15 shares a minute for a day, 1 % of them stale. The store commits every 30 s, as for a credited
 // share, and whenever it wants to. The bytes are those that the process passes to the kernel.
 // Nine days with few shares precede that day, so that it also merges and removes old charts.
-//
-// For the baseline, tests/bench/run compiles this file with RELEASE against release 6cc9c0f1. Its
-// books write the same amount in every hour, so its day is scaled from the second hour.
 #include <malloc.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -19,14 +16,6 @@
 #define DAY_S       86400
 #define DAYS_BEFORE 9
 #define SETTLE_MS   60000
-
-#ifdef RELEASE
-#define CHANNEL(number) .session = (number)
-#define MEASURED_S      3600
-#else
-#define CHANNEL(number) .channel = {number}
-#define MEASURED_S      DAY_S
-#endif
 
 struct farm {
     struct miner_book_options options;
@@ -62,15 +51,13 @@ static double heap_bytes(void)
 static void open_farm(struct farm *farm)
 {
     farm->book = miner_book_new(&farm->options, farm->now);
-#ifdef RELEASE
-    farm->days = work_days_new(farm->options.env, farm->options.store);
-#else
     farm->days = miner_book_days(farm->book);
-#endif
     for (unsigned i = 0; i < WORKERS; i++) {
         snprintf(farm->names[i], sizeof(farm->names[i]), "r%03u-s%06u", i / 100, i);
-        const struct stratum_session_view session = {CHANNEL(i + 1), .worker = farm->names[i],
-                                                     .kind = "antminer", .team = "",
+        const struct stratum_session_view session = {.channel = {i + 1},
+                                                     .worker = farm->names[i],
+                                                     .kind = "antminer",
+                                                     .team = "",
                                                      .payout = &farm->payouts[i % ADDRESSES]};
         miner_book_connected(farm->book, &session, farm->now);
     }
@@ -80,7 +67,7 @@ static void submit(struct farm *farm, unsigned i)
 {
     farm->luck = farm->luck * 6364136223846793005u + 1442695040888963407u;
     const struct stratum_checked_share share = {
-        CHANNEL(i + 1),
+        .channel = {i + 1},
         .worker = farm->names[i],
         .payout = &farm->payouts[i % ADDRESSES],
         .verdict = (farm->luck >> 32) % 100 == 0 ? STRATUM_STALE : STRATUM_ACCEPTED,
@@ -89,10 +76,6 @@ static void submit(struct farm *farm, unsigned i)
         .is_own = true,
     };
     miner_book_checked(farm->book, &share, farm->now);
-#ifdef RELEASE
-    if (share.verdict == STRATUM_ACCEPTED)
-        work_days_add(farm->days, &share, farm->now);
-#endif
 }
 
 static void mine(struct farm *farm, unsigned seconds, unsigned share_s, unsigned commit_s)
@@ -103,9 +86,6 @@ static void mine(struct farm *farm, unsigned seconds, unsigned share_s, unsigned
         for (unsigned i = second % share_s; i < WORKERS; i += share_s)
             submit(farm, i);
         miner_book_tick(farm->book, farm->now);
-#ifdef RELEASE
-        work_days_tick(farm->days, farm->now);
-#endif
         if (second % commit_s == 0)
             work_days_join_commit(farm->days, farm->now);
         // The virtual clock must not outrun the disk.
@@ -164,19 +144,13 @@ static int run(struct bench *bench, const char *folder)
     for (uint32_t i = 0; i < ADDRESSES; i++)
         farm.payouts[i] = maker_script(i * 2654435761u);
     open_farm(&farm);
-#ifdef RELEASE
-    mine(&farm, MEASURED_S, 4, 30);
-#else
     fill_charts(&farm);
-#endif
     double before_mb = written_mb();
-    mine(&farm, MEASURED_S, 4, 30);
-    double day_mb = (written_mb() - before_mb) * DAY_S / MEASURED_S;
+    mine(&farm, DAY_S, 4, 30);
+    double day_mb = written_mb() - before_mb;
     bench_row_print(bench, &(struct bench_row){"a day's writes, 10,000 workers with 400 addresses",
                                                "MB", day_mb, .most = 1000});
-#ifndef RELEASE
     measure_start(bench, &farm);
-#endif
     store_close(store);
     maker_env_clear(&env);
     return bench_finish(bench);
