@@ -19,6 +19,7 @@ from program import SUITE, TOP
 from publish import ARCHIVES, BUILD_AGAIN, IMAGES, SOURCES, SUMS, fail, sum_line
 
 FOLDER = TOP / "build/dist-work/sources"
+TRIED = TOP / "build/dist-work/tried"  # checksums, written by tests/package/release
 
 
 def open_member(archive: tarfile.TarFile, name: str) -> IO[bytes]:
@@ -64,6 +65,10 @@ def main() -> None:
     wanted |= {source for path in IMAGES if path.exists() for source in of_image(path)}
     if not wanted:
         fail(f"build/dist has no release of this version: {BUILD_AGAIN}")
+    others = [line for line in SUMS.read_text().splitlines() if not line.endswith(SOURCES.name)]
+    if not TRIED.exists() or not set(others) <= set(TRIED.read_text().splitlines()):
+        fail("the files in build/dist have not been installed and tried: remove the cause of "
+             f"any skip or failure, and as root {BUILD_AGAIN}")
     print(f"publish: downloading {len(wanted)} source packages", flush=True)
     mirror = open_mirror()
     with tempfile.TemporaryDirectory(dir=FOLDER) as downloads, contextlib.chdir(downloads):
@@ -71,7 +76,6 @@ def main() -> None:
         with tarfile.open(SOURCES, "w") as archive:
             for path in sorted(pathlib.Path().iterdir()):
                 archive.add(path, f"{SOURCES.stem}/{path}")
-    others = [line for line in SUMS.read_text().splitlines() if not line.endswith(SOURCES.name)]
     SUMS.write_text("".join(f"{line}\n" for line in [*others, sum_line(SOURCES)]))
 
 
