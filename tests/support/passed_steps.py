@@ -29,7 +29,8 @@ def tree_state(top: pathlib.Path) -> str | None:
 class PassedSteps:
     """Keeps a file STEP.passed beside each log."""
 
-    def __init__(self, top: pathlib.Path, logs: pathlib.Path) -> None:
+    def __init__(self, top: pathlib.Path, logs: pathlib.Path, steps: list[Step]) -> None:
+        self.steps = {step.name: step for step in steps}
         self.top = top
         self.logs = logs
         self.tree = tree_state(top)
@@ -38,8 +39,9 @@ class PassedSteps:
         return self.logs / f"{step.name}.passed"
 
     def conditions(self, step: Step) -> list[object]:
-        """The user and the variables decide which checks a step skips."""
-        return [self.tree, os.geteuid(), [variables_of(command) for command in step.commands]]
+        """The user and the variables decide which checks a step skips, and what a build makes."""
+        return [self.tree, os.geteuid(), [variables_of(command) for command in step.commands],
+                *(self.conditions(self.steps[name]) for name in step.needs)]
 
     def add(self, step: Step, result: Result) -> None:
         if self.tree != tree_state(self.top):

@@ -41,7 +41,7 @@ class Run:
                  resumes: bool = False) -> None:
         self.steps = steps
         self.logs = logs
-        self.passed = PassedSteps(top, logs)
+        self.passed = PassedSteps(top, logs, steps)
         self.earlier = self.find_earlier() if resumes else {}
         self.results: dict[str, Result] = {}  # name -> Result; a missing step counts as failed
         self.changed = threading.Condition()

@@ -141,6 +141,13 @@ class Resumes(unittest.TestCase):
         os.environ["SHOAL_BITCOIND"] = "bitcoind"
         self.assertEqual(self.ran(*steps), "b")
 
+    def test_new_variable_of_a_build_repeats_the_steps_that_need_it(self) -> None:
+        steps = [self.step("a"), self.step("b", "", "a"), self.step("c")]
+        steps[0].commands[0].append(PREVIOUS)
+        with unittest.mock.patch.dict(os.environ, SHOAL_RELEASED="another"):
+            self.ran(*steps)
+        self.assertEqual(self.ran(*steps), "ab")
+
     def test_failure_in_another_tier_cancels_a_pass(self) -> None:
         step = self.step("a", "mkdir logs/once")
         self.assertEqual([self.ran(step), self.ran(step, resumes=False), self.ran(step)], ["a"] * 3)
