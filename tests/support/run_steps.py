@@ -42,6 +42,7 @@ class Run:
         self.steps = steps
         self.logs = logs
         self.passed = PassedSteps(top, logs, steps)
+        self.proves_tree = resumes and self.passed.tree is not None
         self.earlier = self.find_earlier() if resumes else {}
         self.results: dict[str, Result] = {}  # name -> Result; a missing step counts as failed
         self.changed = threading.Condition()
@@ -73,6 +74,9 @@ class Run:
             raise
         results = list(self.results.values())
         failed = sum(result.failed for result in results) + len(self.steps) - len(results)
+        if self.proves_tree and self.passed.tree is None:
+            print("FAILED: files have changed during the run; see git status, and run it again")
+            failed += 1
         return total_passed(results), failed
 
     def end(self) -> None:

@@ -134,6 +134,11 @@ class Resumes(unittest.TestCase):
         steps = [self.step("a", "echo 1 >code"), self.step("b", ": >code")]
         self.assertEqual([self.ran(*steps), self.ran(*steps)], ["ab", "ab"])
 
+    def test_change_during_the_gate_fails_it(self) -> None:
+        for resumes in (False, True):
+            self.ran(self.step("a", "echo 1 >>code"), resumes=resumes)
+            self.assertEqual(self.totals, (2, int(resumes)))
+
     def test_new_variable_repeats_the_step_that_reads_it(self) -> None:
         steps = [self.step("a"), self.step("b")]
         steps[1].commands[0].append(E2E)
