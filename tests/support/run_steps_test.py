@@ -236,6 +236,10 @@ class Counts(unittest.TestCase):
         again = first._replace(name="b", count_results=count_again)
         self.assertEqual(self.totals(first, again), (51, 0))
 
+    def test_skipped_repetition_is_no_pass(self) -> None:
+        step = shell("a", "echo skipped: all; echo 0 passed, 0 failed")
+        self.assertEqual(self.totals(step._replace(count_results=count_again)), (0, 0))
+
     def test_function_counts_once_in_two_builds(self) -> None:
         tests = r'add_test(p printf "[  OK ] f\n[  OK ] g\n[ SKIPPED ] h\n")'
         self.assertEqual(self.totals(self.ctest("a", tests), self.ctest("b", tests)), (2, 0))

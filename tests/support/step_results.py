@@ -70,7 +70,7 @@ def count_each(log: pathlib.Path, is_good: bool) -> Result:
 def count_again(log: pathlib.Path, is_good: bool) -> Result:
     """For cases that another step has counted: together they are one test."""
     result = count_totals(log, is_good)
-    return result._replace(passed=int(not result.failed))
+    return result._replace(passed=int(result.passed > 0 and not result.failed))
 
 
 def count_program(case: xml.etree.ElementTree.Element) -> Result:
