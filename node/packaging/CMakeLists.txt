@@ -1,8 +1,7 @@
 # Installed files besides the program, and the Debian package, which build-package makes.
 include(GNUInstallDirs)
 # A package must name an address. The domain "invalid" is reserved for those that do not exist.
-set(SHOAL_CONTACT "no contact <none@shoal.invalid>" CACHE STRING
-  "maintainer of packages built here: Name <address>")
+set(SHOAL_CONTACT "no contact <none@shoal.invalid>")
 set(SHOAL_LICENSES "" CACHE PATH "folder with the licences of libraries that are linked statically")
 
 # Manual pages and completions, written by the program itself.
