@@ -292,6 +292,9 @@ static void write_solved(const struct draft *draft)
             draft,
             "The node no longer shows \"%.*s\". The Blocks page lists the blocks that remain lost.",
             size, event->text);
+    else if (kind == PROBLEM_UPDATE_REMINDER)
+        draft_text(draft, "It ends on the day of the coin's upgrade even without an update. If you "
+                          "have not checked for a newer shoal, do so now.");
     else
         draft_text(draft, "The problem \"%.*s\" lasted %s.", size, event->text, duration);
 }

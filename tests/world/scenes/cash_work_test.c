@@ -275,6 +275,17 @@ WORLD_TEST(node_without_a_daemon_is_reminded_until_the_upgrade)
     assert_false(is_reminded(borrower));
 }
 
+// It comes about an hour before the rules change, and must not read as if the node were updated.
+WORLD_TEST(end_of_the_reminder_repeats_its_advice)
+{
+    struct scene scene = prepare(world, T - 60);
+    struct inbox *hook = inbox_new(world, "hook");
+    shoal_configure(scene.node, "notify-away = 1\nnotify = http://hook/");
+    scene_start(&scene);
+    world_until(world, inbox_count(hook, REMINDER) == 2, 2 * MINUTE);
+    assert_int_equal(inbox_count(hook, "for a newer shoal"), 2);
+}
+
 WORLD_TEST(daemon_with_a_later_time_causes_a_warning_before_and_after_that_of_the_pool)
 {
     struct scene scene = prepare(world, T - 200);
