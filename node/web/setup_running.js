@@ -12,10 +12,19 @@ const STARTING_MS = 300; // between two requests until the node answers
 const POLL_MS = 1000;
 const PATIENCE = 100; // requests without an answer before the page points to the log
 
-/** @param {string} path @param {RequestInit} [options] @returns {Promise<any>} Null: no answer. */
-async function read(path, options) {
-    const answer = await fetch(`api/v1/${path}`, options).catch(() => null);
-    return answer?.ok ? answer.json().catch(() => null) : null;
+/** @param {string} path @param {RequestInit} [options] */
+function ask(path, options) {
+    return fetch(`api/v1/${path}`, options).catch(() => null);
+}
+
+/** @param {Response | null} answer @returns {Promise<any>} Null: no answer, or a refusal. */
+function documentOf(answer) {
+    return answer?.ok ? answer.json().catch(() => null) : Promise.resolve(null);
+}
+
+/** @param {string} path @param {RequestInit} [options] */
+function read(path, options) {
+    return ask(path, options).then(documentOf);
 }
 
 /** @param {{ name: string, password: string }} account */
@@ -48,9 +57,9 @@ function stepsOf(status, isLate) {
             ...next];
 }
 
-/** @param {Api['Status'] | null} status @param {boolean} isLate */
-function showSteps(status, isLate) {
-    rebuild(byId('steps'), stepsOf(status, isLate), (steps) =>
+/** @param {[Tone, string][]} steps */
+function showSteps(steps) {
+    rebuild(byId('steps'), steps, () =>
         steps.map(([tone, text]) => make('li', { 'data-tone': tone }, text)));
 }
 
@@ -87,7 +96,7 @@ export async function showRunning({ account, code = '', isFounder = false, devic
     }
     invitation.card.hidden = true;
     byId('to-dashboard').before(connect.card, invitation.card);
-    showSteps(null, false);
+    showSteps(stepsOf(null, false));
     // This address now serves the dashboard, so links to its pages change only the hash.
     addEventListener('hashchange', () => location.reload());
     let isSignedIn = false;
@@ -97,15 +106,21 @@ export async function showRunning({ account, code = '', isFounder = false, devic
         const restMs = misses > 0 && misses < PATIENCE ? STARTING_MS : POLL_MS;
         await new Promise((done) => { setTimeout(done, restMs); });
         isSignedIn ||= account.password !== '' && await signIn(account) !== null;
-        const status = await read('status');
-        misses = status === null ? misses + 1 : 0;
-        showSteps(status, misses >= PATIENCE);
+        const answer = await ask('status');
+        const status = await documentOf(answer);
+        const isClosed = answer?.status === 401 && account.password === ''; // by http-public = 0
+        if (mayTryCode && (status !== null || isClosed)) {
+            mayTryCode = false;
+            isSignedIn = await signIn({ ...account, password: code }) !== null;
+            continue;
+        }
+        misses = status === null && !isClosed ? misses + 1 : 0;
+        showSteps(isClosed ? [['ok', 'The node runs. Open the dashboard to sign in']] :
+            stepsOf(status, misses >= PATIENCE));
         showCause(status);
         if (status === null)
             continue;
         fillConnect(connect, status.stratum, true);
-        isSignedIn ||= mayTryCode && await signIn({ ...account, password: code }) !== null;
-        mayTryCode = false;
         invitation.card.hidden = !isFounder || (!isSignedIn && account.password !== '');
         if (!invitation.card.hidden)
             invitation.show(isSignedIn ? 'admin' : 'public', isSignedIn ? await read('dht') : null);

@@ -210,10 +210,11 @@ async function judgeNewcomer(browser) {
 
 // A node that has an account, on a day when Bitcoin Cash has ten times as many blocks.
 // As on Umbrel, its password is the code.
-async function judgeLatecomer(browser) {
+async function judgeLatecomer(browser, name, isPublic) {
     execFileSync(SHOAL, ['account', 'add', 'admin', '--role', 'admin', '--data',
-                         folder('latecomer-data')], { input: `${CODE}\n` });
-    const node = await startFurther('latecomer', 9, clockVariables(CASH_ACTIVATION_S + 86400));
+                         folder(`${name}-data`)], { input: `${CODE}\n` });
+    const node = await startFurther(name, 9, {
+        ...clockVariables(CASH_ACTIVATION_S + 86400), SHOAL_HTTP_PUBLIC: isPublic ? '1' : '0' });
     const watched = await WatchedPage.open(browser, node.url, PHONE);
     const { page } = watched;
     const enterPassword = async (password) => {
@@ -238,6 +239,11 @@ async function judgeLatecomer(browser) {
     await finish(watched);
     await watched.checkReached('the code signs the founder in, who can then invite', async () =>
         await page.locator('#invitation [name="address"]').count() === 1);
+    if (!isPublic) {
+        await watched.context.clearCookies();
+        await watched.checkReached('without a session, the page still shows that the node runs',
+                                   () => page.isVisible('#steps [data-tone="ok"]:only-child'));
+    }
     await watched.close();
     await node.process.stop();
 }
@@ -874,7 +880,8 @@ await script('first_start', async () => {
         await part('joining', () => judgeJoining(node));
         await part('moving', () => judgeMoving(browser));
         await part('newcomer', () => judgeNewcomer(browser));
-        await part('latecomer', () => judgeLatecomer(browser));
+        await part('latecomer', () => judgeLatecomer(browser, 'latecomer', true));
+        await part('closed dashboard', () => judgeLatecomer(browser, 'closed', false));
         await publicPool;
         await part('restart', () => judgeRestart(node));
     }, { 'shoal.local': HOME_IP, 'evil.example': HOME_IP });
