@@ -202,7 +202,7 @@ const struct operate_action operate_upgrade = {
               .role = API_OPERATOR,
               .answer_doc = "The new process is starting.",
               .summary = "Switch to the installed version without disconnecting miners.",
-              .doc = "The answer arrives at once. The member `upgrade` of the document `status` "
+              .doc = "The answer arrives at once. The field `upgrade` of the document `status` "
                      "has the result.",
               .schema = &upgrade_schema,
               .problems = {409}},

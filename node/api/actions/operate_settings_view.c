@@ -122,7 +122,7 @@ struct settings_pool_row {
 };
 
 static const struct column pool_columns[] = {
-    COLUMN("value", settings_pool_row, value, TEXT, "For the member `pool` of settings/pool."),
+    COLUMN("value", settings_pool_row, value, TEXT, "For the field `pool` of settings/pool."),
     COLUMN("name", settings_pool_row, name, TEXT, NULL),
     COLUMN("chain", settings_pool_row, chain, TEXT, NULL),
     COLUMN("kind", settings_pool_row, kind, TEXT, NULL, .words = "current earlier built-in"),

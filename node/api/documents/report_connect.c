@@ -46,7 +46,7 @@ static const struct column connect_columns[] = {
     COLUMN("address_problem", view_connect, address_problem.text, TEXT,
            "Why the given address cannot be paid; null: none, or valid.", .null = IF_ZERO),
     COLUMN("aux_name", view_connect, aux_name, TEXT,
-           "Coin of the auxiliary chain. Absent in a pool without one, like the next six members.",
+           "Coin of the auxiliary chain. Absent in a pool without one, like the next six fields.",
            .omit = UNLESS(view_connect, has_aux)),
     COLUMN("aux_beginnings", view_connect, aux_beginnings, TEXT,
            "First characters of its addresses, in words.", .omit = UNLESS(view_connect, has_aux)),

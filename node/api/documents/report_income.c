@@ -98,10 +98,9 @@ static const struct column earnings_columns[] = {
     NESTED("payment", view_earnings, payment, report_prospect_schema,
            "Size and chance of its next payment; null: not to be expected.",
            .null = UNLESS(view_earnings, payment.is_expected)),
-    COLUMN(
-        "split_hashrate", view_earnings, split_hashrate, ESTIMATE,
-        "Hashes per second for a fall-back pool, in a split or not; the other members omit them.",
-        .unit = UNIT_HASHRATE),
+    COLUMN("split_hashrate", view_earnings, split_hashrate, ESTIMATE,
+           "Hashes per second for a fall-back pool, in a split or not; the other fields omit them.",
+           .unit = UNIT_HASHRATE),
     COLUMN("split_sats_per_day", view_earnings, split_sats_per_day, ESTIMATE,
            "Their worth in a day on this pool's chain, before any fee; null: none, or unknown.",
            .null = IF_UNSET),

@@ -45,7 +45,7 @@ const struct report_document report_public_nodes_document = {
     .route = {.name = "public_nodes",
               .path = "public-nodes",
               .summary = "Nodes that serve the miners of others (`stratum-public`).",
-              .doc = "Such a node could credit the work to itself. The member `credited` of the "
+              .doc = "Such a node could credit the work to itself. The field `credited` of the "
                      "miner's address at another node shows whether it does.",
               .schema = &page_schema},
     .life_ms = 1000,

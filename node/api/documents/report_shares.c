@@ -118,7 +118,7 @@ static void put_shares(const struct report_sources *sources, struct report_call 
 
 static const struct api_parameter shares_parameters[] = {
     {PARAMETER_LIMIT(500, 50)},
-    {PARAMETER_FROM("The member next of the previous page; 0: the newest.")},
+    {PARAMETER_FROM("The field `next` of the previous page; 0: the newest.")},
     {PARAMETER_ADDRESS("Only shares that pay this address.")},
 };
 

@@ -150,7 +150,7 @@ struct skipped_row {
 static const struct column skipped_columns[] = {
     COLUMN("kind", skipped_row, kind, TEXT, "Their kind, such as share."),
     COLUMN("count", skipped_row, count, COUNT,
-           "Since the previous notice of this kind. The member `skipped` counts the same events.",
+           "Since the previous notice of this kind. The field `skipped` counts the same events.",
            .min = 1),
 };
 const struct schema api_event_skipped_schema =

@@ -25,7 +25,7 @@ static const struct column share_columns[] = {
     INLINE(share_event, address, address_schema),
     COLUMN("worker", share_event, worker, TEXT, "Worker name of the miner; empty if it has none."),
     COLUMN("verdict", share_event, verdict, TEXT,
-           "The member of Shares that counts it, such as accepted or stale."),
+           "The field of Shares that counts it, such as accepted or stale."),
     COLUMN("difficulty", share_event, difficulty, NUMBER, "Difficulty that the hash reached."),
 };
 static const struct schema share_schema =
