@@ -193,7 +193,7 @@ def report(step: Step, result: Result, is_earlier: bool) -> None:
     parts += ["in an earlier run"] if is_earlier else []
     verdict = "FAILED" if result.failed else "ok" if result.passed else "skipped"
     times = f"{result.seconds:6.1f} s {result.cpu_seconds:5.0f} s CPU"
-    print(f"{step.name:<14}{verdict:<8}{times}  {', '.join(parts)}")
+    print(f"{step.name:<13} {verdict:<8}{times}  {', '.join(parts)}")
     for line in [*result.details, *(f"skipped: {skip}" for skip in result.skips)]:
         print(f"    {line.strip()}")
     sys.stdout.flush()
@@ -254,7 +254,7 @@ def main() -> int:
     if arguments.list:
         for tier, steps in TIERS.items():
             for step in steps:
-                print(f"{step.name:<14}{tier}")
+                print(f"{step.name:<18} {tier}")
         return 0
     steps = choose(arguments)
     # Ctrl-C also reaches the installer, which ends as soon as that is safe.
