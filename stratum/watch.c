@@ -173,12 +173,14 @@ void watch_note_hang_up(struct channel *channel)
         return;
     // The node sends a miner away that keeps hashing a stale job.
     bool is_sent_away = channel->rejects_since.ms != MONO_NEVER.ms && channel->reject_tier > 0;
-    // A single hang-up is too common to be worth a control.
+    // A single hang-up is too common to be worth a control, or to outweigh whole rounds.
+    bool is_first_after_rounds = watch->test.round > 0 && !watch->is_inherited;
+    enum stratum_symptom symptom =
+        is_first_after_rounds ? watch->test.symptom : STRATUM_SYMPTOM_DISCONNECTS;
     if (!watch->test.is_control && (watch->is_inherited || watch->test.round > 0))
-        fail_long_turn(channel,
-                       is_sent_away ? STRATUM_SYMPTOM_SILENT : STRATUM_SYMPTOM_DISCONNECTS);
+        fail_long_turn(channel, is_sent_away ? STRATUM_SYMPTOM_SILENT : symptom);
     else if (watch->test.symptom == STRATUM_SYMPTOM_SILENT)
-        watch->test.symptom = STRATUM_SYMPTOM_DISCONNECTS;
+        watch->test.symptom = (uint8_t)symptom;
     suspects_keep_test(channel, &watch->test);
 }
 

@@ -257,6 +257,21 @@ static void device_without_shares_leaves_the_control_that_it_inherits(void **sta
     farm_free(farm);
 }
 
+static void one_hang_up_does_not_change_the_symptom_of_a_silent_device(void **state)
+{
+    (void)state;
+    for (int64_t ms = 10 * SECOND; ms < NAMED_MS; ms += 10 * SECOND) {
+        struct farm *farm = farm_new(1, 48);
+        struct farm_device *device = farm_add(farm, faulty(FARM_STOPS));
+        farm_run(farm, ms);
+        if (farm->reports == 0) {
+            farm_hang_up(farm, device);
+            await_report(farm, FARM_STOPS, NAMED_MS);
+        }
+        farm_free(farm);
+    }
+}
+
 static void verdict_meets_each_login_until_it_expires_and_then_lasts_longer(void **state)
 {
     (void)state;
@@ -496,6 +511,7 @@ int main(int argc, char **argv)
         cmocka_unit_test(slow_device_that_reconnects_is_not_kept_on_controls),
         cmocka_unit_test(hang_up_on_too_easy_jobs_is_not_blamed_on_the_coinbase),
         cmocka_unit_test(device_without_shares_leaves_the_control_that_it_inherits),
+        cmocka_unit_test(one_hang_up_does_not_change_the_symptom_of_a_silent_device),
         cmocka_unit_test(verdict_meets_each_login_until_it_expires_and_then_lasts_longer),
         cmocka_unit_test(verdict_ends_with_other_firmware),
         cmocka_unit_test(verdict_ends_when_the_coinbase_is_clearly_shorter),
