@@ -21,7 +21,7 @@ enum cause {
     CAUSE_NO_LOAN,    // nor a good loan
     CAUSE_BLOCK,      // a block that any site has found is lost by a fault, or in doubt
     CAUSE_ACTIVATION, // its daemon has another one
-    CAUSE_UPGRADE,    // the same, or fast blocks are due and it has no template
+    CAUSE_UPGRADE,    // the same, or fast blocks are due by its clock and it has no template
     CAUSE_UPDATE,     // that daemon has just got the right one, and refuses its own last template
     CAUSE_DRAFT,      // by its clock, fast blocks are not due yet
     CAUSE_NO_WORK,
@@ -178,14 +178,13 @@ static void update_causes(const struct judge *judge, const struct site *site,
     for (size_t i = 0; i < stage->sites_count; i++)
         is_reconnecting |= stage_now(stage) - stage->sites[i].changed_ms < DELAY_LOOK;
     bool is_due = stage->plan->activation != ACTIVATION_NEVER &&
-                  stage_now(stage) >= stage->plan->activation_ms;
+                  stage_now(stage) + site->clock_ahead_ms >= stage->plan->activation_ms;
     bool causes[CAUSES_COUNT] = {
         [CAUSE_ACTIVATION] = own->coins[COIN_OWN].disagrees.is_on,
         [CAUSE_UPGRADE] = own->coins[COIN_OWN].disagrees.is_on || (!own->has_work.is_on && is_due),
         [CAUSE_UPDATE] = problems->causes[COIN_OWN][CAUSE_ACTIVATION].is_on &&
                          !own->coins[COIN_OWN].disagrees.is_on,
-        [CAUSE_DRAFT] = stage->plan->activation != ACTIVATION_NEVER &&
-                        stage_now(stage) + site->clock_ahead_ms < stage->plan->activation_ms,
+        [CAUSE_DRAFT] = stage->plan->activation != ACTIVATION_NEVER && !is_due,
         [CAUSE_NO_WORK] = !own->has_work.is_on,
         [CAUSE_AWAY] =
             !spell_has_lasted(&own->has_work, return_ms) ||
