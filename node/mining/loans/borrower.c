@@ -305,7 +305,7 @@ static void on_tips(void *context, const struct loan_tip *tips, size_t count)
             leave_tip(borrower, of);
         return;
     }
-    struct block_template *empty = borrower_empty_template(chain, prev, now);
+    struct block_template *empty = borrower_empty_template(&borrower->empty, chain, prev, now);
     if (mines_empty_blocks(of) && is_same_work(newest_of(of), empty)) {
         block_template_release(empty);
         return;

@@ -27,6 +27,8 @@ struct empty_choice {
     struct mono_time led_since;
     struct mono_time solo_until; // a peer with a daemon accepts blocks without a share
     bool has_old_tip;            // the last call has left out a tip for its age
+    struct hash256 parent;       // of the last template
+    struct mono_time parent_since;
 };
 
 // Takes the present tips of the peers, and returns the header to build on, or NULL.
@@ -35,7 +37,8 @@ const struct header_node *borrower_empty_choose(struct empty_choice *choice,
                                                 const struct loan_tip *tips, size_t count,
                                                 struct now now);
 // The chain must allow empty blocks.
-struct block_template *borrower_empty_template(const struct sharechain *chain,
+struct block_template *borrower_empty_template(struct empty_choice *choice,
+                                               const struct sharechain *chain,
                                                const struct header_node *prev, struct now now);
 
 #endif

@@ -141,6 +141,29 @@ WORLD_TEST(borrowed_and_empty_fast_blocks_are_valid)
     assert_int_equal(find_block(world, scene.daemon, empty), FAST_SUBSIDY);
 }
 
+WORLD_TEST(empty_fast_blocks_are_valid_with_a_clock_that_is_far_ahead)
+{
+    struct scene scene = begin_fast(world);
+    struct shoal *borrower = loans_add_newcomer(&scene, "b", scene.node);
+    struct rig *empty = loans_start(&scene, borrower, "ben");
+    host_set_clock(shoal_host(borrower), 20 * MINUTE);
+    mine(&scene, 1);
+    assert_int_equal(find_block(world, scene.daemon, empty), FAST_SUBSIDY);
+
+    host_set_clock(shoal_host(scene.node), 20 * MINUTE);
+    coin_daemon_break(scene.daemon, FAULT_HANG, "getblocktemplate");
+    mine(&scene, 1);
+    assert_int_equal(find_block(world, scene.daemon, scene.rig), FAST_SUBSIDY);
+}
+
+WORLD_TEST(empty_fast_block_has_the_time_of_a_right_clock_after_a_long_gap)
+{
+    struct scene scene = begin_fast(world);
+    struct rig *empty = loans_start(&scene, loans_add_newcomer(&scene, "b", scene.node), "ben");
+    world_advance(world, 20 * MINUTE);
+    assert_in_range(rig_job(empty)->time - world_start(world), 19 * 60, 22 * 60);
+}
+
 // The lender changes to a daemon that lacks the borrower's block and the eight after it.
 static void assert_submitted_again(const struct scene *scene, struct shoal *borrower)
 {
