@@ -4,12 +4,13 @@
 #include "node/view/view_problems_search.h"
 
 // Slow blocks may be dated two hours ahead. Jobs also have a right time if the clock of the
-// template's source is right.
+// template's source is right. A time that follows from the parent's cannot rule out late blocks.
 static bool are_blocks_at_risk(const struct view *view, const struct block_template *newest)
 {
     const struct header_node *best = header_chain_best(sharechain_headers(view->core->sharechain));
+    bool is_dated_by_parent = newest->is_provisional || block_template_is_empty_block(newest);
     return pace_is_fast(best->pace, newest->height) &&
-           wall_seconds(view_now(view).wall) - newest->time < TIP_OLD_S / 2;
+           (is_dated_by_parent || wall_seconds(view_now(view).wall) - newest->time < TIP_OLD_S / 2);
 }
 
 // Other nodes ignore the links of a fast clock at first, which costs auxiliary credit.

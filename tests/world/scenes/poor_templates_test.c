@@ -30,7 +30,7 @@ static struct scene begin_fast(struct world *world)
     return scene;
 }
 
-WORLD_TEST(clock_that_spoils_fast_blocks_is_a_loss_until_it_is_set)
+WORLD_TEST(old_fast_blocks_are_a_loss_until_the_clock_is_set)
 {
     struct scene scene = begin_fast(world);
     struct inbox *hook = inbox_new(world, "hook");
@@ -53,6 +53,23 @@ WORLD_TEST(clock_that_spoils_fast_blocks_is_a_loss_until_it_is_set)
     world_advance(world, 2 * SECOND);
     assert_string_equal(severity_of(node, "old_tips"), "");
     world_until(world, inbox_count(hook, "old_tips") == 2, 10 * MINUTE);
+}
+
+// The nodes' clocks agree, and by them each block is 20 minutes old.
+WORLD_TEST(late_fast_blocks_are_a_loss_with_empty_and_provisional_jobs)
+{
+    struct scene scene = begin_fast(world);
+    struct shoal *node = loans_add_newcomer(&scene, "empty", scene.node);
+    host_set_clock(shoal_host(scene.node), 20 * MINUTE);
+    host_set_clock(shoal_host(node), 20 * MINUTE);
+    loans_start(&scene, node, "ben");
+    mine_each_minute(&scene, 10);
+    assert_string_equal(severity_of(node, "old_tips"), "loss");
+
+    coin_daemon_break(scene.daemon, FAULT_HANG, "getblocktemplate");
+    coin_daemon_mine(scene.daemon, 1);
+    world_advance(world, 2 * SECOND);
+    assert_string_equal(severity_of(scene.node, "old_tips"), "loss");
 }
 
 WORLD_TEST(clock_that_is_ahead_is_a_warning_while_jobs_have_the_time_of_the_daemon)
