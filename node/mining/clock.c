@@ -13,8 +13,6 @@
 #define SLACK_S 60
 // A verdict ends if no blocks have confirmed it for this long: they may have been dated ahead.
 #define CONFIRMED_MS (3 * 3600 * 1000)
-// Leaves a fast block room for the 300 s by which a job may lead, and for rolling.
-#define EMPTY_LEAD_S 120
 
 // k of the next block. The median time shows it even while the node lacks the headers.
 static int64_t blocks_per_level(const struct chain_params *chain, int64_t median_time)
@@ -180,15 +178,4 @@ const char *clock_refuses_work(struct node_clock *clock, const struct block_temp
         return NULL; // an earlier caller may still display the last reason
     clock->refused = view;
     return clock->refused.text;
-}
-
-uint32_t clock_empty_block_time(const struct header_chain *headers, const struct header_node *prev,
-                                struct mono_time known_since, struct now now)
-{
-    int64_t time = wall_seconds(now.wall);
-    int64_t latest = prev->time + (now.mono.ms - known_since.ms) / 1000 + EMPTY_LEAD_S;
-    if (pace_is_fast(prev->pace, prev->height + 1) && time > latest)
-        time = latest;
-    uint32_t min_time = header_chain_time_min(headers, prev);
-    return time > min_time ? (uint32_t)time : min_time;
 }

@@ -1,4 +1,4 @@
-// Checks this machine's clock. Peers change no time that the node uses: a node that corrected its
+// Checks this machine's clock. It changes no time that the node uses: a node that corrected its
 // clock by its peers could be manipulated by them (docs/protocol/p2p.md, Clocks).
 //
 // The blocks of the own daemon prove that a clock is behind: the median time of the last eleven is
@@ -15,8 +15,6 @@
 #include "node/mining/core.h"
 
 struct block_template;
-struct header_chain;
-struct header_node;
 struct swarm;
 
 #define CLOCK_TEXT_SIZE 160
@@ -62,10 +60,6 @@ void clock_view(struct node_clock *clock, const struct block_template *newest,
 const char *clock_refuses_work(struct node_clock *clock, const struct block_template *newest);
 // Unix time of the block that this template builds on; 0 if it is unknown.
 int64_t clock_block_time(const struct node_clock *clock, const struct block_template *newest);
-// The time of a block on `prev` that no daemon has dated. A clock that is 12 minutes ahead would
-// lose each fast block, so the parent's time and the monotonic clock limit that one.
-uint32_t clock_empty_block_time(const struct header_chain *headers, const struct header_node *prev,
-                                struct mono_time known_since, struct now now);
 // Advice to the operator about a wrong clock.
 const char *clock_advice(const struct clock_view *view);
 

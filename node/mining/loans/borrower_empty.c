@@ -1,5 +1,5 @@
 #include "node/mining/loans/borrower_empty.h"
-#include "node/mining/clock.h"
+#include "node/mining/empty_block.h"
 
 #define VERSION_NO_SIGNAL 0x20000000 // BIP 9
 
@@ -69,19 +69,12 @@ struct block_template *borrower_empty_template(struct empty_choice *choice,
                                                const struct sharechain *chain,
                                                const struct header_node *prev, struct now now)
 {
-    const struct header_chain *headers = sharechain_headers(chain);
     if (!hash_equal(&choice->parent, &prev->id)) {
         choice->parent = prev->id;
         choice->parent_since = now.mono;
     }
-    uint32_t min_time = header_chain_time_min(headers, prev);
-    struct header header = {.version = VERSION_NO_SIGNAL,
-                            .prev = prev->id,
-                            .time =
-                                clock_empty_block_time(headers, prev, choice->parent_since, now)};
-    header.bits = header_chain_required_bits(headers, prev, header.time);
-    struct block_template *made = block_template_new_empty(
-        sharechain_pool(chain)->chain, prev->pace, &header, prev->height + 1, min_time);
+    struct block_template *made =
+        empty_block_template(chain, VERSION_NO_SIGNAL, prev, choice->parent_since, now);
     block_template_mark_empty_block(made);
     return made;
 }

@@ -3,7 +3,7 @@
 #include <string.h>
 #include "node/base/log_limit.h"
 #include "node/io/daemon/activation.h"
-#include "node/mining/clock.h"
+#include "node/mining/empty_block.h"
 #include "node/mining/work/coin_mining.h"
 #include "node/mining/stopwatch.h"
 #include "node/mining/work/work.h"
@@ -30,17 +30,9 @@ static struct block_template *make_empty(const struct node_work *work,
                                          const struct header_node *tip)
 {
     struct now now = net_loop_now(work->core->loop);
-    const struct header_chain *headers = sharechain_headers(work->core->sharechain);
-    uint32_t min_time = header_chain_time_min(headers, tip);
-    struct header header = {
-        // The latest one stays valid: a change of the wanted version bits is no consensus rule.
-        .version = work->coins[COIN_OWN].sources.own->version,
-        .prev = tip->id,
-        .time = clock_empty_block_time(headers, tip, now.mono, now),
-    };
-    header.bits = header_chain_required_bits(headers, tip, header.time);
-    return block_template_new_empty(work->core->pool->chain, tip->pace, &header, tip->height + 1,
-                                    min_time);
+    // The latest one stays valid: a change of the wanted version bits is no consensus rule.
+    uint32_t version = work->coins[COIN_OWN].sources.own->version;
+    return empty_block_template(work->core->sharechain, version, tip, now.mono, now);
 }
 
 // Only a template shows whether the daemon changes to fast blocks together with the pool.
