@@ -156,6 +156,38 @@ WORLD_TEST(empty_fast_blocks_are_valid_with_a_clock_that_is_far_ahead)
     assert_int_equal(find_block(world, scene.daemon, scene.rig), FAST_SUBSIDY);
 }
 
+WORLD_TEST(empty_fast_blocks_are_valid_on_misdated_parents)
+{
+    struct scene scene = begin_fast(world);
+    struct rig *empty = loans_start(&scene, loans_add_newcomer(&scene, "b", scene.node), "ben");
+    mine(&scene, 11);
+    world_advance(world, 30 * MINUTE);
+    for (int minutes = -25; minutes <= 11; minutes += 18) {
+        coin_daemon_set_clock(scene.daemon, minutes * MINUTE);
+        coin_daemon_mine(scene.daemon, 1);
+        coin_daemon_set_clock(scene.daemon, 0);
+        world_advance(world, 2 * SECOND);
+        assert_int_equal(find_block(world, scene.daemon, empty), FAST_SUBSIDY);
+    }
+}
+
+WORLD_TEST(empty_fast_blocks_of_a_wrong_clock_survive_an_upgrade_a_crash_and_a_full_disk)
+{
+    struct scene scene = begin_fast(world);
+    struct shoal *borrower = loans_add_newcomer(&scene, "b", scene.node);
+    struct rig *empty = loans_start(&scene, borrower, "ben");
+    host_set_clock(shoal_host(borrower), 20 * MINUTE);
+    world_advance(world, 5 * MINUTE);
+    assert_true(shoal_upgrade(borrower));
+    world_advance(world, MINUTE);
+    assert_int_equal(find_block(world, scene.daemon, empty), FAST_SUBSIDY);
+    shoal_kill(borrower);
+    empty = loans_start(&scene, borrower, "cho");
+    shoal_fill_disk(borrower, true);
+    assert_int_equal(find_block(world, scene.daemon, empty), FAST_SUBSIDY);
+    shoal_fill_disk(borrower, false);
+}
+
 WORLD_TEST(empty_fast_block_has_the_time_of_a_right_clock_after_a_long_gap)
 {
     struct scene scene = begin_fast(world);
