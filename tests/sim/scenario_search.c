@@ -13,10 +13,9 @@
 #define CASH_SEED       3  // a short run
 
 // protocol.md names this run among its limits: a faulty miner makes all links of a surge, and each
-// node stores their bodies. That happens once, so the run has this total instead of a daily rate.
-#define SURGE_SEED    14
-#define SURGE_EXCEPT  "0,2,4,10,11,12"
-#define SURGE_DISK_MB 12
+// node stores their bodies.
+#define SURGE_SEED   14
+#define SURGE_EXCEPT "0,2,4,10,11,12"
 
 struct seed {
     uint64_t number;
@@ -125,7 +124,7 @@ void scenario_search(const struct scenario_run *run)
     while (search->now_ms < 1000 * PLAN_END_S)
         step(search);
     checks_report(search);
-    costs_report(search, is_admitted_surge(run) ? SURGE_DISK_MB : 0);
+    costs_report(search, is_admitted_surge(run));
     faulty_end(search);
     full_net_free(search->net, run);
     free(search);

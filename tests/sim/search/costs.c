@@ -7,6 +7,10 @@
 #define DISK_MB_MAX   100 // a day
 #define MEMORY_MB_MAX 50
 #define CORE_MAX      0.1 // in any minute
+// A surge happens once, and has about 200 links of up to 128 grains. Chance decides how many of
+// them a faulty miner fills, and whether its branch arrives within one minute.
+#define SURGE_DISK_MB_MAX 20 // in all
+#define SURGE_CORE_MAX    0.2
 
 // Prices in microseconds, rounded up from a small server.
 #define SCRYPT_US     330
@@ -109,7 +113,7 @@ void costs_stop(struct search_node *node)
 }
 
 // Disk counts all writes, also of data that is deleted later, except a newcomer's first fetch.
-void costs_report(struct search *search, double total_disk_mb)
+void costs_report(struct search *search, bool is_surge)
 {
     const struct costs *control = &search->nodes[search_control_index(search)].costs;
     struct report *report = search->run->report;
@@ -127,14 +131,14 @@ void costs_report(struct search *search, double total_disk_mb)
                                   (double)costs->buffered_most);
         minute_us = fmax(minute_us, costs->minute_most_us);
     }
-    if (total_disk_mb > 0)
+    if (is_surge)
         report_at_most(report, "added writes to the disk, in all", disk / 1e6,
-                       (struct unit){"MB", 1}, total_disk_mb);
+                       (struct unit){"MB", 1}, SURGE_DISK_MB_MAX);
     else
         report_at_most(report, "added writes to the disk, a day",
                        disk / 1e6 * 86400 / (PLAN_END_S - PLAN_CALM_S), (struct unit){"MB", 1},
                        DISK_MB_MAX);
     report_at_most(report, "added memory", memory / 1e6, (struct unit){"MB", 1}, MEMORY_MB_MAX);
     report_at_most(report, "processor time in the busiest minute", minute_us / 60e6,
-                   (struct unit){"cores", 3}, CORE_MAX);
+                   (struct unit){"cores", 3}, is_surge ? SURGE_CORE_MAX : CORE_MAX);
 }

@@ -204,7 +204,6 @@ void costs_each_second(struct search *search);
 // Stops the node, and measures its memory.
 void costs_stop(struct search_node *node);
 // Stops all honest nodes, and reports.
-// `total_disk_mb`, unless 0, limits the writes of the whole run instead of those of a day.
-void costs_report(struct search *search, double total_disk_mb);
+void costs_report(struct search *search, bool is_surge);
 
 #endif
