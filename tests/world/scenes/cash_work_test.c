@@ -159,10 +159,12 @@ WORLD_TEST(empty_fast_blocks_are_valid_with_a_clock_that_is_far_ahead)
 WORLD_TEST(empty_fast_blocks_are_valid_on_misdated_parents)
 {
     struct scene scene = begin_fast(world);
-    struct rig *empty = loans_start(&scene, loans_add_newcomer(&scene, "b", scene.node), "ben");
+    struct shoal *borrower = loans_add_newcomer(&scene, "b", scene.node);
+    struct rig *empty = loans_start(&scene, borrower, "ben");
     mine(&scene, 11);
+    host_set_clock(shoal_host(borrower), 20 * MINUTE);
     world_advance(world, 30 * MINUTE);
-    for (int minutes = -25; minutes <= 11; minutes += 18) {
+    for (int minutes = -25; minutes <= 9; minutes += 17) {
         coin_daemon_set_clock(scene.daemon, minutes * MINUTE);
         coin_daemon_mine(scene.daemon, 1);
         coin_daemon_set_clock(scene.daemon, 0);
@@ -194,6 +196,16 @@ WORLD_TEST(empty_fast_block_has_the_time_of_a_right_clock_after_a_long_gap)
     struct rig *empty = loans_start(&scene, loans_add_newcomer(&scene, "b", scene.node), "ben");
     world_advance(world, 20 * MINUTE);
     assert_in_range(rig_job(empty)->time - world_start(world), 19 * 60, 22 * 60);
+}
+
+WORLD_TEST(empty_slow_block_has_the_time_of_the_clock_on_an_old_parent)
+{
+    struct scene scene = prepare(world, T - 86400);
+    scene_start(&scene);
+    mine(&scene, 1);
+    world_advance(world, 30 * MINUTE);
+    struct rig *empty = loans_start(&scene, loans_add_newcomer(&scene, "b", scene.node), "ben");
+    assert_in_range(rig_job(empty)->time - world_start(world), 29 * 60, 33 * 60);
 }
 
 // The lender changes to a daemon that lacks the borrower's block and the eight after it.
