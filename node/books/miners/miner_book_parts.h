@@ -62,7 +62,9 @@ struct worker {
     struct wall_time mining_since; // the last connection or end of a silence
     // The time of its last accepted share, or of its connection: the worker is silent since then.
     struct mono_time silent_since;
-    uint32_t connections;
+    // The members from here to `is_saved` fill eight bytes.
+    unsigned connections : 31;
+    bool is_removed : 1;           // a tick will forget it
     uint16_t first_day;            // of its chart, since 1970
     unsigned counted_state : 3;    // enum worker_state, as the counts have it
     unsigned counted_activity : 3; // the same for enum worker_activity; NONE for a guest
@@ -75,7 +77,6 @@ struct worker {
     bool has_separator : 1;        // in its name
     bool is_proxied : 1;           // it has shares in the session of another worker
     bool is_saved : 1;             // it has a record
-    bool is_removed : 1;           // a tick will forget it
     const struct worker_facts *facts; // see worker_facts_set
     struct work_entry *entry;         // with its name
     struct tally tally;

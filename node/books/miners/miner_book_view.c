@@ -207,6 +207,7 @@ size_t miner_book_next_workers(const struct miner_book *book, struct worker_plac
         const struct worker *ahead = worker_order_next(&scout);
         if (ahead != NULL) {
             memory_prefetch(&ahead->tally, sizeof(ahead->tally));
+            memory_prefetch(&ahead->pace.trend, sizeof(ahead->pace.trend));
             memory_prefetch(ahead->entry->name, 1);
         }
         found(context, &worker->group->payout, worker);
