@@ -56,6 +56,21 @@ static double cpu_seconds(void)
     return (double)clock() / CLOCKS_PER_SEC;
 }
 
+// Prints the command that repeats this run, with every option that changes its course.
+static void print_again(const struct scenario_run *run)
+{
+    printf("  again: build/tests/sim --scenario %s --nodes %zu --seed %" PRIu64 "%s%s",
+           run->report->scenario, run->nodes, run->seed, run->is_small ? " --small" : "",
+           run->report->has_real_crypto ? " --crypto real" : "");
+    if (run->except != NULL)
+        printf(" --except %s", run->except);
+    if (run->pool != NULL)
+        printf(" --pool %s", run->pool);
+    if (run->fast != FAST_NEVER)
+        printf(" --fast-blocks %s", plan_fast_name(run->fast));
+    printf("\n");
+}
+
 static void run_scenario(const struct scenario *scenario, const struct settings *settings,
                          FILE *trace_file, struct totals *totals)
 {
@@ -79,6 +94,12 @@ static void run_scenario(const struct scenario *scenario, const struct settings 
     scenario->run(&run);
     report.cpu_seconds = cpu_seconds() - start;
     report_print(&report, settings->format);
+    if (settings->format == REPORT_TEXT) {
+        if (report_failed(&report) > 0)
+            print_again(&run);
+        printf("\n");
+        fflush(stdout);
+    }
     totals->passed += report_passed(&report);
     totals->failed += report_failed(&report);
 }

@@ -102,10 +102,6 @@ static void print_text(const struct report *report)
     printf("  trace %016llx, %.1f s of network in %.1f s of CPU, %llu events, %.0f thousand/s\n",
            (unsigned long long)report->trace, report->virtual_seconds, report->cpu_seconds,
            (unsigned long long)report->events, (double)report->events / cpu / 1000);
-    if (report_failed(report) > 0)
-        printf("  again: build/tests/sim --scenario %s --nodes %zu --seed %llu\n", report->scenario,
-               report->nodes, (unsigned long long)report->seed);
-    printf("\n");
 }
 
 static void print_line(const struct report *report)
