@@ -8,7 +8,7 @@
 // The judge's own: it reads a status this often, and a device dials within this time.
 #define DELAY_LOOK (30 * SECOND)
 
-// daemons.md, "Slow and lagging daemons"
+// full-nodes.md, "Slow and lagging full nodes"
 #define DELAY_DAEMON_SILENT  MINUTE // until the work ends, or until the next call gets through
 #define DELAY_DAEMON_SYNCING MINUTE // two levels behind its own headers
 // choice-of-work.md, "A daemon that is behind"
