@@ -212,7 +212,7 @@ static void unfix_flood(struct channel *channel)
     struct vardiff *vardiff = &channel->vardiff;
     if (!vardiff->is_fixed || channel->wishes.fixed <= 0 || config->lines_per_second <= 0 ||
         vardiff->rate_expected < config->lines_per_second / FLOOD_PART ||
-        channel->shares[STRATUM_ACCEPTED] < FLOOD_SHARES)
+        channel->shares.accepted < FLOOD_SHARES)
         return;
     vardiff->is_fixed = false;
     vardiff->floor = channel->wishes.fixed;

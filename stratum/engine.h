@@ -65,6 +65,7 @@
 #include "stratum/rate.h"
 #include "stratum/schedule.h"
 #include "stratum/sent_jobs.h"
+#include "stratum/share_counts.h"
 #include "stratum/service.h"
 #include "stratum/stratum.h"
 #include "stratum/suspects.h"
@@ -226,7 +227,7 @@ struct channel {
     struct mono_time rate_sent_at;
     struct wall_time share_at;
 
-    uint64_t shares[STRATUM_VERDICTS_COUNT];
+    struct share_counts shares;
     uint64_t grains;
     uint64_t blocks;
     double work_accepted;

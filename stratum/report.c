@@ -60,14 +60,14 @@ void report_channel(const struct channel *channel, struct now now,
         .jobs_count = channel->jobs.count,
     };
     for (size_t i = 0; i < STRATUM_VERDICTS_COUNT; i++)
-        view->shares[i] = channel->shares[i];
+        view->shares[i] = share_counts_get(&channel->shares, i);
 }
 
 void report_worker_rate(struct channel *channel)
 {
     struct stratum *stratum = channel->session->engine;
     channel->rate_sent_at = stratum->now.mono;
-    if (channel->is_mining && channel->shares[STRATUM_ACCEPTED] >= SHARES_FOR_A_RATE)
+    if (channel->is_mining && channel->shares.accepted >= SHARES_FOR_A_RATE)
         stratum->events.worker_rate_changed(
             stratum->events.context, channel->id,
             fmax(channel_hashrate(channel), floor_hashrate(channel)));
@@ -101,7 +101,7 @@ static void visit_line(const struct channel *channel, struct now now, stratum_li
         .user_agent = channel->session->user_agent,
         .worker = channel->user.text + channel->user.worker_at,
         .payee = channel->is_authorized ? &channel->payee : NULL,
-        .shares = channel->shares,
+        .accepted = &channel->shares.accepted,
         .connected_at = {now.wall.ms - (now.mono.ms - channel->opened.ms)},
         .rate = &channel->rate,
         .state = channel};

@@ -191,7 +191,7 @@ static bool restore_session(struct stratum_restore *restoring, struct codec *rec
     else
         fill_session(restoring, record, session);
     resume_add(session);
-    if (session->channel.shares[STRATUM_ACCEPTED] > 0)
+    if (session->channel.shares.accepted > 0)
         guests_note_share(session);
     stratum->channels_authorized += session->channel.is_authorized ? 1 : 0;
     session_reschedule(session);

@@ -121,7 +121,7 @@ static void adopt(struct session *session, struct session *lost)
     channel->vardiff = old->vardiff;
     channel->floor = old->floor;
     channel->rate = old->rate;
-    memcpy(channel->shares, old->shares, sizeof(channel->shares));
+    channel->shares = old->shares;
     channel->grains = old->grains;
     channel->blocks = old->blocks;
     channel->work_accepted = old->work_accepted;

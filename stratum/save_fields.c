@@ -140,6 +140,16 @@ static void ignored_options_field(struct codec *codec, struct channel *channel)
         channel->ignored_options = memory_copy(text, sizeof(text));
 }
 
+static void shares_field(struct codec *codec, struct share_counts *shares)
+{
+    uint64_t counts[STRATUM_VERDICTS_COUNT];
+    for (size_t i = 0; i < STRATUM_VERDICTS_COUNT; i++)
+        counts[i] = share_counts_get(shares, i);
+    codec_u64s(codec, "shares", counts, STRATUM_VERDICTS_COUNT);
+    for (size_t i = 0; i < STRATUM_VERDICTS_COUNT; i++)
+        share_counts_set(shares, i, counts[i]);
+}
+
 static void vardiff_fields(struct codec *codec, struct vardiff *vardiff)
 {
     codec_double(codec, "vardiff.difficulty", &vardiff->difficulty);
@@ -278,7 +288,7 @@ static void channel_fields(struct codec *codec, struct channel *channel)
     codec_mono(codec, "rate_told_at", &channel->rate_sent_at);
     codec_wall(codec, "share_at", &channel->share_at);
     rate_fields(codec, &channel->rate);
-    codec_u64s(codec, "shares", channel->shares, STRATUM_VERDICTS_COUNT);
+    shares_field(codec, &channel->shares);
     codec_u64(codec, "grains", &channel->grains);
     codec_u64(codec, "blocks", &channel->blocks);
     codec_double(codec, "work_accepted", &channel->work_accepted);

@@ -618,7 +618,7 @@ struct stratum_session_line {
     const struct stratum_peer *peer;
     const char *user_agent, *worker;
     const struct payee *payee; // NULL before authorization
-    const uint64_t *shares;    // by verdict
+    const uint64_t *accepted;  // the number of its accepted shares
     struct wall_time connected_at;
     const struct rate *rate;     // of its accepted work (rate.h)
     const struct channel *state; // for stratum_line_device

@@ -215,7 +215,7 @@ static void count(struct stratum *stratum, struct channel *channel, const struct
         checked->channel = channel->id;
         checked->is_guest = channel->session->peer.is_guest;
         checked->is_nearby = owners_is_nearby(&channel->session->peer);
-        channel->shares[checked->verdict]++;
+        share_counts_add(&channel->shares, checked->verdict);
         channel->grains += checked->is_grain ? 1 : 0;
         channel->blocks += checked->is_block ? 1 : 0;
     }

@@ -168,7 +168,7 @@ static void add_session(void *context, const struct stratum_session_line *sessio
         (worker != NULL && strcmp(worker, session->worker) != 0))
         return;
     page->connections++;
-    page->shares += session->shares[STRATUM_ACCEPTED];
+    page->shares += *session->accepted;
 }
 
 static void begin_page(const struct view *view, const struct connect_question *question,

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <cmocka.h>
+#include "stratum/engine.h"
 #include "stratum/save.h"
 #include "tests/unit/stratum/rig_v2.h"
 
@@ -87,6 +88,27 @@ static void session_keeps_id_difficulty_and_figures(void **state)
     assert_int_equal(miner.jobs_count, jobs); // the miner sees nothing of it
     assert_non_null(strstr(rig_miner_share(&miner), "\"result\":true"));
     assert_true(rig_connect(rig, "192.0.2.8") > miner.session);
+    rig_free(rig);
+}
+
+static void large_counts_of_shares_are_kept_and_do_not_wrap(void **state)
+{
+    (void)state;
+    struct rig *rig = rig_calm();
+    struct rig_miner miner = rig_miner_open(rig, "test/1");
+    struct rig_solution solution = rig_miner_mine(&miner, 1.01e-6);
+    struct channel *channel = engine_channel(rig->stratum, (struct channel_id){miner.session});
+    uint64_t expected[STRATUM_VERDICTS_COUNT];
+    for (size_t i = 0; i < STRATUM_VERDICTS_COUNT; i++) {
+        expected[i] = UINT32_MAX - (i == STRATUM_DUPLICATE ? 0 : i);
+        share_counts_set(&channel->shares, i, expected[i]);
+    }
+    rig_miner_expect(&miner, &solution, "null");
+    rig_miner_expect(&miner, &solution, RIG_DUPLICATE);
+    expected[STRATUM_ACCEPTED]++;
+    rig_pass_on(rig, NULL);
+    struct stratum_session_view after = rig_view(rig, miner.session);
+    assert_memory_equal(after.shares, expected, sizeof(expected));
     rig_free(rig);
 }
 
@@ -344,6 +366,7 @@ int main(void)
         cmocka_unit_test(share_for_an_earlier_job_counts_once),
         cmocka_unit_test(share_of_an_earlier_block_is_stale_after_the_same_time),
         cmocka_unit_test(session_keeps_id_difficulty_and_figures),
+        cmocka_unit_test(large_counts_of_shares_are_kept_and_do_not_wrap),
         cmocka_unit_test(line_in_two_parts_is_completed),
         cmocka_unit_test(session_without_its_connection_can_be_resumed),
         cmocka_unit_test(state_of_a_later_version_is_understood),

@@ -517,7 +517,7 @@ static void slow_block_of_a_miner_that_left_with_shares_unread_is_told_of(void *
 
 static void count_if_begun(void *count, const struct stratum_session_line *session)
 {
-    *(size_t *)count += session->shares[STRATUM_ACCEPTED] > 0 ? 1 : 0;
+    *(size_t *)count += *session->accepted > 0 ? 1 : 0;
 }
 
 static void slow_hashes_of_all_sessions_are_bounded_and_everybody_gets_a_turn(void **state)

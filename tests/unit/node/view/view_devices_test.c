@@ -33,8 +33,8 @@ bool __wrap_stratum_next_lines(const struct stratum *stratum, struct stratum_wal
                                struct now now, stratum_line_visitor *visit, void *context)
 {
     const struct payee payee = {.payout = maker_script(1)};
-    const uint64_t shares[STRATUM_VERDICTS_COUNT] = {0};
-    struct stratum_session_line session = {.worker = "", .shares = shares};
+    const uint64_t accepted = 0;
+    struct stratum_session_line session = {.worker = "", .accepted = &accepted};
     (void)stratum, (void)now;
     visit(context, &session);
     session.payee = &payee;
