@@ -62,7 +62,6 @@ struct worker {
     struct wall_time mining_since; // the last connection or end of a silence
     // The time of its last accepted share, or of its connection: the worker is silent since then.
     struct mono_time silent_since;
-    // The members from here to `is_saved` fill eight bytes.
     unsigned connections : 31;
     bool is_removed : 1;           // a tick will forget it
     uint16_t first_day;            // of its chart, since 1970
@@ -92,6 +91,7 @@ struct worker {
         uint64_t mark;               // while the book loads: of its saved figures (work_log.h)
     };
 };
+_Static_assert(offsetof(struct worker, tally) <= 56, "a list reads these bytes of each worker");
 
 // The workers of one payout address.
 struct payout_group {
