@@ -63,7 +63,7 @@ static void print_again(const struct scenario_run *run)
            run->report->scenario, run->nodes, run->seed, run->is_small ? " --small" : "",
            run->report->has_real_crypto ? " --crypto real" : "");
     if (run->except != NULL)
-        printf(" --except %s", run->except);
+        printf(" --except '%s'", run->except);
     if (run->pool != NULL)
         printf(" --pool %s", run->pool);
     if (run->fast != FAST_NEVER)
