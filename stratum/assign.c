@@ -146,6 +146,7 @@ static void send_job(struct channel *channel, double wanted)
 {
     struct stratum *stratum = channel->session->engine;
     sent_jobs_prefetch(&channel->jobs, LIMIT_SESSION_JOBS - 1); // adopt_job removes it
+    sent_jobs_prefetch_roots(&channel->jobs);                   // for job_time_choose
     if (!feed_prepare(channel))
         return;
     struct job *job = hold_job(channel);

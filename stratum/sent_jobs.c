@@ -109,6 +109,15 @@ void sent_jobs_prefetch(const struct sent_jobs *jobs, size_t index)
         memory_prefetch(jobs->prints, jobs->prints_count * sizeof(*jobs->prints));
 }
 
+void sent_jobs_prefetch_roots(const struct sent_jobs *jobs)
+{
+    for (size_t i = 0; i < jobs->count; i++) {
+        const struct job *job = jobs->items[i].job;
+        memory_prefetch(&job->work, 1);
+        memory_prefetch(&job->commitment.share_info_hash, 1);
+    }
+}
+
 uint64_t sent_jobs_print(const struct duplicates_key *key, const struct job_secret *secret)
 {
     return job_keyed_hash(secret, key, offsetof(struct duplicates_key, version) + sizeof(uint32_t));

@@ -30,6 +30,8 @@ struct job *sent_jobs_remove(struct sent_jobs *jobs, size_t index);
 struct sent_job *sent_jobs_find(struct sent_jobs *jobs, uint32_t id);
 // Loads the prints and the job of this item, if it exists, while the caller does other work.
 void sent_jobs_prefetch(const struct sent_jobs *jobs, size_t index);
+// Loads the members of each job that job_has_same_roots reads first.
+void sent_jobs_prefetch_roots(const struct sent_jobs *jobs);
 
 // All values that a miner can vary within a job. extranonce1 belongs to the connection.
 struct duplicates_key {
