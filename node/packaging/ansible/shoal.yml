@@ -28,8 +28,9 @@
   tasks:
     - ansible.builtin.import_tasks: node.yml
 
+# The intersection keeps the order of the inventory. group_by adds hosts as their tasks finish.
 - name: Upgrade the serving nodes, one by one
-  hosts: shoal_serving
+  hosts: shoal:&shoal_serving
   become: true
   gather_facts: false
   any_errors_fatal: true

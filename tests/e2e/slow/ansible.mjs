@@ -71,10 +71,11 @@ async function judge(machines) {
     const vars = { shoal_config: CONFIG, shoal_wait_s: WAIT_S,
                    shoal_authority_key: join(home, 'key') };
     await shoal('authority', 'new', vars.shoal_authority_key);
+    const groups = { shoal: { hosts, vars } };
     const play = async (what, changes, failure = null) => {
         const inventory = join(home, 'inventory.json');
         Object.assign(vars, changes);
-        writeFileSync(inventory, JSON.stringify({ shoal: { hosts, vars } }));
+        writeFileSync(inventory, JSON.stringify(groups));
         // Ansible refuses descriptors that do not block.
         const command = ['-c', 'ansible-playbook -i "$0" "$1" </dev/null 2>&1 | cat', inventory,
                          join(PACKAGING, 'ansible/shoal.yml')];
@@ -99,6 +100,8 @@ async function judge(machines) {
           /Wait until[^]*ok: \[first\][^]*Copy the package.*\nchanged: \[second\]/.test(upgrade));
     check('and changes nothing', !/changed=[1-9]/.test(await play('it runs again', {})));
 
+    // The second node now enters the group first, as it does if its task finishes earlier.
+    groups.shoal_serving = { hosts: { second: {} } };
     await play('an unknown key ends the run', { shoal_config: `${CONFIG}no-such = 1` },
                /fatal: \[first\].*no-such/);
     checkEqual('before a node restarts', String(await both('MainPID')), String(processes));
