@@ -5,6 +5,7 @@ import contextlib
 import io
 import os
 import pathlib
+import select
 import shutil
 import subprocess
 import sys
@@ -214,7 +215,7 @@ class Counts(unittest.TestCase):
             shutil.copy(ROOT / E2E, e2e)
             (e2e / "lib").symlink_to(ROOT / "tests/e2e/lib")
         (e2e / "a.mjs").write_text("import { check, script, skip } from './lib/checks.mjs';"
-                                   f"await script('a', () => {{ {body} }});")
+                                   f"await script('a', async () => {{ {body} }});")
         return Step("a", [], [["env", f"TMPDIR={self.folder}", str(e2e / "run"),
                                "--build", str(self.folder), "a"]])
 
@@ -226,6 +227,18 @@ class Counts(unittest.TestCase):
     def test_empty_or_aborted_script_fails(self) -> None:
         for body in ("", "skip('b', 'no helm'); process.exit(0)"):
             self.assertEqual(self.totals(self.script(body)), (0, 1))
+
+    def test_killed_script_leaves_no_process_in_another_session(self) -> None:
+        os.mkfifo(pipe := self.folder / "pipe")
+        reader = os.open(pipe, os.O_RDONLY | os.O_NONBLOCK)
+        self.addCleanup(os.close, reader)
+        body = (f"const out = (await import('node:fs')).openSync('{pipe}', 'w');"
+                "(await import('node:child_process'))"
+                ".spawn('sleep', ['60'], { detached: true, stdio: [0, out, out] });"
+                "process.kill(process.pid, 'SIGKILL');")
+        self.assertEqual(self.totals(self.script(body)), (0, 1))
+        # The pipe becomes readable when its last writer has ended.
+        self.assertEqual(select.select([reader], [], [], 10)[0], [reader])
 
     def test_totals_of_several_commands_add_up(self) -> None:
         commands = [["echo", "2 passed, 0 failed"]] * 2 + [["false"]]

@@ -38,7 +38,7 @@ export async function enterOwnNetwork(url) {
         return `no network namespaces: ${reason}`;
     const child = spawn('unshare', [...bottleArguments(), process.execPath, fileURLToPath(url)], {
         stdio: ['pipe', 'inherit', 'inherit'],
-        env: { ...process.env, [IN_OWN_NETWORK]: '1', E2E_TEMP: folder('.'), E2E_PIDS: undefined },
+        env: { ...process.env, [IN_OWN_NETWORK]: '1', E2E_TEMP: folder('.') },
     });
     process.on('exit', () => child.kill('SIGKILL'));
     const status = await new Promise((done) => {

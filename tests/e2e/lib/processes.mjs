@@ -141,8 +141,6 @@ export class Process {
                 end(-1, null);
             });
         });
-        if (process.env.E2E_PIDS !== undefined && this.child.pid !== undefined)
-            appendFileSync(process.env.E2E_PIDS, `${this.child.pid}\n`);
     }
 
     // The output of this process, without that of earlier ones with the same name.
@@ -211,8 +209,6 @@ export function runCommand(command, args, options = {}) {
 // A process that another one has started to continue for it. It ends with the script, too.
 export function adopt(pid) {
     adopted.push(pid);
-    if (process.env.E2E_PIDS !== undefined)
-        appendFileSync(process.env.E2E_PIDS, `${pid}\n`);
 }
 
 function signalAdopted(pid, signal) {
