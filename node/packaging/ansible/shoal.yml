@@ -28,7 +28,7 @@
   tasks:
     - ansible.builtin.import_tasks: node.yml
 
-# The intersection keeps the order of the inventory. group_by adds hosts as their tasks finish.
+# The intersection keeps the order of the group "shoal". group_by adds hosts as their tasks finish.
 - name: Upgrade the serving nodes, one by one
   hosts: shoal:&shoal_serving
   become: true
