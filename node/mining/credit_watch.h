@@ -61,8 +61,7 @@ struct credit_watch {
 bool credit_watch_applies(const struct credit_watch *watch);
 bool credit_watch_is_resting(const struct credit_watch *watch);
 
-// An own share. It is left out if it is detached or not in the chain. The caller leaves out those
-// on the template of a daemon that is behind.
+// An own share. It is left out if it is detached or not in the chain.
 void credit_watch_add(struct credit_watch *watch, enum credit_group group,
                       const struct hash256 *id);
 

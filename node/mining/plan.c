@@ -36,7 +36,7 @@
 //   too much data waits for the disk        none          leave
 //   the template gives no jobs              none          leave
 //   the daemon disagrees about the upgrade  solo          prefer a fall-back pool
-//   the source is a daemon that is behind   pool or solo  prefer a fall-back pool
+//   the source is a daemon that is behind   solo          prefer a fall-back pool
 //   resting, without a split                solo          prefer a fall-back pool
 //   resting, with a split                   solo          stay
 //   not synced, without a split             solo          prefer a fall-back pool
@@ -50,7 +50,9 @@
 //
 // Miners that *leave* get a fall-back pool, and are disconnected only if none works. Miners that
 // *prefer* one keep the own jobs until it serves them. Headers are no proof of valid blocks, so a
-// daemon that is behind sends no miner to a pool that the owner has not named.
+// daemon that is behind sends no miner to a pool that the owner has not named. Its jobs are solo:
+// in a node that outweighs the others, links on its old block would push theirs off the best chain.
+// If the daemon is right after all, solo work earns the same.
 #include "node/mining/plan.h"
 
 static const struct {
@@ -184,6 +186,18 @@ static enum work_reason find_stop(const struct work_facts *facts, const struct w
     return facts->no_jobs != NULL ? REASON_NO_JOBS : REASONS_COUNT;
 }
 
+static enum work_reason find_solo_reason(const struct work_facts *facts,
+                                         const struct work_plan *plan)
+{
+    if (facts->coins[COIN_OWN].disagrees)
+        return REASON_DISAGREES;
+    if (plan_is_behind(facts, plan, COIN_OWN))
+        return REASON_BEHIND;
+    if (facts->is_resting)
+        return REASON_NOT_CREDITED;
+    return facts->is_built_in && facts->not_synced != NULL ? REASON_ALONE : REASONS_COUNT;
+}
+
 static enum work_supply leave(const struct work_facts *facts)
 {
     return facts->pools == POOLS_OFFER_USABLE && !facts->is_drained ? SUPPLY_FALL_BACK
@@ -200,24 +214,21 @@ static enum work_supply choose_jobs(const struct work_facts *facts, struct work_
 {
     const struct coin_plan *own = &plan->coins[COIN_OWN];
     plan->allows_solo = own->source != WORK_SOURCE_PEERS || !facts->lacks_solo_peer;
+    plan->solo_reason = find_solo_reason(facts, plan);
     plan->reason = find_stop(facts, plan);
     plan->is_lasting = plan->reason == REASON_REFUSED || plan->reason == REASON_NOT_CREDITED ||
                        facts->is_sync_long;
     if (plan->reason != REASONS_COUNT)
         return leave(facts);
-    if (facts->coins[COIN_OWN].disagrees) {
-        plan->jobs = WORK_JOBS_SOLO;
-        plan->reason = REASON_DISAGREES; // not lasting at once: another daemon may take over
+    plan->jobs = plan->solo_reason == REASONS_COUNT ? WORK_JOBS_POOL : WORK_JOBS_SOLO;
+    plan->reason = plan->solo_reason;
+    if (plan->reason == REASON_DISAGREES) // not lasting at once: another daemon may take over
         return prefer_pool(facts);
-    }
-    plan->jobs = facts->is_resting || facts->not_synced != NULL ? WORK_JOBS_SOLO : WORK_JOBS_POOL;
-    if (plan_is_behind(facts, plan, COIN_OWN)) {
-        plan->reason = REASON_BEHIND;
+    if (plan->reason == REASON_BEHIND) {
         plan->is_lasting = !awaits_peers(&facts->coins[COIN_OWN]);
         return prefer_pool(facts);
     }
     if (plan->jobs == WORK_JOBS_SOLO) {
-        plan->reason = facts->is_resting ? REASON_NOT_CREDITED : REASON_ALONE;
         plan->is_lasting |= facts->is_resting;
         return facts->has_split ? SUPPLY_OWN : prefer_pool(facts);
     }

@@ -110,7 +110,8 @@ struct coin_plan {
 struct work_plan {
     struct coin_plan coins[COINS_COUNT];
     enum work_jobs jobs;
-    bool allows_solo; // else miners that ask for solo jobs get those of the pool
+    enum work_reason solo_reason; // why these are solo jobs, or would be; REASONS_COUNT: none
+    bool allows_solo;             // else miners that ask for solo jobs get those of the pool
     enum work_supply supply[STRATUM_GROUPS_COUNT];
     enum work_reason reason;
     const char *text; // the reason in words: static, or borrowed from the facts

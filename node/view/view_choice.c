@@ -90,6 +90,8 @@ const char *view_choice_solo_end(const struct view *view)
 {
     if (view->mining->work.facts.is_resting)
         return "this node's rest from the pool ends";
+    if (view->mining->work.plan.solo_reason == REASON_BEHIND)
+        return "the full node has caught up";
     return work_disagrees(&view->mining->work) ? "the full node and this release agree"
                                                : "this node has synced with a peer";
 }

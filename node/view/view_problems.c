@@ -148,7 +148,9 @@ static const char *lag_effect(const struct view *view, enum coin coin)
         return "Miners get their work from peers meanwhile.";
     if (plan->supply[coin == COIN_AUX ? STRATUM_BOTH_COINS : STRATUM_ONE_COIN] == SUPPLY_RESERVE)
         return "Miners use a fall-back pool meanwhile, if one serves them.";
-    return "Miners still work on its old tip, and a block that they find there would be lost.";
+    return coin == COIN_AUX
+               ? "Miners still work on its old tip, and a block that they find there would be lost."
+               : "Miners mine solo on its old tip, and a block that they find there would be lost.";
 }
 
 static void find_daemon_behind(struct problem_search *search, enum coin coin)
@@ -462,12 +464,13 @@ static void find_failing_split(struct problem_search *search)
 }
 
 // A node that is alone keeps its solo jobs in reserve while a fall-back pool serves the miners.
-// A disagreement with the daemon has its own words.
+// A daemon that disagrees or is behind has its own words.
 static bool is_mining_solo(const struct view *view)
 {
+    const struct node_work *work = &view->mining->work;
     char host[VIEW_HOST_SIZE];
-    return work_is_alone(&view->mining->work) && !work_disagrees(&view->mining->work) &&
-           !view_upstream_host(view, host);
+    return work_is_alone(work) && !work_disagrees(work) &&
+           work->plan.solo_reason != REASON_BEHIND && !view_upstream_host(view, host);
 }
 
 static void find_solo(struct problem_search *search)
@@ -615,6 +618,8 @@ bool view_problem_is_undecided(const struct view *view, enum problem_kind kind, 
         return true;
     if (kind == PROBLEM_NETWORK)
         return swarm_awaits_members(view->mining->swarm);
+    if (kind == PROBLEM_SOLO)
+        return view->mining->work.plan.solo_reason == REASON_BEHIND;
     if (kind == PROBLEM_CUT_OFF)
         return swarm_is_cut_off(view->mining->swarm);
     if (kind == PROBLEM_DAEMON_BEHIND || kind == PROBLEM_DAEMON_FORK)

@@ -293,8 +293,7 @@ struct node_workbase *work_draft(struct node_work *work, enum coin coin)
                                               plan_is_lagging(&work->facts.coins[coin]));
     if (work->block_template == NULL || work->block_template->is_provisional || !uses_daemon)
         return NULL;
-    bool is_alone = work->facts.is_resting ||
-                    (work->core->is_built_in && swarm_refuses_work(work->swarm) != NULL);
+    bool is_alone = work->plan.solo_reason != REASONS_COUNT;
     struct mint *mint =
         make_mint(work, is_alone, coin == COIN_AUX || work->plan.coins[COIN_AUX].is_mined);
     bool is_usable = mint != NULL && template_agrees(work, mint) &&
@@ -452,9 +451,9 @@ static void log_plan(struct node_work *work)
         log_plain(log, LOG_INFO, "work", "the daemon in use has the pool's rules again");
     else if (logged->jobs == WORK_JOBS_SOLO && plan->jobs == WORK_JOBS_POOL)
         log_plain(log, LOG_INFO, "work",
-                  logged->reason == REASON_NOT_CREDITED
-                      ? "miners work for the pool again"
-                      : "synced with a peer, miners work for the pool");
+                  logged->solo_reason == REASON_ALONE
+                      ? "synced with a peer, miners work for the pool"
+                      : "miners work for the pool again");
     work->logged = *plan;
 }
 
@@ -481,6 +480,6 @@ void work_make(struct node_work *work)
     serve(work, base);
     work->renew_at =
         mono_after(now.mono, surge_job_ms(&work->surge, work->mint, now, WORK_AGE_MAX_MS));
-    if (work->plan.jobs == WORK_JOBS_POOL || work_disagrees(work) || work->facts.is_resting)
+    if (work->plan.solo_reason != REASON_ALONE)
         net_timer_start(work->timer, work->renew_at);
 }

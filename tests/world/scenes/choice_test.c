@@ -4,9 +4,11 @@
 #include "tests/world/actors/inbox.h"
 #include "tests/world/client.h"
 #include "tests/world/command.h"
+#include "tests/world/scenes/cluster.h"
 #include "tests/world/scenes/loans.h"
 
-#define BEHIND "does not get new blocks"
+#define BEHIND    "does not get new blocks"
+#define LINK_BITS 0x1f7fffffu // harder than all links of these scenes
 
 struct site {
     struct scene scene; // a healthy node that lends
@@ -101,6 +103,35 @@ WORLD_TEST(daemon_without_new_blocks_is_a_problem_and_its_miners_stay)
     coin_daemon_isolate(site.daemon, false);
     world_until(world, has_reason(site.node, "daemon"), 10 * SECOND);
     world_until(world, inbox_count(site.hook, "is behind any more") == 1, 2 * MINUTE);
+}
+
+WORLD_TEST(larger_home_with_a_daemon_that_is_behind_mines_solo_and_erases_no_credit)
+{
+    struct site site = begin(scene_prepare(world), "");
+    const struct scene *small = &site.scene;
+    stall(&site);
+    assert_string_equal(text_at(shoal_ask(site.node, "status"), "choice.jobs"), "solo");
+    int64_t jobs = integer_at(shoal_ask(site.node, "status"), "stratum.jobs_sent");
+    world_advance(world, 100 * SECOND);
+    assert_in_range(integer_at(shoal_ask(site.node, "status"), "stratum.jobs_sent") - jobs, 2, 8);
+
+    const char *link = rig_submit(small->rig, SHARE_LINK);
+    int64_t height = node_height(small->node);
+    for (int i = 0; i < 6; i++) { // enough to outweigh all links since the stall
+        world_advance(world, 30 * SECOND);
+        const struct rig_share share = rig_find_bits(site.rig, LINK_BITS, COIN_DAEMON_SHA256D_BITS);
+        assert_string_equal(rig_send(site.rig, &share), "accepted");
+    }
+    world_advance(world, 5 * MINUTE);
+    assert_int_equal(node_height(small->node), height);
+    assert_true(node_credits(small->node, link));
+    assert_int_equal(count_at(shoal_ask(site.node, "status"), "alerts"), 1);
+    assert_int_equal(inbox_count(site.hook, "\"code\":\"solo\""), 0);
+
+    coin_daemon_isolate(site.daemon, false);
+    world_until(world, works_on(site.rig, small->daemon), 10 * SECOND);
+    link = rig_submit(site.rig, SHARE_LINK);
+    world_until(world, node_credits(small->node, link), 10 * SECOND);
 }
 
 WORLD_TEST(peers_come_before_a_fall_back_pool_and_both_before_a_daemon_that_is_behind)
