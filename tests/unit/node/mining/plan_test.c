@@ -1,4 +1,4 @@
-// The promises of plan_choose, for every combination of facts.
+// The promises of plan_choose, for all values of all facts.
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -6,44 +6,69 @@
 #include <cmocka.h>
 #include "node/mining/plan.h"
 
-static unsigned take(uint64_t *number, unsigned count)
+#define COIN_CASES ((DAEMON_OFFER_GOOD + 1) * (PEERS_OFFER_AHEAD + 1) * 32)
+#define STOPS      5 // any of these stops all jobs, so one at a time is enough
+#define NODE_CASES ((POOLS_OFFER_FAILED + 1) * STOPS * 128)
+#define STRIDE     7919 // a prime, so that it reaches all cases
+
+static unsigned take(unsigned *number, unsigned count)
 {
-    unsigned digit = (unsigned)(*number % count);
+    unsigned digit = *number % count;
     *number /= count;
     return digit;
 }
 
-// False after the last combination.
-static bool make_facts(uint64_t number, struct work_facts *facts)
+// These two have no designators, so the compiler reports a fact that they lack.
+static struct coin_facts make_coin(unsigned n)
 {
-    *facts = (struct work_facts){.pools = take(&number, POOLS_OFFER_FAILED + 1)};
-    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
-        facts->coins[coin].daemon = take(&number, DAEMON_OFFER_GOOD + 1);
-        facts->coins[coin].peers = take(&number, PEERS_OFFER_AHEAD + 1);
-        facts->coins[coin].is_refused = take(&number, 2);
-    }
-    facts->lacks_solo_peer = take(&number, 2);
-    facts->coins[COIN_OWN].is_dubious = take(&number, 2);
-    facts->has_split = take(&number, 2);
-    facts->is_aux_required = take(&number, 2);
-    facts->not_synced = take(&number, 2) ? "not synced" : NULL;
-    facts->is_built_in = take(&number, 2);
-    unsigned stop = take(&number, 5); // any of these stops all jobs, so one at a time is enough
-    facts->is_drained = stop == 1;
-    facts->is_disk_full = stop == 2;
-    facts->wrong_clock = stop == 3 ? "clock" : NULL;
-    facts->no_jobs = stop == 4 ? "no jobs" : NULL;
-    return number == 0;
+    enum daemon_offer daemon = take(&n, DAEMON_OFFER_GOOD + 1);
+    enum peers_offer peers = take(&n, PEERS_OFFER_AHEAD + 1);
+    return (struct coin_facts){daemon, peers, n & 1, n & 2, n & 4, n & 8, n & 16};
+}
+
+static struct work_facts make_facts(unsigned n, unsigned own, unsigned aux)
+{
+    enum pools_offer pools = take(&n, POOLS_OFFER_FAILED + 1);
+    unsigned stop = take(&n, STOPS);
+    return (struct work_facts){{make_coin(own), make_coin(aux)},
+                               pools,
+                               n & 1,
+                               n & 2,
+                               n & 4,
+                               stop == 1,
+                               stop == 2,
+                               n & 8,
+                               n & 16,
+                               n & 32,
+                               stop == 3 ? "clock" : NULL,
+                               n & 64 ? "not synced" : NULL,
+                               stop == 4 ? "no jobs" : NULL};
 }
 
 static void check_coin(const struct coin_facts *facts, const struct coin_plan *plan)
 {
-    if (facts->peers == PEERS_OFFER_FORBIDDEN || facts->daemon == DAEMON_OFFER_GOOD)
+    bool may_borrow = facts->peers != PEERS_OFFER_FORBIDDEN && !facts->disagrees;
+    bool is_good = facts->daemon == DAEMON_OFFER_GOOD && (!facts->lags || facts->is_refused);
+    if (!may_borrow || is_good)
         assert_false(plan->seeks_peers || plan->source == WORK_SOURCE_PEERS);
-    if (facts->peers == PEERS_OFFER_AHEAD && facts->daemon != DAEMON_OFFER_GOOD)
+    else if (facts->peers == PEERS_OFFER_AHEAD)
         assert_true(plan->seeks_peers && plan->source == WORK_SOURCE_PEERS && plan->is_mined);
-    if (facts->is_refused || facts->is_dubious || facts->daemon < DAEMON_OFFER_TRAILING)
+    if (facts->is_refused || facts->is_dubious || facts->disagrees ||
+        facts->daemon < DAEMON_OFFER_TRAILING)
         assert_false(plan->may_lend);
+}
+
+// Nothing else causes solo jobs: neither a fork, nor a late daemon, nor the auxiliary one.
+static void check_jobs(const struct work_facts *facts, const struct work_plan *plan)
+{
+    const struct coin_facts *own = &facts->coins[COIN_OWN];
+    bool is_borrowed = plan->coins[COIN_OWN].source == WORK_SOURCE_PEERS;
+    bool is_solo = facts->not_synced != NULL || facts->is_resting || own->disagrees ||
+                   (own->daemon == DAEMON_OFFER_BEHIND && !is_borrowed);
+    if (plan->jobs != WORK_JOBS_NONE)
+        assert_int_equal(plan->jobs, is_solo ? WORK_JOBS_SOLO : WORK_JOBS_POOL);
+    if (facts->lacks_solo_peer && is_borrowed)
+        assert_false(plan->allows_solo || plan->jobs == WORK_JOBS_SOLO);
 }
 
 static void check_supply(const struct work_facts *facts, const struct work_plan *plan,
@@ -59,23 +84,32 @@ static void check_supply(const struct work_facts *facts, const struct work_plan 
         assert_true(plan->jobs != WORK_JOBS_NONE && plan->coins[COIN_OWN].is_mined);
 }
 
+static void check(struct work_facts facts)
+{
+    const struct work_plan plan = plan_choose(&facts);
+    enum work_supply one = plan.supply[STRATUM_ONE_COIN], both = plan.supply[STRATUM_BOTH_COINS];
+    assert_true(plan.text != NULL && plan_reason_code(plan.reason) != NULL);
+    assert_true(facts.is_aux_required ? both >= one : both == one);
+    check_jobs(&facts, &plan);
+    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
+        check_coin(&facts.coins[coin], &plan.coins[coin]);
+    check_supply(&facts, &plan, one);
+    check_supply(&facts, &plan, both);
+}
+
+// The facts of the node and of both coins have three billion combinations. So this takes all of
+// each two of these groups, while the third group runs through its own.
 static void miners_get_only_allowed_work_and_a_pool_before_they_are_disconnected(void **state)
 {
     (void)state;
-    struct work_facts facts;
-    for (uint64_t number = 0; make_facts(number, &facts); number++) {
-        const struct work_plan plan = plan_choose(&facts);
-        enum work_supply one = plan.supply[STRATUM_ONE_COIN],
-                         both = plan.supply[STRATUM_BOTH_COINS];
-        assert_true(plan.text != NULL && plan_reason_code(plan.reason) != NULL);
-        assert_true(facts.is_aux_required ? both >= one : both == one);
-        if (facts.lacks_solo_peer && plan.coins[COIN_OWN].source == WORK_SOURCE_PEERS)
-            assert_false(plan.allows_solo || plan.jobs == WORK_JOBS_SOLO);
-        assert_true(plan.jobs != WORK_JOBS_POOL || facts.not_synced == NULL);
-        for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
-            check_coin(&facts.coins[coin], &plan.coins[coin]);
-        check_supply(&facts, &plan, one);
-        check_supply(&facts, &plan, both);
+    for (unsigned coin = 0; coin < COIN_CASES; coin++) {
+        for (unsigned node = 0; node < NODE_CASES; node++) {
+            unsigned other = (coin + node * STRIDE) % COIN_CASES;
+            check(make_facts(node, coin, other));
+            check(make_facts(node, other, coin));
+        }
+        for (unsigned aux = 0; aux < COIN_CASES; aux++)
+            check(make_facts((coin + aux * STRIDE) % NODE_CASES, coin, aux));
     }
 }
 
