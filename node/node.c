@@ -161,7 +161,8 @@ static bool open_store(struct node *node, struct error *error)
                                    .data = options->config->data,
                                    .pool = options->pool,
                                    .store = node->data.store,
-                                   .is_live = options->takeover != NULL};
+                                   .is_live = options->takeover != NULL,
+                                   .merge_others = firsts_merge};
     return intake_open(&node->intake, error);
 }
 

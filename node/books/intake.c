@@ -56,11 +56,13 @@ bool intake_open(struct intake *intake, struct error *error)
 }
 
 // Small kinds come first, so that a full disk keeps out as little as possible.
-static void merge_records(const struct env *env, struct pool_merge *merge,
+static void merge_records(const struct intake *intake, struct pool_merge *merge,
                           const struct pool_kept *kept)
 {
     earlier_gaps_merge(merge, kept->id);
-    miners_merge(merge, env, !kept->has_rules);
+    if (intake->merge_others != NULL)
+        intake->merge_others(merge);
+    miners_merge(merge, intake->env, !kept->has_rules);
     pool_merge_plain_kinds(merge);
     ledger_merge(merge);
     if (!kept->has_lost) // otherwise the stores that it had taken in may have what it has lost
@@ -68,13 +70,13 @@ static void merge_records(const struct env *env, struct pool_merge *merge,
 }
 
 // Returns why records are left behind; NULL: none are.
-static const char *take(const struct env *env, struct pool_merge *merge,
+static const char *take(const struct intake *intake, struct pool_merge *merge,
                         const struct pool_kept *kept)
 {
     if (kept->store == NULL)
         return kept->error.text;
     if (kept->has_pool) {
-        merge_records(env, merge, kept);
+        merge_records(intake, merge, kept);
         return merge->result == POOL_MERGE_OK ? NULL : pool_merge_result_text(merge->result);
     }
     switch (record_any(kept->store, RECORD_PAYMENT, RECORD_NO_KEY)) {
@@ -114,7 +116,7 @@ static void take_in(struct intake *intake, struct pool_kept *kept, struct pool_m
     merge->from = kept->store;
     merge->from_pool = &kept->pool;
     merge->result = POOL_MERGE_OK;
-    const char *failure = take(intake->env, merge, kept);
+    const char *failure = take(intake, merge, kept);
     (void)store_close(kept->store);
     kept->store = NULL;
     log_result(intake, kept, failure);

@@ -10,6 +10,7 @@
 #include "node/base/error.h"
 #include "node/base/limits.h"
 #include "node/io/pool/pool_kept.h"
+#include "node/io/pool/pool_merge.h"
 
 struct intake {
     // Borrowed
@@ -18,7 +19,8 @@ struct intake {
     const char *data; // the data directory
     const struct pool *pool;
     struct store *store;
-    bool is_live; // the process takes over from a running one
+    bool is_live;                                   // the process takes over from a running one
+    void (*merge_others)(struct pool_merge *merge); // the records of higher parts; may be NULL
     // State
     struct pool_kept *kept;
     size_t kept_count;

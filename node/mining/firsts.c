@@ -83,3 +83,25 @@ void firsts_follow(struct firsts *firsts, const struct node_work *work)
     if (reached != firsts->reached)
         save(firsts, work->core->store, reached);
 }
+
+static unsigned first_byte(const struct buffer *value)
+{
+    return value->size > 0 ? value->data[0] : 0;
+}
+
+void firsts_merge(struct pool_merge *merge)
+{
+    const struct merge_place place = {.kind = RECORD_FIRSTS};
+    const struct pool *from = merge->from_pool, *to = merge->to_pool;
+    unsigned carried = (from->chain == to->chain ? OWN_WORK | FIRST_SYNC : 0) |
+                       (from->aux_chain == to->aux_chain ? AUX_WORK | FIRST_AUX_SYNC : 0);
+    struct buffer value;
+    buffer_init(&value, SIZE_MAX);
+    if (pool_merge_get_earlier(merge, place, RECORD_NO_KEY, &value) == FOUND_YES) {
+        uint8_t reached = (uint8_t)(first_byte(&value) & carried);
+        if (pool_merge_get(merge, place, RECORD_NO_KEY, &value) == FOUND_YES)
+            reached |= (uint8_t)first_byte(&value);
+        pool_merge_put(merge, place, RECORD_NO_KEY, (struct bytes_view){&reached, 1});
+    }
+    buffer_clear(&value);
+}

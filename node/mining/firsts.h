@@ -1,8 +1,9 @@
-// What has worked at least once since this node joined its pool. It tells a step that a new node
-// has yet to take from a loss, so it is stored and never reset. No choice of work depends on it.
+// What has worked at least once at this node. It tells a step that a new node has yet to take from
+// a loss, so it is stored and never reset. No choice of work depends on it.
 #ifndef SHOAL_NODE_MINING_FIRSTS_H
 #define SHOAL_NODE_MINING_FIRSTS_H
 
+#include "node/io/pool/pool_merge.h"
 #include "node/mining/work/work.h"
 
 // The values are stored.
@@ -26,5 +27,8 @@ struct firsts {
 void firsts_follow(struct firsts *firsts, const struct node_work *work);
 // All count as reached until the store has answered.
 bool firsts_has(const struct firsts *firsts, enum first first);
+// Takes in the firsts of an earlier pool's daemons and templates, for each coin that both pools
+// mine. Peers and pool work are steps in every pool. Must precede firsts_follow.
+void firsts_merge(struct pool_merge *merge);
 
 #endif

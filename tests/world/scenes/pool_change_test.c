@@ -3,10 +3,11 @@
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
+#include "tests/world/actors/foreign_pool.h"
 #include "tests/world/actors/inbox.h"
-#include "tests/world/actors/scene.h"
 #include "tests/world/client.h"
 #include "tests/world/command.h"
+#include "tests/world/scenes/loans.h"
 
 // A store that the release b0f5d6d9 has put aside, of a pool on devchain-scrypt.
 #define KEPT_FOLDER  SHOAL_SOURCE_DIR "/tests/released/b0f5d6d9/data/node"
@@ -365,4 +366,62 @@ WORLD_TEST(owner_and_guest_keep_their_roles_in_later_pools)
     assert_contains(file, own);
     assert_null(strstr(file, foreign.block_id));
     assert_contains(tax_file(node), foreign.block_id);
+}
+
+static const char *alerts_of(struct shoal *node)
+{
+    return json_as_text(shoal_world(node), value_at(shoal_ask(node, "status"), "alerts"));
+}
+
+// The node founds a pool of its own, in which it has no peer.
+static void go_alone(struct shoal *node, struct pool pool)
+{
+    struct world *world = shoal_world(node);
+    struct pool_error wrong;
+    char id[65];
+    assert_true(pool_set(&pool, "name", "alone", &wrong) && pool_finish(&pool, &wrong));
+    hash_to_hex(&pool.id, id);
+    struct shoal *unused = shoal_new(world, "unused", &pool);
+    run_shell(world_text(world,
+                         "printf 'pool = %s.pool\\nfirst-node = 1\\n' > '%s/pool-%.16s.conf'",
+                         shoal_data(unused), shoal_data(node), id));
+    struct answer answer = client_post(client_with_role(node, "admin"), "settings/pool",
+                                       world_text(world, "{'pool':'%.16s'}", id));
+    assert_true(truth_at(answer.json, "is_saved"));
+}
+
+WORLD_TEST(borrower_is_warned_when_its_lender_stays_behind)
+{
+    struct scene scene = scene_prepare_merged(world);
+    scene_start(&scene);
+    struct shoal *node = loans_add_borrower(&scene, "borrower", scene.node);
+    shoal_configure(node, "upstream-url = %s", foreign_pool_url(foreign_pool_new(world, "old")));
+    loans_start(&scene, node, "ben");
+    shoal_stop(node);
+    shoal_configure(node, "pool =\nseed =");
+    run_shell(world_text(world, "printf 'pool = %s.pool\\nseed = %s\\n' > '%s/setup.conf'",
+                         shoal_data(node), host_ip(shoal_host(scene.node)), shoal_data(node)));
+    loans_start(&scene, node, "ben");
+    go_alone(node, scene.pool);
+    world_advance(world, 3 * MINUTE);
+    assert_contains(alerts_of(node), "\"code\":\"no_lender\"");
+}
+
+WORLD_TEST(full_node_is_new_only_in_a_pool_of_another_coin)
+{
+    struct owner owner = begin(scene_prepare(world));
+    struct shoal *node = owner.scene.node;
+    struct coin_daemon *scrypt = coin_daemon_new(world, "scrypt", "devchain-scrypt");
+    struct coin_daemon *daemons[] = {coin_daemon_new(world, "own", "devchain"), scrypt};
+    const char *pools[] = {add_pool(world, owner.scene.daemon, "second"),
+                           add_pool(world, scrypt, "third")};
+    for (size_t i = 0; i < 2; i++) {
+        const char *url = coin_daemon_url(daemons[i]);
+        coin_daemon_set_headers(daemons[i], HISTORY + 100);
+        client_post(owner.admin, "settings/pool",
+                    world_text(world, "{'pool':'%s','url':'%s'}", pools[i], url));
+        world_advance(world, 3 * MINUTE);
+        assert_int_equal(shoal_logged(node, "pool changed"), i + 1);
+        assert_int_equal(strstr(alerts_of(node), "\"code\":\"daemon\"") != NULL, i == 0);
+    }
 }
