@@ -257,11 +257,8 @@ static bool check_pool(struct sharechain *chain, struct error *error)
     }
     if (buffer.size == 32 && memcmp(kept, chain->pool->id.bytes, 32) == 0)
         return true;
-    return error_set(
-        error,
-        "this data directory contains the share-chain of another pool: to keep your payments and "
-        "statements, set \"pool\" to the earlier one, and only in setup.conf of that directory, "
-        "then change the pool in Settings; otherwise use another data directory");
+    return error_set(error, "this data directory contains the share-chain of another pool, which a "
+                            "live upgrade cannot change: restart the node");
 }
 
 // Every stored share was valid and written after its ancestors, so all must be valid again. Only in

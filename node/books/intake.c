@@ -83,7 +83,7 @@ static const char *take(const struct intake *intake, struct pool_merge *merge,
     case FOUND_NO:
         return NULL;
     case FOUND_YES:
-        return "its pool is unknown: join that pool once in Settings";
+        return "its pool is unknown: join that pool once";
     case FOUND_LATER:
         break;
     }

@@ -628,7 +628,7 @@ void config_write_values(const struct config *config, struct buffer *out)
 
 void config_write_setup(const struct config *config, struct buffer *out)
 {
-    static const char *const elsewhere[] = {"config", "data", "pool"};
+    static const char *const elsewhere[] = {"config", "data", "pool", "leave-pool"};
     const char *section = "";
     const struct config_row *row;
     for (size_t i = 0; (row = row_in_file(i)) != NULL; i++) {

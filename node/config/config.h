@@ -78,9 +78,10 @@ struct config_warnings {
 
 // Checked values from all sources.
 struct config {
-    char config_file[CONFIG_TEXT_SIZE];    // "" if none
-    char pool[CONFIG_TEXT_SIZE];           // the pool file
-    char data[CONFIG_TEXT_SIZE];           // the data directory
+    char config_file[CONFIG_TEXT_SIZE]; // "" if none
+    char pool[CONFIG_TEXT_SIZE];        // the pool file
+    char leave_pool[65];         // the id of a pool that `pool` may replace, or its beginning
+    char data[CONFIG_TEXT_SIZE]; // the data directory
     char node_name[CONFIG_NODE_NAME_SIZE]; // "" if not set
     struct config_list seed;               // "host:port/key"
     bool is_first_node;                    // first node of its pool (--first-node)

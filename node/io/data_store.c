@@ -5,9 +5,10 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
-#include "node/config/config.h"
+#include "node/config/config_table.h"
 #include "node/io/pool/pool_carried.h"
 #include "node/io/pool/pool_earlier.h"
+#include "node/io/pool/pool_kept.h"
 #include "sharechain/store/record.h"
 #include "sharechain/stored_pool.h"
 
@@ -125,48 +126,104 @@ static bool fail_rename(const char *folder, struct error *error)
                      strerror(errno));
 }
 
-static bool open_file(struct data_store *data, const struct data_store_options *options,
+static bool open_file(struct data_store *data, const struct hash256 *pool_id,
                       const struct store_lmdb_options *lmdb, struct error *error)
 {
     bool is_taken;
-    if (!pool_earlier_take_store(options->folder, options->pool_id, &is_taken))
-        return fail_rename(options->folder, error);
+    if (!pool_earlier_take_store(data->folder, pool_id, &is_taken))
+        return fail_rename(data->folder, error);
     data->store = store_lmdb_open(lmdb, error);
     if (data->store != NULL)
         data_store_log_notices(data);
     else if (is_taken) // it would block the way back to the pool before
-        (void)pool_earlier_keep_store(options->folder, options->pool_id);
+        (void)pool_earlier_keep_store(data->folder, pool_id);
     return data->store != NULL;
 }
 
-// Without the file of an earlier pool, another pool is a mistake, which the share-chain reports.
-static bool is_changed(const struct data_store_options *options, const struct hash256 *stored)
+static enum config_layer pool_layer(const struct data_store_options *options)
+{
+    return options->config->given[config_row_index(config_row_find("pool"))];
+}
+
+// Settings keeps the settings of the pool that it leaves. After a failed start, the node returns to
+// that pool.
+static bool is_changed_in_settings(const struct data_store_options *options,
+                                   const struct hash256 *stored)
 {
     char path[CONFIG_PATH_SIZE];
-    return !hash_equal(stored, options->pool_id) &&
-           (pool_earlier_path(options->folder, stored, path) ||
-            pool_earlier_path(options->folder, options->pool_id, path));
+    const char *folder = options->config->data;
+    return pool_layer(options) == CONFIG_LAYER_SETUP &&
+           (pool_earlier_path(folder, stored, path) ||
+            pool_earlier_path(folder, &options->pool->id, path));
+}
+
+static bool refuse_pool(const struct data_store_options *options, const struct pool *stored,
+                        struct error *error)
+{
+    error_set(error,
+              "pool: \"%.150s\" belongs to another pool (%s), not to the configured %s. If that is "
+              "a mistake, correct the pool or the data directory. To change the pool and keep your "
+              "payments, ",
+              options->config->data, stored->chain != NULL ? stored->name : "name unknown",
+              options->pool->name);
+    pool_earlier_advise(pool_layer(options), &stored->id, error);
+    return false;
+}
+
+// left: NULL if that pool is unknown, as after a start in it has failed. All kept settings of the
+// next pool then return. A pool in CONFIG_SETUP_FILE already has its own keys beside it.
+static bool take_settings(struct data_store *data, const struct data_store_options *options,
+                          const struct pool *left, struct error *error)
+{
+    char path[CONFIG_PATH_SIZE];
+    if (left == NULL && !pool_earlier_path(data->folder, &options->pool->id, path))
+        left = options->pool;
+    data->has_new_settings = pool_layer(options) != CONFIG_LAYER_SETUP;
+    return !data->has_new_settings ||
+           pool_earlier_take_settings(data->folder, left, options->pool, error);
+}
+
+// Does the part of Settings for a change by flag, variable or file. A start that repeats it after a
+// crash must not replace the kept settings.
+static bool leave_pool(struct data_store *data, const struct data_store_options *options,
+                       const struct hash256 *stored, struct error *error)
+{
+    char path[CONFIG_PATH_SIZE];
+    struct pool left;
+    pool_kept_identify(data->store, data->folder, stored, &left);
+    if (!pool_earlier_may_leave(options->config, stored))
+        return refuse_pool(options, &left, error);
+    if (options->lock > 0)
+        return true;
+    return (pool_earlier_path(data->folder, stored, path) ||
+            pool_earlier_keep_settings(data->folder, &left, error)) &&
+           take_settings(data, options, left.chain != NULL ? &left : NULL, error);
 }
 
 // A store that a full disk has left without its pool id is kept under the id 0.
 static bool change_pool(struct data_store *data, const struct data_store_options *options,
                         const struct store_lmdb_options *lmdb, struct error *error)
 {
+    const struct hash256 *next = &options->pool->id;
     struct hash256 stored = {{0}};
     enum found found = stored_pool_read(data->store, &stored);
     if (found == FOUND_LATER)
         return true; // sharechain_load reads it again, and refuses the start
     bool has_pool = found == FOUND_YES;
-    if (has_pool ? !is_changed(options, &stored)
-                 : !pool_earlier_has_store(options->folder, options->pool_id))
+    if (has_pool ? hash_equal(&stored, next) : !pool_earlier_has_store(data->folder, next))
         return true;
-    if (has_pool && !pool_carried_save(data->store, options->folder, error))
+    if (has_pool && !is_changed_in_settings(options, &stored) &&
+        !leave_pool(data, options, &stored, error))
+        return false;
+    if (options->lock > 0)
+        return true; // sharechain_load refuses the start
+    if (has_pool && !pool_carried_save(data->store, data->folder, error))
         return false;
     (void)store_close(data->store);
     data->store = NULL;
-    if (!pool_earlier_keep_store(options->folder, &stored))
-        return fail_rename(options->folder, error);
-    if (!open_file(data, options, lmdb, error))
+    if (!pool_earlier_keep_store(data->folder, &stored))
+        return fail_rename(data->folder, error);
+    if (!open_file(data, next, lmdb, error))
         return false;
     log_plain(data->log, LOG_INFO, "store", "pool changed, the store of the earlier one is kept");
     return true;
@@ -190,8 +247,8 @@ static void note_loss(const struct data_store *data, const char *name)
 bool data_store_open(struct data_store *data, const struct data_store_options *options,
                      struct error *error)
 {
-    const char *folder = options->folder;
-    char path[CONFIG_TEXT_SIZE + 16];
+    const char *folder = options->config->data;
+    char path[CONFIG_TEXT_SIZE + 16], kept[CONFIG_PATH_SIZE];
     snprintf(path, sizeof(path), "%s/chain", folder);
     data->log = options->log;
     data->folder = folder;
@@ -201,13 +258,19 @@ bool data_store_open(struct data_store *data, const struct data_store_options *o
         return false;
     struct store_lmdb_options lmdb = {
         .path = path, .wake = wake_loop, .context = data->wake, .lock = options->lock};
-    if (!open_file(data, options, &lmdb, error))
+    bool was_left = pool_earlier_has_store(folder, &options->pool->id) &&
+                    pool_earlier_path(folder, &options->pool->id, kept);
+    if (!open_file(data, &options->pool->id, &lmdb, error) ||
+        !change_pool(data, options, &lmdb, error))
         return false;
     // A process that takes over shares the store with the running one.
     if (options->lock > 0)
         return true;
-    if (!change_pool(data, options, &lmdb, error) ||
-        !pool_carried_apply(data->store, folder, data->log, error))
+    // The node is back from a change that failed before the next store had its pool.
+    bool is_back = was_left && !pool_earlier_has_store(folder, &options->pool->id);
+    if (is_back && !data->has_new_settings && !take_settings(data, options, NULL, error))
+        return false;
+    if (!pool_carried_apply(data->store, folder, data->log, error))
         return false;
     note_loss(data, DATA_STORE_RESTORED_FILE);
     note_loss(data, DATA_STORE_UNSAVED_FILE);

@@ -4,9 +4,10 @@
 #define SHOAL_NODE_IO_DATA_STORE_H
 
 #include "node/base/error.h"
-#include "node/base/hash.h"
 #include "node/base/limits.h"
+#include "node/config/config.h"
 #include "node/io/net/loop.h"
+#include "sharechain/pool/pool.h"
 #include "sharechain/store/store.h"
 
 // An empty file in the data directory, from a restore until the next start.
@@ -22,15 +23,16 @@ struct data_store {
     struct net_wake *wake;
     enum store_health health; // as last logged
     bool is_marked;           // by DATA_STORE_UNSAVED_FILE
+    bool has_new_settings;    // a change of pool has rewritten CONFIG_SETUP_FILE
 };
 
 struct data_store_options {
     struct net_loop *loop;
     struct log *log;
-    const char *folder; // is created if it is missing
-    // If the store belongs to another pool and Settings has left one of the two, it is put aside
-    // (pool/pool_earlier.h). The records of pool/pool_carried.h move to the new one.
-    const struct hash256 *pool_id;
+    const struct config *config; // its data directory is created if it is missing
+    // The store of another pool is put aside (pool/pool_earlier.h) if Settings has made the change,
+    // or if `leave-pool` confirms it. The records of pool/pool_carried.h move to the new one.
+    const struct pool *pool;
     int lock;              // see store_lmdb_options
     net_wake_woken *woken; // on the loop, after each commit
     void *context;

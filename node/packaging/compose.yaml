@@ -9,6 +9,7 @@
 # folder. For a public pool or an invitation, set JOIN=litecoin and POOL=/dev/null instead of SEED;
 # the other public pools are bitcoin and bitcoincash.
 # SHOAL_STRATUM_ADDRESS=HOST:PORT sets the address that is shown to miners, if not this machine's.
+# SHOAL_LEAVE_POOL=ID confirms a change of pool; without it, the log names the ID.
 services:
   node:
     build:
@@ -37,6 +38,7 @@ services:
       SHOAL_SEED: ${SEED:-}
       SHOAL_FIRST_NODE: ${FIRST_NODE:-${FOUND:-0}} # FOUND is the old name
       SHOAL_STRATUM_ADDRESS: # from .env; unset if it is not there
+      SHOAL_LEAVE_POOL:
     volumes:
       - data:/var/lib/shoal
     secrets:

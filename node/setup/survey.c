@@ -268,7 +268,7 @@ static void write_locked(struct json_writer *writer, const struct config *config
     for (size_t i = 0; (key = settings_key(i)) != NULL; i++) {
         if (config->given[config_row_index(config_row_find(key))] <= CONFIG_LAYER_SETUP)
             continue;
-        (void)settings_is_locked(config, key, &reason);
+        (void)settings_is_locked(config, NULL, key, &reason);
         json_begin_object(writer, NULL);
         json_write_text(writer, "key", key);
         json_write_text(writer, "reason", reason.text);

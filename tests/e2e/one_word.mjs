@@ -87,6 +87,8 @@ async function judgeUpkeep(user) {
     const other = await user.run('node', '--pool', 'regtest');
     check('another pool is refused in this data directory',
           other.code === 1 && other.error.includes('another pool'), other.error);
+    check('the refusal names the flag that changes the pool',
+          /--leave-pool [0-9a-f]{16}\b/.test(other.error), other.error);
     const data = join(user.home, 'restored');
     checkEqual('it is restored', (await user.run('restore', backup, '--data', data)).code, 0);
     user.options.env.SHOAL_DATA = data;

@@ -24,6 +24,7 @@ for (const name of Object.keys(process.env).filter((key) => key.startsWith('SHOA
 const WRONG_VALUES = [
     ['config', ['/nowhere/shoal.ini'], /No such file/],
     ['node-name', ['hall 2', 'n'.repeat(64)], /at most 63 letters/],
+    ['leave-pool', ['an id'], /16 digits/],
     ['seed', ['8400', `here:8400/${'0'.repeat(63)}`, `here:/${KEY}`, `:1/${KEY}`,
               `here:70000/${KEY}`], /shoal dht/],
     ['rendezvous', ['yes', '2', ''], /0, 1 or auto/],

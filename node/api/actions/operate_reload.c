@@ -9,6 +9,8 @@
 #include <sys/stat.h>
 #include "node/base/memory.h"
 #include "node/config/config_table.h"
+#include "node/io/pool/pool_earlier.h"
+#include "node/io/pool/pool_value.h"
 #include "node/io/net/proxy.h"
 #include "node/notify/notify.h"
 #include "node/api/actions/http_port.h"
@@ -30,6 +32,8 @@ struct reload_files {
     const char *const *argv;
     char config_file[CONFIG_TEXT_SIZE]; // of the running configuration
     struct config fresh;
+    struct pool pool; // of `fresh`
+    bool has_pool;
     struct certificate_files certificate;
     struct reload_keys keys;
     struct api_problem problem;
@@ -64,9 +68,11 @@ static void read_files(void *data, struct net_call *call)
 {
     struct reload_files *files = data;
     struct reload_keys *keys = &files->keys;
+    struct error ignored;
     (void)call;
     if (!read_config(files))
         return;
+    files->has_pool = pool_value_read(files->fresh.pool, &files->pool, &ignored);
     certificate_files_read(&files->certificate, &files->fresh);
     keys->result = v2_keys_read(keys->data, NULL, &keys->fresh, &keys->error);
 }
@@ -126,6 +132,7 @@ struct reload {
     struct config *before;
     bool has_news[PARTS_COUNT];
     struct error problems[PARTS_COUNT]; // empty: applied
+    struct error pool_problem;          // the next start would refuse the pool
     struct error certificate_problem;
     const char *v2_file; // has changed or was refused; NULL: none
     struct error v2_problem;
@@ -220,15 +227,17 @@ static void report_key(void *context, const char *key)
     const struct key_report *report = context;
     const struct reload *reload = report->reload;
     enum config_reload part = config_row_find(key)->reload;
-    const char *problem = reload->problems[part].text;
-    const char *event = part == CONFIG_RESTART ? "changed, needs a restart"
-                        : problem[0] != '\0'   ? "not changed"
-                                               : "changed";
+    const char *problem =
+        strcmp(key, "pool") == 0 ? reload->pool_problem.text : reload->problems[part].text;
+    bool needs_restart = part == CONFIG_RESTART && problem[0] == '\0';
+    const char *event = needs_restart        ? "changed, needs a restart"
+                        : problem[0] != '\0' ? "not changed"
+                                             : "changed";
     if (strcmp(key, "config") == 0)
         return;
     log_event(reload->operate->core->log, strcmp(event, "changed") == 0 ? LOG_INFO : LOG_WARN,
               "config", event, LOG_TEXT("key", key), LOG_TEXT("reason", problem));
-    put_key(report->sink, key, part == CONFIG_RESTART, problem);
+    put_key(report->sink, key, needs_restart, problem);
 }
 
 static void change(struct reload *reload)
@@ -339,6 +348,17 @@ static const struct column reload_columns[] = {
 };
 static const struct schema reload_schema = SCHEMA(reload, reload_columns);
 
+static void check_pool(struct reload *reload, const struct reload_files *files)
+{
+    const struct hash256 *running = &reload->operate->core->pool->id;
+    if (!files->has_pool || hash_equal(&files->pool.id, running) ||
+        pool_earlier_may_leave(&files->fresh, running))
+        return;
+    error_set(&reload->pool_problem, "this is another pool; to change to it, ");
+    pool_earlier_advise(files->fresh.given[config_row_index(config_row_find("pool"))], running,
+                        &reload->pool_problem);
+}
+
 static void apply(struct operation *operation, struct sink *answer)
 {
     struct node_operate *operate = operation->operate;
@@ -348,6 +368,7 @@ static void apply(struct operation *operation, struct sink *answer)
     reload.before = memory_new(1, sizeof(*reload.before));
     change(&reload);
     config_copy_key(operate->config, &files->fresh, "proxy"); // only its source can differ
+    check_pool(&reload, files);
     renew_certificate(&reload);
     renew_v2_keys(&reload, &files->keys);
     SINK_PUT(answer, &reload);

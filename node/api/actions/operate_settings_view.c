@@ -172,7 +172,7 @@ static void put_locks(struct sink *sink, const void *parent)
     const struct settings_view *view = parent;
     struct settings_lock row;
     for (size_t i = 0; (row.key = settings_key(i)) != NULL; i++) {
-        if (settings_is_locked(view->config, row.key, &row.reason))
+        if (settings_is_locked(view->config, view->pool, row.key, &row.reason))
             SINK_PUT(sink, &row);
     }
 }

@@ -64,8 +64,11 @@ static bool check_pool(const struct fitting *fitting, const struct pool *pool, s
     return hash_equal(&own.id, &pool->id) ||
            error_set(error,
                      "the backup belongs to the pool %s, but the configuration of this machine "
-                     "sets another pool, %s; remove the pool there first",
-                     pool->name, own.name);
+                     "sets another pool, %s; %s",
+                     pool->name, own.name,
+                     fitting->machine->has_node
+                         ? "stop the node, remove the pool there, and restore in a terminal"
+                         : "remove the pool there first");
 }
 
 static bool has_name(const struct config_list *names, const char *name)

@@ -9,6 +9,7 @@
 #include "node/base/secret.h"
 #include "node/config/config_proxy.h"
 #include "node/config/config_table.h"
+#include "node/io/pool/pool_earlier.h"
 #include "node/io/private_file.h"
 #include "node/io/proxy_copy.h"
 
@@ -68,36 +69,48 @@ static size_t find_key(const char *key)
     return i;
 }
 
+// running: the node's pool, if the row locks the key `pool`; else NULL.
 static bool is_overridden(const struct config *config, const struct config_row *row,
-                          struct error *sentence)
+                          const struct pool *running, struct error *sentence)
 {
     char variable[64];
     enum config_layer layer = config->given[config_row_index(row)];
     bool is_invited = config->is_invited[config_row_index(row)];
     const char *name = is_invited ? "pool" : row->name;
-    const char *advice =
-        is_invited ? "Its invitation sets this. Put the new invitation there, and restart the node."
-                   : "Change it there, or remove it there to set it here.";
+    if (layer <= CONFIG_LAYER_SETUP)
+        return false;
     config_variable(name, variable);
     if (layer == CONFIG_LAYER_FILE)
-        error_set(sentence, "The configuration file %.300s sets %s. %s", config->config_file, name,
-                  advice);
-    else if (layer > CONFIG_LAYER_FILE)
-        error_set(sentence, "The node was started with the %s%s. %s",
+        error_set(sentence, "The configuration file %.300s sets %s. ", config->config_file, name);
+    else
+        error_set(sentence, "The node was started with the %s%s. ",
                   layer == CONFIG_LAYER_FLAG ? "flag --" : "environment variable ",
-                  layer == CONFIG_LAYER_FLAG ? name : variable, advice);
-    return layer > CONFIG_LAYER_SETUP;
+                  layer == CONFIG_LAYER_FLAG ? name : variable);
+    if (running != NULL) {
+        error_append(sentence, "To change the pool, set the new one there, ");
+        pool_earlier_advise(layer, &running->id, sentence);
+    } else if (is_invited) {
+        error_append(sentence, "Its invitation sets this. Put a new invitation to this pool there, "
+                               "and restart the node");
+    } else {
+        error_append(sentence, "Change it there, or remove it there to set it here");
+    }
+    error_append(sentence, ".");
+    return true;
 }
 
-bool settings_is_locked(const struct config *config, const char *key, struct error *sentence)
+bool settings_is_locked(const struct config *config, const struct pool *running, const char *key,
+                        struct error *sentence)
 {
     size_t at = find_key(key);
+    if (strcmp(key, "pool") != 0)
+        running = NULL;
     error_set(sentence, "A browser cannot set %s.", key);
-    if (settings_key(at) == NULL || is_overridden(config, config_row_find(key), sentence))
+    if (settings_key(at) == NULL || is_overridden(config, config_row_find(key), running, sentence))
         return true;
     for (size_t i = 0; i < BELONG_MAX && keys[at].belonging[i] != NULL; i++) {
         const struct config_row *row = config_row_find(keys[at].belonging[i]);
-        if (!config_row_is_empty(row, config) && is_overridden(config, row, sentence))
+        if (!config_row_is_empty(row, config) && is_overridden(config, row, running, sentence))
             return true;
     }
     return false;
@@ -167,7 +180,8 @@ bool settings_fail(struct settings_change *change, const char *member, const cha
 bool settings_check_lock(struct settings_change *change, const char *member, const char *key)
 {
     struct error sentence;
-    return change->is_first_start || !settings_is_locked(&change->before, key, &sentence) ||
+    return change->is_first_start ||
+           !settings_is_locked(&change->before, &change->left, key, &sentence) ||
            settings_refuse(change, 409, member, "%s", sentence.text);
 }
 
@@ -221,14 +235,6 @@ static bool prepare(struct settings_change *change, const char *path, const stru
     bool is_written = !text.failed && private_file_prepare(path, text.data, text.size, &error);
     secret_clear(&text);
     return is_written || settings_refuse(change, 503, NULL, "Nothing was changed: %s", error.text);
-}
-
-bool settings_write(struct settings_change *change, const char *path, const struct config *setup)
-{
-    struct error error;
-    return prepare(change, path, setup) &&
-           (private_file_commit(path, &error) ||
-            settings_refuse(change, 503, NULL, "Nothing was changed: %s", error.text));
 }
 
 // Puts back a proxy that the file has lost, so that no other change drops it.
@@ -347,12 +353,15 @@ static bool keep_way_back(struct settings_change *change)
         return true;
     struct config *old = memory_new(1, sizeof(*old));
     snprintf(path, sizeof(path), "%s/" CONFIG_SETUP_BEFORE, change->running.data);
-    bool is_kept = read_setup(change, old, &error)
-                       ? settings_write(change, path, old)
-                       : settings_refuse(change, 409, NULL, "%s", error.text);
+    bool is_read = read_setup(change, old, &error);
+    // The way back from another pool is open only to a pool that this file names.
+    if (is_read && strcmp(change->before.pool, change->fresh.pool) != 0)
+        is_read = config_setup_set(old, "pool", change->before.pool, &error);
+    bool is_kept = is_read && pool_earlier_write_settings(path, old, change->running.data, &error);
     explicit_bzero(old, sizeof(*old));
     free(old);
-    return is_kept;
+    return is_kept || settings_refuse(change, is_read ? 503 : 409, NULL, "Nothing was changed: %s",
+                                      error.text);
 }
 
 // A node that has found its daemon by itself has none in its settings. Once it may no longer mine

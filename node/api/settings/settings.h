@@ -99,7 +99,10 @@ bool settings_read_hashrate(const char *text, double *hashrate, struct error *se
 
 // The i-th key that a browser may set; NULL past the end.
 const char *settings_key(size_t i);
-// True with a sentence if a higher layer sets this key, or a key that belongs to it.
-bool settings_is_locked(const struct config *config, const char *key, struct error *sentence);
+// True with a sentence if a higher layer sets this key, or a key that belongs to it. running:
+// the node's pool, for the advice on the key `pool`; NULL for other keys, or before the first
+// start.
+bool settings_is_locked(const struct config *config, const struct pool *running, const char *key,
+                        struct error *sentence);
 
 #endif

@@ -64,20 +64,10 @@ void settings_daemon_login(const struct config_daemons *daemons, const struct ch
     snprintf(login->password, sizeof(login->password), "%s", daemons->password);
 }
 
-void settings_daemon_replace(struct config *setup, const struct config *from, bool is_aux)
-{
-    for (size_t i = 0; i < KEYS_COUNT; i++) {
-        if (from == NULL)
-            config_setup_remove(setup, keys[is_aux][i]);
-        else
-            config_copy_key(setup, from, keys[is_aux][i]);
-    }
-}
-
 static bool set_daemon(struct settings_change *change, bool is_aux, const char *url,
                        const char *cookie)
 {
-    settings_daemon_replace(&change->setup, NULL, is_aux);
+    config_setup_copy_daemon(&change->setup, NULL, is_aux);
     return settings_set(change, "url", keys[is_aux][KEY_URL], url) &&
            (cookie[0] == '\0' || settings_set(change, "url", keys[is_aux][KEY_COOKIE], cookie));
 }
@@ -171,8 +161,8 @@ static bool try_local(struct settings_change *change, bool is_aux)
 {
     struct error ignored;
     struct trial_daemon found;
-    return settings_is_locked(&change->before, keys[is_aux][KEY_URL], &ignored) ||
-           settings_is_locked(&change->before, keys[is_aux][KEY_COOKIE], &ignored) ||
+    return settings_is_locked(&change->before, NULL, keys[is_aux][KEY_URL], &ignored) ||
+           settings_is_locked(&change->before, NULL, keys[is_aux][KEY_COOKIE], &ignored) ||
            !find_local(change, is_aux, &found) ||
            set_daemon(change, is_aux, found.url, found.cookie);
 }
@@ -219,7 +209,7 @@ static bool has_none(const struct settings_change *change)
 static bool set_borrowing(struct settings_change *change, const char *member)
 {
     struct error sentence;
-    if (!settings_is_locked(&change->before, "borrow-templates", &sentence))
+    if (!settings_is_locked(&change->before, NULL, "borrow-templates", &sentence))
         return settings_set(change, member, "borrow-templates", "1");
     return change->before.borrow_templates ||
            settings_refuse(change, 409, member, "%s", sentence.text);

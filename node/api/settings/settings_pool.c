@@ -14,14 +14,6 @@
 #include "sharechain/pool/pool_built_in.h"
 #include "sharechain/pool/pool_anchor.h"
 
-// How a node joins its pool.
-static const char *const joining_keys[] = {"seed", "secret", "first-node", "rendezvous"};
-#define JOINING_COUNT (sizeof(joining_keys) / sizeof(joining_keys[0]))
-// Values that are wrong for another coin, besides those of its daemon.
-static const char *const coin_keys[] = {"upstream-url",   "upstream-user", "upstream-password",
-                                        "upstream-share", "coin-price",    "aux-coin-price"};
-#define COIN_KEYS_COUNT (sizeof(coin_keys) / sizeof(coin_keys[0]))
-
 struct pool_wish {
     char text[LIMIT_POOL_FILE_SIZE + 1]; // the first start takes a whole mail or file
     struct pool pool;
@@ -30,17 +22,6 @@ struct pool_wish {
     struct config_list seeds;
     struct config earlier;
 };
-
-static void write_value(const struct pool *pool, char out[INVITATION_TEXT_SIZE])
-{
-    struct invitation invitation = {.pool_size = 0};
-    struct buffer canonical;
-    buffer_init_fixed(&canonical, invitation.pool, sizeof(invitation.pool));
-    pool_write_canonical(pool, &canonical);
-    invitation.pool_size = canonical.size;
-    if (pool_is_built_in(pool) || !invitation_encode(&invitation, out))
-        snprintf(out, INVITATION_TEXT_SIZE, "%s", pool->name);
-}
 
 static bool find_earlier(const struct settings_change *change, const char *text, struct pool *pool)
 {
@@ -171,13 +152,11 @@ static bool set_daemons(struct settings_change *change, struct pool_wish *wish)
     bool has_other_coin = change->pool.chain != change->left.chain;
     bool has_other_aux = change->pool.aux_chain != change->left.aux_chain;
     bool was_sought = change->before.daemon.urls.count == 0, is_set = true;
-    if (has_other_aux)
-        settings_daemon_replace(&change->setup, &wish->earlier, true);
     settings_member_plain(change, "url", wish->text);
     if (wish->text[0] != '\0')
         is_set = settings_daemon_edit_typed(change);
     else if (has_other_coin && wish->earlier.daemon.urls.count > 0)
-        settings_daemon_replace(&change->setup, &wish->earlier, false);
+        config_setup_copy_daemon(&change->setup, &wish->earlier, false);
     else if (has_other_coin)
         is_set = settings_daemon_edit_other_coin(change);
     else if (was_sought)
@@ -189,7 +168,7 @@ static bool set_pool(struct settings_change *change, struct pool_wish *wish)
 {
     char value[INVITATION_TEXT_SIZE];
     change->pool = wish->pool;
-    write_value(&change->pool, value);
+    pool_value_write(&change->pool, value);
     return settings_set(change, "pool", "pool", value) && set_joining(change, wish);
 }
 
@@ -201,10 +180,7 @@ static bool leave_pool(struct settings_change *change, struct pool_wish *wish)
         pool_earlier_path(change->running.data, &wish->pool.id, path) && wish->seeds.count == 0;
     if (!config_setup_read(path, &wish->earlier, &error))
         return settings_refuse(change, 409, "pool", "%s", error.text);
-    for (size_t i = 0; wish->pool.chain != change->left.chain && i < COIN_KEYS_COUNT; i++)
-        config_copy_key(&change->setup, &wish->earlier, coin_keys[i]);
-    for (size_t i = 0; i < JOINING_COUNT; i++)
-        config_copy_key(&change->setup, &wish->earlier, joining_keys[i]);
+    pool_earlier_take_keys(&change->setup, &wish->earlier, &change->left, &wish->pool);
     change->needs_restart = true;
     return set_pool(change, wish) && set_daemons(change, wish);
 }
@@ -301,28 +277,18 @@ static bool test_keys(struct settings_change *change)
     struct error sentence;
     const struct config *fresh = &change->fresh;
     if (change->pool.aux_chain == NULL && fresh->aux_daemon.urls.count > 0) {
-        (void)settings_is_locked(fresh, "aux-daemon", &sentence);
+        (void)settings_is_locked(fresh, NULL, "aux-daemon", &sentence);
         return settings_refuse(change, 409, "pool", "This pool mines one coin only. %.450s",
                                sentence.text);
     }
     return true;
 }
 
-// Keeps the settings of the pool that the node leaves, so that the operator can return to it.
 static bool keep_left(struct settings_change *change)
 {
-    char path[CONFIG_PATH_SIZE], value[INVITATION_TEXT_SIZE];
     struct error error;
-    struct config *left = memory_new(1, sizeof(*left));
-    bool is_read = config_setup_read(change->path, left, &error) ||
-                   settings_refuse(change, 409, NULL, "%s", error.text);
-    write_value(&change->left, value);
-    (void)config_setup_set(left, "pool", value, &error);
-    (void)pool_earlier_path(change->running.data, &change->left.id, path);
-    bool is_kept = is_read && settings_write(change, path, left);
-    explicit_bzero(left, sizeof(*left));
-    free(left);
-    return is_kept;
+    return pool_earlier_keep_settings(change->running.data, &change->left, &error) ||
+           settings_refuse(change, 503, NULL, "Nothing was changed: %s", error.text);
 }
 
 // The way to the first share stays short: seeds are asked only if the node depends on new ones.

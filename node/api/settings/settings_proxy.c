@@ -26,7 +26,8 @@ static bool is_as_shown(const struct settings_change *change, const char *text)
 static bool set_proxy(struct settings_change *change, const char *text)
 {
     struct error sentence;
-    if (change->before.proxy[0] == '\0' && settings_is_locked(&change->before, "proxy", &sentence))
+    if (change->before.proxy[0] == '\0' &&
+        settings_is_locked(&change->before, NULL, "proxy", &sentence))
         return settings_refuse(change, 409, "proxy", "%s", sentence.text);
     return settings_set(change, "proxy", "proxy", text);
 }

@@ -86,7 +86,7 @@ void settings_seeds_add_invited(struct config_list *seeds, const struct invitati
 static bool fail_fixed_secret(struct settings_change *change, const char *member)
 {
     struct error lock;
-    (void)settings_is_locked(&change->before, "secret", &lock);
+    (void)settings_is_locked(&change->before, NULL, "secret", &lock);
     return settings_refuse(change, 400, member,
                            "This node is configured with another secret than that of the "
                            "invitation. %s",
@@ -162,7 +162,7 @@ static bool replace_secret(struct settings_change *change)
         return settings_refuse(change, 409, "new_secret",
                                "The invitation in the setting pool fixes this node's secret. Ask "
                                "the founder to replace it, or first put the pool file there.");
-    if (settings_is_locked(before, "secret", &lock))
+    if (settings_is_locked(before, NULL, "secret", &lock))
         return settings_refuse(
             change, 409, "new_secret", "%s %s", lock.text,
             before->given[row] == CONFIG_LAYER_FILE

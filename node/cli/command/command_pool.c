@@ -14,6 +14,7 @@
 #include "node/coin/chain_names.h"
 #include "node/io/pool/pool_choices.h"
 #include "node/io/pool/pool_daemon.h"
+#include "node/io/pool/pool_earlier.h"
 #include "node/io/pool/pool_value.h"
 #include "node/config/config.h"
 #include "node/config/config_check.h"
@@ -305,18 +306,19 @@ static int new_command(const struct command_line *line)
 // Work recorded in the old pool is paid by later blocks of that pool only, within its window.
 static void advise_on_move(const struct pool *old, const char *old_path, const char *new_path)
 {
-    char window[UNITS_TEXT_SIZE];
+    char window[UNITS_TEXT_SIZE], id[POOL_EARLIER_ID_SIZE];
+    pool_earlier_id(&old->id, id);
     units_duration((int64_t)old->window_blocks * old->chain->spacing, window);
     advise("\nThis is the successor of the pool in %s. Next steps:\n"
            "1. Copy %s to all nodes; they need this release of shoal or a newer one.\n"
            "2. Announce a time at which all nodes and miners move. Move together: work recorded\n"
            "   in the old pool is paid only by blocks found there.\n"
-           "3. At that time, start one node with the new file, a new data directory and\n"
-           "   --first-node, and the others with its invitation (\"shoal invite\").\n"
+           "3. At that time, start one node with the new file and --first-node, and the others\n"
+           "   with its invitation (\"shoal invite\"). Give each --leave-pool %s.\n"
            "4. Keep a node of the old pool running for one payout window, at most %s here,\n"
            "   for miners that have not moved yet.\n"
            "A node with the old file cannot connect to the new pool.",
-           old_path, new_path, window);
+           old_path, new_path, id, window);
 }
 
 static int set_successor(const struct command_line *line, struct pool *pool)

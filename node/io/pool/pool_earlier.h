@@ -1,6 +1,6 @@
-// Pools that the node has left in Settings, and to which it can return. For each, the data
-// directory keeps the settings in pool-ID.conf, and its store in chain/ID.mdb. ID is the beginning
-// of the pool id. Blocks on the disk.
+// Pools that the node has left, and to which it can return. For each, the data directory keeps the
+// settings in pool-ID.conf, and its store in chain/ID.mdb. ID is the beginning of the pool id.
+// Blocks on the disk.
 #ifndef SHOAL_NODE_IO_POOL_POOL_EARLIER_H
 #define SHOAL_NODE_IO_POOL_POOL_EARLIER_H
 
@@ -24,6 +24,29 @@ bool pool_earlier_read(const char *data, const struct hash256 *id, struct pool *
 void pool_earlier_list(const char *data, struct pool_earlier_list *list);
 // True if the data directory keeps a store of this pool.
 bool pool_earlier_has_store(const char *data, const struct hash256 *id);
+
+// True if `leave-pool` names this pool.
+bool pool_earlier_may_leave(const struct config *config, const struct hash256 *id);
+// Appends the steps that change the pool outside Settings, for settings of this layer.
+void pool_earlier_advise(enum config_layer layer, const struct hash256 *left, struct error *text);
+
+// Writes a file in the form of CONFIG_SETUP_FILE for this data directory.
+bool pool_earlier_write_settings(const char *path, const struct config *setup, const char *data,
+                                 struct error *error);
+// Saves CONFIG_SETUP_FILE as the settings of the pool that the node leaves. A pool without a chain
+// has only its id.
+bool pool_earlier_keep_settings(const char *data, const struct pool *left, struct error *error);
+// Replaces the keys of `setup` that are wrong after a change of pool by those of `earlier`, the
+// kept settings of the next one: seeds and secret, and for other coins also fall-back pools, prices
+// and the auxiliary daemon. left: NULL for all of them.
+void pool_earlier_take_keys(struct config *setup, const struct config *earlier,
+                            const struct pool *left, const struct pool *next);
+// Does that to CONFIG_SETUP_FILE, if another layer sets the next pool. The file loses its pool, and
+// the daemon of another coin.
+bool pool_earlier_take_settings(const char *data, const struct pool *left, const struct pool *next,
+                                struct error *error);
+// Call when the node runs in this pool. Its kept settings would pass for a change in Settings.
+void pool_earlier_drop_settings(const char *data, const struct hash256 *id);
 
 // Both need a closed store, can be repeated after a crash, and return false with errno.
 // Gives the store the name of its pool.

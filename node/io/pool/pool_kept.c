@@ -124,9 +124,20 @@ static enum found read_rules(struct store *store, struct pool *pool)
     return found;
 }
 
-static bool is_its_pool(const struct pool_kept *kept)
+static bool has_id(const struct pool *pool, const struct hash256 *id)
 {
-    return memcmp(kept->pool.id.bytes, kept->id, sizeof(kept->id)) == 0;
+    return memcmp(pool->id.bytes, id->bytes, POOL_KEPT_ID_SIZE) == 0;
+}
+
+static bool find_known(const char *data, const struct hash256 *id, struct pool *pool)
+{
+    if (pool_earlier_read(data, id, pool) && has_id(pool, id))
+        return true;
+    for (size_t i = 0; pool_built_in_name(i) != NULL; i++) {
+        if (pool_built_in_find(pool_built_in_name(i), pool) && has_id(pool, id))
+            return true;
+    }
+    return false;
 }
 
 static bool find_pool(struct pool_kept *kept, const char *data, const struct pool *current)
@@ -134,13 +145,7 @@ static bool find_pool(struct pool_kept *kept, const char *data, const struct poo
     struct hash256 id = {{0}};
     memcpy(id.bytes, kept->id, sizeof(kept->id));
     kept->pool = *current;
-    if (is_its_pool(kept) || (pool_earlier_read(data, &id, &kept->pool) && is_its_pool(kept)))
-        return true;
-    for (size_t i = 0; pool_built_in_name(i) != NULL; i++) {
-        if (pool_built_in_find(pool_built_in_name(i), &kept->pool) && is_its_pool(kept))
-            return true;
-    }
-    return false;
+    return has_id(current, &id) || find_known(data, &id, &kept->pool);
 }
 
 void pool_kept_open(struct pool_kept *kept, const char *data, const struct pool *current)
@@ -154,6 +159,13 @@ void pool_kept_open(struct pool_kept *kept, const char *data, const struct pool 
     }
     kept->has_rules = rules == FOUND_YES;
     kept->has_pool = kept->has_rules || find_pool(kept, data, current);
+}
+
+void pool_kept_identify(struct store *store, const char *data, const struct hash256 *id,
+                        struct pool *pool)
+{
+    if (read_rules(store, pool) != FOUND_YES && !find_known(data, id, pool))
+        *pool = (struct pool){.id = *id};
 }
 
 bool pool_kept_save_rules(struct store *store, const struct pool *pool)

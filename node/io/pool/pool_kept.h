@@ -29,6 +29,9 @@ bool pool_kept_list(const char *data, struct pool_kept **items, size_t *count);
 // Opens the store, or a repaired copy of a damaged one, and finds its pool. The caller closes the
 // store. current: the pool of the node.
 void pool_kept_open(struct pool_kept *kept, const char *data, const struct pool *current);
+// Finds the pool with this id, to which the store in use belongs. An unknown one has only its id.
+void pool_kept_identify(struct store *store, const char *data, const struct hash256 *id,
+                        struct pool *pool);
 // Saves the pool in the store in use, so that its coins are known once it is kept. False if the
 // store cannot be read.
 bool pool_kept_save_rules(struct store *store, const struct pool *pool);

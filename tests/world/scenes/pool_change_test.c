@@ -15,6 +15,8 @@
 #define KEPT_ADDRESS "rltc1qw508d6qejxtdg4y5r3zarvary0c5xw7k693xs3"
 #define KEPT_COUNT   2
 
+#define SECRET "5b1f0c7e92d4a6389e07f1c2b84d6a35c9e2107f4b8d3a6c0e5f9172d8b4a3c6"
+
 struct owner {
     struct scene scene;
     struct client *admin;
@@ -390,18 +392,28 @@ static void go_alone(struct shoal *node, struct pool pool)
     assert_true(truth_at(answer.json, "is_saved"));
 }
 
+// A borrower with a fall-back pool, whose pool is in setup.conf.
+static struct shoal *start_borrower(const struct scene *scene)
+{
+    struct world *world = scene->world;
+    struct shoal *node = loans_add_borrower(scene, "borrower", scene->node);
+    const char *data = shoal_data(node);
+    shoal_configure(node, "pool =\nseed =\nlender =\nupstream-url = %s",
+                    foreign_pool_url(foreign_pool_new(world, "old")));
+    run_shell(world_text(world,
+                         "mkdir -m 700 '%s' && printf 'pool = %s.pool\\nseed = %s\\nlender = "
+                         "%s\\n' > '%s/setup.conf'",
+                         data, data, host_ip(shoal_host(scene->node)), loans_key(scene->node),
+                         data));
+    loans_start(scene, node, "ben");
+    return node;
+}
+
 WORLD_TEST(borrower_is_warned_when_its_lender_stays_behind)
 {
     struct scene scene = scene_prepare_merged(world);
     scene_start(&scene);
-    struct shoal *node = loans_add_borrower(&scene, "borrower", scene.node);
-    shoal_configure(node, "upstream-url = %s", foreign_pool_url(foreign_pool_new(world, "old")));
-    loans_start(&scene, node, "ben");
-    shoal_stop(node);
-    shoal_configure(node, "pool =\nseed =");
-    run_shell(world_text(world, "printf 'pool = %s.pool\\nseed = %s\\n' > '%s/setup.conf'",
-                         shoal_data(node), host_ip(shoal_host(scene.node)), shoal_data(node)));
-    loans_start(&scene, node, "ben");
+    struct shoal *node = start_borrower(&scene);
     go_alone(node, scene.pool);
     world_advance(world, 3 * MINUTE);
     assert_contains(alerts_of(node), "\"code\":\"no_lender\"");
@@ -424,4 +436,166 @@ WORLD_TEST(full_node_is_new_only_in_a_pool_of_another_coin)
         assert_int_equal(shoal_logged(node, "pool changed"), i + 1);
         assert_int_equal(strstr(alerts_of(node), "\"code\":\"daemon\"") != NULL, i == 0);
     }
+}
+
+WORLD_TEST(settings_promises_only_a_lender_of_the_new_pool)
+{
+    struct scene scene = scene_prepare_merged(world);
+    scene_start(&scene);
+    const char *second = add_pool(world, scene.daemon, "second");
+    struct client *admin = client_with_role(start_borrower(&scene), "admin");
+    const char *results[2];
+    for (int trusts = 0; trusts < 2; trusts++) {
+        const char *body =
+            world_text(world, "{'pool':'%s','trust':'%d','mode':'test'}", second, trusts);
+        results[trusts] = text_at(client_post(admin, "settings/pool", body).json, "result");
+    }
+    assert_string_not_equal(results[0], results[1]);
+}
+
+// The node's pool is in its configuration file, and a browser has saved the rest.
+static struct scene begin_with_file(struct world *world)
+{
+    struct scene scene = scene_prepare(world);
+    const char *data = shoal_data(scene.node);
+    shoal_configure(scene.node, "first-node =\ndaemon =");
+    run_shell(world_text(world,
+                         "mkdir -m 700 '%s' && printf 'first-node = 1\\nsecret = %s\\ndaemon = "
+                         "%s\\n' > '%s/setup.conf'",
+                         data, SECRET, coin_daemon_url(scene.daemon), data));
+    scene_start(&scene);
+    return scene;
+}
+
+static const char *pool_id(struct shoal *node)
+{
+    return text_at(shoal_ask(node, "status"), "pool.id");
+}
+
+// The last line "leave-pool = ID" of a text.
+static const char *advised_line(struct world *world, const char *text)
+{
+    const char *line = strstr(text, "leave-pool = ");
+    assert_non_null(line);
+    while (strstr(line + 1, "leave-pool = ") != NULL)
+        line = strstr(line + 1, "leave-pool = ");
+    return world_text(world, "%.29s", line);
+}
+
+static bool has_saved(struct shoal *node, const char *text)
+{
+    char saved[4096] = "";
+    FILE *file = fopen(world_text(shoal_world(node), "%s/setup.conf", shoal_data(node)), "r");
+    assert_non_null(file);
+    assert_true(fread(saved, 1, sizeof(saved) - 1, file) > 0 && fclose(file) == 0);
+    return strstr(saved, text) != NULL;
+}
+
+WORLD_TEST(pool_of_a_file_changes_as_settings_and_the_start_advise)
+{
+    struct scene scene = begin_with_file(world);
+    struct shoal *node = scene.node;
+    struct owner owner = {scene, client_with_role(node, "admin"), NULL, pool_id(node)};
+    const char *second = add_pool(world, scene.daemon, "second");
+    const char *paid[2] = {pay(&owner, "ana.rig", NULL)};
+    struct answer refusal =
+        client_post(owner.admin, "settings/pool", world_text(world, "{'pool':'%s'}", second));
+    assert_int_equal(refusal.status, 409);
+    shoal_configure(node, "pool = %s\n%s", second, advised_line(world, refusal.text));
+    assert_false(shoal_upgrade(node));
+    assert_true(has_saved(node, SECRET));
+    shoal_stop(node);
+    shoal_start(node);
+    // With the old secret it would find no peer, and as a first node it would mine apart.
+    world_until(world, node_peers(node) == 1, MINUTE);
+    assert_false(has_saved(node, "first-node"));
+    scene_await_work(node);
+    paid[1] = pay(&owner, "ana.rig", NULL);
+
+    shoal_stop(node);
+    shoal_configure(node, "pool = %s.pool", shoal_data(node));
+    assert_false(shoal_try_start(node));
+    shoal_configure(node, "%s", advised_line(world, shoal_log(node)));
+    shoal_start(node);
+    assert_string_equal(pool_id(node), owner.first);
+    assert_int_equal(node_height(node), 1);
+    assert_true(has_saved(node, SECRET));
+    for (size_t i = 0; i < 2; i++)
+        assert_int_equal(count_in(tax_file(node), paid[i]), 1);
+}
+
+WORLD_TEST(reload_asks_for_a_restart_only_if_that_accepts_the_pool)
+{
+    struct scene scene = begin_with_file(world);
+    shoal_configure(scene.node, "pool = %s", add_pool(world, scene.daemon, "second"));
+    struct json_value key = value_at(shoal_ask(scene.node, "config/reload"), "changed.0");
+    assert_false(truth_at(key, "needs_restart"));
+    shoal_configure(scene.node, "%s", advised_line(world, text_at(key, "problem")));
+    assert_true(truth_at(shoal_ask(scene.node, "config/reload"), "changed.0.needs_restart"));
+}
+
+WORLD_TEST(failed_change_by_a_file_loses_no_saved_setting)
+{
+    // The first start fails before the new store has its pool, and the second one after that.
+    static const char *const mistakes[] = {"first-node = 1", "rendezvous = 0"};
+    struct scene scene = begin_with_file(world);
+    struct shoal *node = scene.node;
+    const char *first = pool_id(node);
+    for (size_t i = 0; i < 2; i++) {
+        shoal_stop(node);
+        shoal_configure(node, "pool = regtest\nleave-pool = %.16s\n%s", first, mistakes[i]);
+        assert_false(shoal_try_start(node));
+        shoal_configure(node, "pool = %s.pool\nleave-pool =\nfirst-node =", shoal_data(node));
+        if (i == 1) {
+            assert_false(shoal_try_start(node));
+            shoal_configure(node, "%s", advised_line(world, shoal_log(node)));
+        }
+        shoal_start(node);
+        scene_await_work(node);
+        assert_true(has_saved(node, SECRET));
+        assert_true(has_saved(node, coin_daemon_url(scene.daemon)));
+    }
+}
+
+WORLD_TEST(restore_of_an_earlier_pool_has_the_settings_of_its_backup)
+{
+    struct scene scene = begin_with_file(world);
+    struct shoal *node = scene.node;
+    const char *folder = world_folder(world), *first = pool_id(node);
+    shoal_run(node, "backup %s/first", folder);
+    shoal_stop(node);
+    run_shell(world_text(world, "sed -i /^secret/d '%s/setup.conf'", shoal_data(node)));
+    shoal_configure(node, "pool = %s\nleave-pool = %s", add_pool(world, scene.daemon, "second"),
+                    world_text(world, "%.16s", first));
+    shoal_start(node);
+    shoal_stop(node);
+    shoal_run(node, "restore %s/first --replace", folder);
+    assert_false(has_saved(node, "leave-pool"));
+    shoal_configure(node, "pool = %s.pool", shoal_data(node));
+    shoal_start(node);
+    assert_true(has_saved(node, SECRET));
+}
+
+WORLD_TEST(wrong_pool_is_refused_also_after_changes_in_settings)
+{
+    struct owner owner = begin(scene_prepare(world));
+    struct shoal *node = owner.scene.node;
+    struct coin_daemon *daemon = owner.scene.daemon;
+    const char *second = add_pool(world, daemon, "second"), *data = shoal_data(node);
+    change(&owner, second, daemon);
+    const char *left = pool_id(node);
+    change(&owner, owner.first, daemon);
+    shoal_stop(node);
+    const char *const mistakes[] = {
+        "pool = regtest", world_text(world, "pool = %s", second),
+        world_text(world, "pool = %s\nleave-pool = %.16s", second, left)};
+    for (size_t i = 0; i < 3; i++) {
+        shoal_configure(node, "%s", mistakes[i]);
+        assert_false(shoal_try_start(node));
+    }
+    shoal_configure(node, "pool =\nleave-pool =");
+    run_shell(world_text(
+        world, "sed -i 's/^pool = .*/pool = regtest/; /^first-node/d' '%s/setup.conf'", data));
+    assert_false(shoal_try_start(node));
+    assert_int_equal(shoal_logged(node, "pool changed"), 2);
 }

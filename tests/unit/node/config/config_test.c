@@ -172,6 +172,7 @@ static const char *const other_values[][2] = {
     {"notify-away", "5"},
     {"notify-secret", "0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef"},
     {"node-name", "hall-2"},
+    {"leave-pool", "0123456789abcdef"},
     {"otlp-url", "http://127.0.0.1:4318"},
     {"log-level", "error"},
     {"log-format", "json"},
