@@ -65,7 +65,7 @@ struct settings_change {
     struct pool left;                                // by settings_pool
     bool is_return;                                  // to an earlier pool, with its seeds
     bool has_invited_secret, has_invited_rendezvous; // what an invitation has brought
-    bool has_invited_maker;
+    bool has_invited_maker, trusts_maker;
     bool has_created_secret;
     struct trial_daemon daemon, aux_daemon; // as they have answered when asked for a coin
     struct certificate_files certificate;   // for a restart of the dashboard's server

@@ -61,6 +61,7 @@ bool settings_loans_trust_maker(struct settings_change *change, const struct inv
                              "This invitation is of an earlier release, and does not name its "
                              "maker. Ask for that node's id, and enter it as a trusted lender.");
     struct config_list lenders = change->setup.lender;
+    change->trusts_maker = true;
     return set_lenders(change, "trust", &lenders, invitation->maker);
 }
 
@@ -110,12 +111,23 @@ static bool edit(struct settings_change *change)
            (stays_auto || settings_set_member(change, "lend", "lend-templates"));
 }
 
+// The list of lenders outlasts a change of pool, but their nodes need not follow. All members of a
+// private pool lend, and so does a trusted maker of the invitation.
+static bool may_leave_lenders(const struct settings_change *change)
+{
+    return !change->is_first_start && change->left.chain != NULL &&
+           !hash_equal(&change->left.id, &change->pool.id) && change->fresh.secret[0] == '\0' &&
+           !change->trusts_maker;
+}
+
 const char *settings_loans_describe(const struct settings_change *change)
 {
     if (!change->fresh.borrow_templates)
         return "does not borrow";
     if (config_has_trusted_lenders(&change->fresh))
-        return "borrows its templates from a trusted lender";
+        return may_leave_lenders(change)
+                   ? "can borrow only if one of your trusted lenders is in that pool too"
+                   : "borrows its templates from a trusted lender";
     return settings_needs_lender(&change->pool)
                ? "borrows its templates from strangers, which can spoil a found block"
                : "mines empty blocks, which earn no fees";
