@@ -4,9 +4,13 @@
 // With CLOCK_SPEED, both kinds of clocks run that many times faster from the monotonic second
 // CLOCK_SPEED_SINCE_S on. Only waits with epoll and on monotonic conditions follow that speed.
 //
+// CLOCK_SKIP_FILE names a file with one int64_t: seconds that both kinds of clocks have skipped. A
+// test may raise it at any time. A wait that has begun does not end earlier.
+//
 // libfaketime 0.9.10 does not serve: it hangs in the allocator of AddressSanitizer, leaves the
 // deadline of pthread_mutex_timedlock shifted, and with real monotonic clocks Python cannot sleep.
 #include <dlfcn.h>
+#include <fcntl.h>
 #include <pthread.h>
 #include <semaphore.h>
 #include <signal.h>
@@ -15,6 +19,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/epoll.h>
+#include <sys/mman.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
 #include <time.h>
@@ -28,6 +33,7 @@ struct clock_shift {
     time_t seconds;
     int speed; // 0 or 1: that of the real clocks
     int64_t speed_since_ns;
+    const volatile int64_t *skipped_s; // NULL without the file
     int (*read_real)(clockid_t clock, struct timespec *now);
 };
 
@@ -43,6 +49,21 @@ static long number_of(const char *variable)
     return text != NULL ? strtol(text, NULL, 10) : 0;
 }
 
+static const volatile int64_t *map_skip(const char *path)
+{
+    int file = path != NULL ? open(path, O_RDONLY | O_CLOEXEC) : -1;
+    if (file < 0)
+        return NULL;
+    void *mapped = mmap(NULL, sizeof(int64_t), PROT_READ, MAP_SHARED, file, 0);
+    close(file);
+    return mapped != MAP_FAILED ? mapped : NULL;
+}
+
+static time_t skipped(void)
+{
+    return shift()->skipped_s != NULL ? *shift()->skipped_s : 0;
+}
+
 __attribute__((constructor)) static void load_shift(void)
 {
     void *function = dlsym(RTLD_NEXT, "clock_gettime");
@@ -50,6 +71,7 @@ __attribute__((constructor)) static void load_shift(void)
     memcpy(&shift()->read_real, &function, sizeof(function));
     shift()->speed = (int)number_of("CLOCK_SPEED");
     shift()->speed_since_ns = number_of("CLOCK_SPEED_SINCE_S") * NS_PER_S;
+    shift()->skipped_s = map_skip(getenv("CLOCK_SKIP_FILE"));
 }
 
 static int64_t ns_of(const struct timespec *moment)
@@ -74,9 +96,10 @@ static struct timespec sped_up(const struct timespec *now)
 static struct timespec slowed_down(const struct timespec *until)
 {
     int64_t since_ns = shift()->speed_since_ns;
+    const struct timespec unskipped = {until->tv_sec - skipped(), until->tv_nsec};
     if (shift()->speed <= 1)
-        return *until;
-    return moment_of(since_ns + (ns_of(until) - since_ns) / shift()->speed);
+        return unskipped;
+    return moment_of(since_ns + (ns_of(&unskipped) - since_ns) / shift()->speed);
 }
 
 static int read_shifted(clockid_t clock, struct timespec *now)
@@ -85,8 +108,10 @@ static int read_shifted(clockid_t clock, struct timespec *now)
     int status = shift()->read_real != NULL ? shift()->read_real(clock, now)
                                             : (int)syscall(SYS_clock_gettime, clock, now);
     bool is_wall = clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE;
-    if (status == 0 && (is_wall || clock == CLOCK_MONOTONIC || clock == CLOCK_MONOTONIC_COARSE))
+    if (status == 0 && (is_wall || clock == CLOCK_MONOTONIC || clock == CLOCK_MONOTONIC_COARSE)) {
         *now = sped_up(now);
+        now->tv_sec += skipped();
+    }
     if (status == 0 && is_wall)
         now->tv_sec += shift()->seconds;
     return status;
@@ -96,7 +121,9 @@ static int read_shifted(clockid_t clock, struct timespec *now)
 static struct timespec unshifted(const struct timespec *until)
 {
     struct timespec real = *until;
-    return __builtin_sub_overflow(until->tv_sec, shift()->seconds, &real.tv_sec) ? *until : real;
+    return __builtin_sub_overflow(until->tv_sec, shift()->seconds + skipped(), &real.tv_sec)
+               ? *until
+               : real;
 }
 
 // The parameters of the C library have reserved names.

@@ -1,7 +1,8 @@
 // The wall clock of a script whose result would otherwise depend on the day on which it runs.
 import { execFileSync } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { TOP } from './processes.mjs';
+import { TOP, folder } from './processes.mjs';
 
 // From this median time on, Bitcoin Cash has fast blocks, also on regtest.
 export const CASH_ACTIVATION_S = 1810382400;
@@ -39,5 +40,22 @@ export class FastClock {
     /** Moves the wall clock of the processes that start from now on. */
     skip(seconds) {
         this.variables.CLOCK_SHIFT_S = Number(this.variables.CLOCK_SHIFT_S) + seconds;
+    }
+}
+
+/** Wall and monotonic clocks that the script can move forward, also in running processes. Each
+ *  process notices that when it next wakes. The script keeps the real time. */
+export class SkippingClock {
+    /** @param {number} seconds since 1970, at which it starts */
+    constructor(seconds) {
+        this.path = join(folder('clock'), 'skipped');
+        this.skipped = new BigInt64Array(1);
+        writeFileSync(this.path, this.skipped);
+        this.variables = { ...clockVariables(seconds), CLOCK_SKIP_FILE: this.path };
+    }
+
+    skip(seconds) {
+        this.skipped[0] += BigInt(seconds);
+        writeFileSync(this.path, this.skipped, { flag: 'r+' }); // the file is mapped
     }
 }

@@ -35,6 +35,7 @@ class Daemon {
         this.port = port;
         this.url = this.rpc.url;
         this.flags = {}; // flags of a node that connects to this daemon
+        this.env = {};
         this.process = null;
     }
 
@@ -46,7 +47,7 @@ class Daemon {
     }
 
     launch(command, args, env = {}) {
-        this.process = new Process(this.name, command, args, { env });
+        this.process = new Process(this.name, command, args, { env: { ...this.env, ...env } });
     }
 
     async ready() {
