@@ -5,6 +5,7 @@
 #define RIPE_SLOTS       3
 #define LOST_SAMPLES_MIN 3
 #define LOST_PART_MAX    0.05
+#define CHANCE_SIGMAS    4
 #define FORGIVE_WINDOWS  13
 
 // By the count. Rests must grow: with rests of one window, a stranger who fills the window before
@@ -41,57 +42,36 @@ bool credit_watch_is_resting(const struct credit_watch *watch)
     return watch->phase == CREDIT_RESTING;
 }
 
-// Samples
-
-static void remove_sample(struct credit_set *set, size_t i)
-{
-    set->count--;
-    memmove(set->samples + i, set->samples + i + 1, (set->count - i) * sizeof(*set->samples));
-}
-
-// The level can fall, as after a change of daemons. The newest sample then takes the shares.
-static struct credit_sample *sample_of(struct credit_set *set, int64_t slot)
-{
-    if (set->count == 0 || set->samples[set->count - 1].slot < slot) {
-        if (set->count == CREDIT_SAMPLES_MAX)
-            remove_sample(set, 0);
-        set->samples[set->count++] = (struct credit_sample){.slot = slot};
-    }
-    return &set->samples[set->count - 1];
-}
-
-void credit_watch_add(struct credit_watch *watch, enum credit_group group, const struct hash256 *id)
-{
-    struct share_view share;
-    if (!credit_watch_applies(watch) || credit_watch_is_resting(watch) ||
-        !sharechain_share(watch->chain, id, &share) || share.is_detached)
-        return;
-    struct credit_sample *sample = sample_of(&watch->sets[group], present_slot(watch));
-    double weight = u256_to_double(&share.weight);
-    sample->weight += weight;
-    // Reservoir sampling: in the end, each share's chance is its part of the slot's weight.
-    if (ldexp((double)env_random_u64(watch->env), -64) * sample->weight <= weight)
-        sample->id = *id;
-}
-
 // Verdicts
+
+static void remove_samples(struct credit_set *set, size_t i, size_t count)
+{
+    set->count -= count;
+    memmove(set->samples + i, set->samples + i + count, (set->count - i) * sizeof(*set->samples));
+}
 
 static bool is_lost(enum share_credit verdict)
 {
     return verdict == SHARE_CREDIT_LOST || verdict == SHARE_CREDIT_NO_AUX;
 }
 
-// After a window, the share has been paid and may be pruned, so its verdict stays.
-static void judge(const struct credit_watch *watch, struct credit_set *set)
+// After a window, the share has been paid and may be pruned, so its verdict stays. Returns true if
+// a further sample is lost.
+static bool judge(const struct credit_watch *watch, struct credit_set *set)
 {
+    bool has_new_loss = false;
     for (size_t i = set->count; i-- > 0;) {
         struct credit_sample *sample = &set->samples[i];
         bool is_final = age_of(watch, sample) >= window_of(watch);
-        if (is_final && sample->verdict == SHARE_CREDIT_PENDING)
-            remove_sample(set, i);
-        else if (!is_final && present_slot(watch) >= sample->slot + RIPE_SLOTS)
+        if (is_final && sample->verdict == SHARE_CREDIT_PENDING) {
+            remove_samples(set, i, 1);
+        } else if (!is_final && present_slot(watch) >= sample->slot + RIPE_SLOTS) {
+            bool was_lost = is_lost(sample->verdict);
             sample->verdict = sharechain_share_credit(watch->chain, &sample->id);
+            has_new_loss |= is_lost(sample->verdict) && !was_lost;
+        }
     }
+    return has_new_loss;
 }
 
 static struct credit_figures figures_of(const struct credit_watch *watch,
@@ -124,12 +104,63 @@ struct credit_figures credit_watch_present_loss(const struct credit_watch *watch
 {
     struct credit_set set = watch->sets[CREDIT_OWNER];
     while (set.count > 0 && age_of(watch, &set.samples[0]) >= window_of(watch))
-        remove_sample(&set, 0);
+        remove_samples(&set, 0, 1);
     for (size_t i = 0; i < set.count; i++) {
         enum share_credit credit = sharechain_share_credit(watch->chain, &set.samples[i].id);
         set.samples[i].verdict = is_lost(credit) ? credit : SHARE_CREDIT_FULL;
     }
     return figures_of(watch, &set);
+}
+
+// Samples
+
+static size_t next_credited(const struct credit_set *set, size_t from)
+{
+    while (from < set->count && set->samples[from].verdict != SHARE_CREDIT_FULL)
+        from++;
+    return from;
+}
+
+// Only a long series can show that a loss just above the limit is no chance. So while the loss is
+// above it, the two oldest credited samples become one, and nothing is forgotten. That sample later
+// leaves together with the lost ones of its time.
+static void make_room(const struct credit_watch *watch, struct credit_set *set)
+{
+    size_t first = next_credited(set, 0), second = next_credited(set, first + 1);
+    if (second >= set->count) {
+        remove_samples(set, 0, 1);
+    } else if (figures_of(watch, set).lost_part <= LOST_PART_MAX) {
+        remove_samples(set, 0, first + 1);
+    } else {
+        set->samples[second].weight += set->samples[first].weight;
+        remove_samples(set, first, 1);
+    }
+}
+
+// The level can fall, as after a change of daemons. The newest sample then takes the shares.
+static struct credit_sample *sample_of(const struct credit_watch *watch, struct credit_set *set,
+                                       int64_t slot)
+{
+    if (set->count == 0 || set->samples[set->count - 1].slot < slot) {
+        if (set->count == CREDIT_SAMPLES_MAX)
+            make_room(watch, set);
+        set->samples[set->count++] = (struct credit_sample){.slot = slot};
+    }
+    return &set->samples[set->count - 1];
+}
+
+void credit_watch_add(struct credit_watch *watch, enum credit_group group, const struct hash256 *id)
+{
+    struct share_view share;
+    if (!credit_watch_applies(watch) || credit_watch_is_resting(watch) ||
+        !sharechain_share(watch->chain, id, &share) || share.is_detached)
+        return;
+    struct credit_sample *sample = sample_of(watch, &watch->sets[group], present_slot(watch));
+    double weight = u256_to_double(&share.weight);
+    sample->weight += weight;
+    // Reservoir sampling: in the end, each share's chance is its part of the slot's weight.
+    if (ldexp((double)env_random_u64(watch->env), -64) * sample->weight <= weight)
+        sample->id = *id;
 }
 
 // Strikes and rests
@@ -156,7 +187,21 @@ static void count_strike(struct credit_watch *watch, struct level level)
     watch->rest_until = end;
 }
 
-// Returns true for a strike that is news. One that is not counted is news once a window.
+// The samples of a true loss below the limit often exceed it, and such strikes must not add up to
+// rests. This is the test of a binomial count, whose half sample keeps a single heavy one from
+// deciding. Weights differ, so its unit is the lost samples' mean weight, taken by weight.
+static bool is_beyond_chance(const struct credit_set *set, double lost_part)
+{
+    double sum = 0, squares = 0;
+    for (const struct credit_sample *at = set->samples; at < set->samples + set->count; at++) {
+        sum += is_lost(at->verdict) ? at->weight : 0;
+        squares += is_lost(at->verdict) ? at->weight * at->weight : 0;
+    }
+    double lost = sum * sum / squares, allowed = lost / lost_part * LOST_PART_MAX;
+    return lost - 0.5 > allowed + CHANCE_SIGMAS * sqrt(allowed * (1 - LOST_PART_MAX));
+}
+
+// Returns true for a strike that is news. One that begins no rest is news once a window.
 static bool find_strike(struct credit_watch *watch, enum credit_group group, struct wall_time now)
 {
     struct credit_set *set = &watch->sets[group];
@@ -164,8 +209,9 @@ static bool find_strike(struct credit_watch *watch, enum credit_group group, str
     const struct credit_figures figures = figures_of(watch, set);
     if (figures.lost_samples < lost_samples_needed(watch) || figures.lost_part <= LOST_PART_MAX)
         return false;
-    bool is_counted = group == CREDIT_OWNER && watch->may_rest;
-    bool is_news = is_counted || !strike->is_recent ||
+    bool is_certain = is_beyond_chance(set, figures.lost_part);
+    bool is_counted = is_certain && group == CREDIT_OWNER && watch->may_rest;
+    bool is_news = (is_counted && watch->count > 0) || !strike->is_recent ||
                    levels_since(watch, strike->told_level) >= window_of(watch);
     const struct level level = sharechain_coin_level(watch->chain);
     *strike = (struct credit_strike){.is_recent = true,
@@ -174,7 +220,8 @@ static bool find_strike(struct credit_watch *watch, enum credit_group group, str
                                      .is_aux_only = figures.is_aux_only,
                                      .told_level = is_news ? level : strike->told_level,
                                      .told_at = is_news ? now : strike->told_at};
-    set->count = 0; // so that one event counts once
+    if (is_certain)
+        set->count = 0; // so that one event counts once
     if (is_counted)
         count_strike(watch, level);
     return is_news;
@@ -184,7 +231,7 @@ static void forget_losses(struct credit_set *set)
 {
     for (size_t i = set->count; i-- > 0;) {
         if (is_lost(set->samples[i].verdict))
-            remove_sample(set, i);
+            remove_samples(set, i, 1);
     }
 }
 
@@ -226,8 +273,8 @@ struct credit_news credit_watch_follow(struct credit_watch *watch, bool is_synce
     watch->judged_slot = present_slot(watch);
     for (enum credit_group group = 0; group < CREDIT_GROUPS_COUNT; group++) {
         news.wants_save |= watch->sets[group].count > 0;
-        judge(watch, &watch->sets[group]);
-        news.has_strike[group] = find_strike(watch, group, now);
+        news.has_strike[group] =
+            judge(watch, &watch->sets[group]) && find_strike(watch, group, now);
     }
     return news;
 }

@@ -45,7 +45,7 @@ void problem_find_lost_credit(struct problem_search *search)
     else if (watch->may_rest)
         write_text(&search->advice,
                    "Your miners stay, because this also happens when two parts of a young pool "
-                   "meet. If it happens again, they leave the pool for a while by themselves.");
+                   "meet. If such losses go on, they leave the pool for a while by themselves.");
     else
         write_text(&search->advice,
                    "Your miners stay in this pool, even if the loss continues. Check this node's "

@@ -41,13 +41,12 @@ const struct schema report_aux_efficiency_schema =
     SCHEMA(view_efficiency, aux_columns, .name = "Efficiency");
 
 static const struct column credit_columns[] = {
-    COLUMN("credited_part", view_credit, credited_part, ESTIMATE,
-           "Credited part of the work of the owner's miners since the last strike; null: no sample "
-           "is old enough.",
-           .unit = UNIT_PART, .null = IF_UNSET,
-           .metric =
-               METRIC("shoal_work_credited_ratio",
-                      "Part of the sampled work of the owner's miners that the pool credits.")),
+    COLUMN(
+        "credited_part", view_credit, credited_part, ESTIMATE,
+        "Credited part of the sampled work of the owner's miners; null: no sample is old enough.",
+        .unit = UNIT_PART, .null = IF_UNSET,
+        .metric = METRIC("shoal_work_credited_ratio",
+                         "Part of the sampled work of the owner's miners that the pool credits.")),
     COLUMN("samples", view_credit, samples, COUNT, "Sampled shares behind that figure."),
     COLUMN("lost_samples", view_credit, lost_samples, COUNT,
            "Those that lack the credit of either coin."),

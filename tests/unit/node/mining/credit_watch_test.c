@@ -18,6 +18,7 @@ struct watch_test {
     struct credit_watch watch;
     struct header_node tip; // of the daemon
     uint32_t shares;
+    unsigned warnings; // strikes that were news
 };
 
 static int set_up(void **state)
@@ -71,7 +72,8 @@ static void pass(struct watch_test *test, int64_t slots, bool is_synced)
         test->tip.height += CREDIT_SLOT_LEVELS;
         sharechain_set_daemon_tip(test->best, &test->tip);
         sharechain_set_daemon_tip(test->side, &test->tip);
-        credit_watch_follow(&test->watch, is_synced, (struct wall_time){1});
+        test->warnings += credit_watch_follow(&test->watch, is_synced, (struct wall_time){1})
+                              .has_strike[CREDIT_OWNER];
     }
 }
 
@@ -106,10 +108,98 @@ static void strike_needs_a_twentieth_of_the_newest_samples(void **state)
     struct watch_test *test = *state;
     mine(test, test->best, 300);
     mine(test, test->side, 8);
-    assert_int_equal(test->watch.count, 0);
+    assert_int_equal(test->warnings, 0);
     assert_int_equal(ripe(test), CREDIT_SAMPLES_MAX);
     mine(test, test->side, 1);
+    assert_int_equal(test->warnings, 1);
+}
+
+static void strike_is_counted_only_beyond_chance_and_told_once(void **state)
+{
+    struct watch_test *test = *state;
+    mine(test, test->best, 300);
+    mine(test, test->side, 21);
+    assert_int_equal(test->watch.count, 0);
+    mine(test, test->side, 1);
     assert_int_equal(test->watch.count, 1);
+    assert_int_equal(test->warnings, 1);
+    mine(test, test->side, 3);
+    assert_true(credit_watch_is_resting(&test->watch));
+    assert_int_equal(test->warnings, 2);
+}
+
+static void warning_ends_after_a_window_without_a_further_loss(void **state)
+{
+    struct watch_test *test = *state;
+    mine(test, test->best, 20);
+    mine(test, test->side, 3);
+    assert_int_equal(ripe(test), 23);
+    pass(test, WINDOW_SLOTS - 1, true);
+    assert_true(test->watch.sets[CREDIT_OWNER].strike.is_recent);
+    pass(test, 1, true);
+    assert_false(test->watch.sets[CREDIT_OWNER].strike.is_recent);
+    assert_int_equal(test->warnings, 1);
+}
+
+// Takes one of two shares as the sample of a slot, which is cheaper than finding a new one.
+static void repeat(struct watch_test *test, const struct hash256 ids[2], bool is_lost)
+{
+    test->watch.chain = is_lost ? test->side : test->best;
+    credit_watch_add(&test->watch, CREDIT_OWNER, &ids[is_lost]);
+    test->watch.chain = test->best;
+    pass(test, 1, true);
+}
+
+// Each `heavy_every`-th slot has a hundred times the weight of the others.
+static void lose_at_random(struct watch_test *test, int64_t heavy_every)
+{
+    const struct hash256 ids[] = {find(test, test->best, MAKER_LINK),
+                                  find(test, test->side, MAKER_LINK)};
+    for (int64_t slot = 0; slot < 52 * WINDOW_SLOTS; slot++) {
+        struct credit_set *set = &test->watch.sets[CREDIT_OWNER];
+        repeat(test, ids, env_random_u64(&test->env) % 1000 < 45);
+        if (slot % heavy_every == 0 && set->count > 0)
+            set->samples[set->count - 1].weight *= 100;
+        assert_false(credit_watch_is_resting(&test->watch));
+    }
+    assert_in_range(test->warnings, 10, 52);
+}
+
+static void random_loss_just_below_the_limit_causes_no_rest_in_a_year(void **state)
+{
+    lose_at_random(*state, 1);
+}
+
+static void nor_does_it_if_a_few_slots_have_most_of_the_work(void **state)
+{
+    lose_at_random(*state, 12);
+}
+
+// The newest 168 samples alone could not tell this loss from chance.
+static void even_loss_of_a_twelfth_causes_a_rest(void **state)
+{
+    struct watch_test *test = *state;
+    const struct hash256 ids[] = {find(test, test->best, MAKER_LINK),
+                                  find(test, test->side, MAKER_LINK)};
+    for (int64_t slot = 0; !credit_watch_is_resting(&test->watch); slot++) {
+        assert_true(slot < 9 * WINDOW_SLOTS);
+        repeat(test, ids, slot % 12 == 11);
+    }
+}
+
+static void merged_samples_do_not_hide_a_later_loss(void **state)
+{
+    struct watch_test *test = *state;
+    const struct hash256 ids[] = {find(test, test->best, MAKER_LINK),
+                                  find(test, test->side, MAKER_LINK)};
+    for (int64_t slot = 0; slot < 8 * WINDOW_SLOTS; slot++)
+        repeat(test, ids, slot % 18 == 17);
+    while (credit_watch_figures(&test->watch, CREDIT_OWNER).lost_part > 0.049)
+        repeat(test, ids, false);
+    assert_int_equal(test->watch.count, 0);
+    for (int i = 0; i < 25; i++)
+        repeat(test, ids, true);
+    assert_int_not_equal(test->watch.count, 0);
 }
 
 static void share_that_can_still_be_credited_is_not_ripe(void **state)
@@ -201,6 +291,12 @@ int main(void)
     const struct CMUnitTest tests[] = {
         TEST(strike_needs_three_lost_samples_however_old),
         TEST(strike_needs_a_twentieth_of_the_newest_samples),
+        TEST(strike_is_counted_only_beyond_chance_and_told_once),
+        TEST(warning_ends_after_a_window_without_a_further_loss),
+        TEST(random_loss_just_below_the_limit_causes_no_rest_in_a_year),
+        TEST(nor_does_it_if_a_few_slots_have_most_of_the_work),
+        TEST(even_loss_of_a_twelfth_causes_a_rest),
+        TEST(merged_samples_do_not_hide_a_later_loss),
         TEST(share_that_can_still_be_credited_is_not_ripe),
         TEST(sample_that_was_not_judged_within_a_window_is_dropped),
         TEST(each_share_of_a_slot_is_drawn_alike),
