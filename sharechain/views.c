@@ -142,7 +142,8 @@ bool sharechain_share(const struct sharechain *chain, const struct hash256 *id,
 }
 
 // A pool far below its easiest target finds so few links that many grains are late, although no
-// miner leaves them out. The first link after a grain can come from an older job.
+// miner leaves them out. The first link after a grain can come from an older job. At a harder
+// target, a large miner could cause the lack on purpose, by bursts and pauses.
 static bool has_lacked_links(const struct pool *pool, const struct entry *grain,
                              const struct link *crediting)
 {

@@ -1,5 +1,5 @@
-// A stranger outweighs a pool that is one window old, and drops the shares of the others. Each
-// attack runs twice: with the credit watch, and as a control without it.
+// A stranger outweighs a pool that is one window old, and drops or delays the shares of the others.
+// Each attack runs twice: with the credit watch, and as a control without it.
 #include "tests/sim/credit/trio.h"
 
 #define WINDOWS        8
@@ -16,17 +16,24 @@ struct attack {
     enum conduct conduct;
     int64_t period_ms;              // of the meetings with a stranger that is apart; 0: a window
     double income_min, control_max; // percent of solo income
+    int64_t burst_ms;               // it mines only for this time in each period; 0: always
 };
 
 static const struct attack attacks[] = {
-    {"visits-3", 3, CONDUCT_APART, VISITS_MS, 85, 10},
-    {"visits-10", 10, CONDUCT_APART, VISITS_MS, 85, 10},
-    {"deaf", 3, CONDUCT_DEAF, 0, 85, 5},
-    {"late", 3, CONDUCT_LATE, 0, 85, 5},
-    {"replaces", 3, CONDUCT_APART, 0, 60, 40},
+    {"visits-3", 3, CONDUCT_APART, VISITS_MS, 85, 10, 0},
+    {"visits-10", 10, CONDUCT_APART, VISITS_MS, 85, 10, 0},
+    {"deaf", 3, CONDUCT_DEAF, 0, 85, 5, 0},
+    {"late", 3, CONDUCT_LATE, 0, 85, 5, 0},
+    {"replaces", 3, CONDUCT_APART, 0, 60, 40, 0},
+    {"bursts", 1000, CONDUCT_FAIR, 30 * MINUTE_MS, 85, 85, 3 * MINUTE_MS},
 };
 
 static const struct unit percent = {"%", 1}, hours = {"h", 1}, each = {"", 0};
+
+static bool costs_only_aux(const struct attack *attack)
+{
+    return attack->conduct == CONDUCT_LATE || attack->burst_ms != 0;
+}
 
 static struct trio *prepare(const struct scenario_run *run, const struct attack *attack,
                             bool has_watches)
@@ -41,6 +48,7 @@ static struct trio *prepare(const struct scenario_run *run, const struct attack 
     full_net_skip(trio->net, trio->window_ms + 2 * trio->slot_ms - private_ms);
     trio_set_stranger(trio, attack->multiple);
     stranger_set_conduct(trio, attack->conduct);
+    trio->large->miner.finds_all_grains = attack->burst_ms != 0; // only grains can be late
     full_net_skip(trio->net, private_ms);
     return trio;
 }
@@ -55,15 +63,33 @@ static bool rests_for(const struct trio *trio, const struct full_node *node, int
     return levels / CREDIT_SLOT_LEVELS * trio->slot_ms > ms + SPARE_SLOTS * trio->slot_ms;
 }
 
+static bool all_rest_for(const struct trio *trio, int64_t ms)
+{
+    return rests_for(trio, trio->small, ms) && rests_for(trio, trio->large, ms);
+}
+
 // While all honest nodes rest, a meeting only gives them the stranger's shares. It is much cheaper
 // to pass these directly.
 static void visit(struct trio *trio, int64_t period_ms)
 {
     if (trio->conduct == CONDUCT_APART)
         trio_meet(trio, MEETING_MS);
-    bool all_rest =
-        rests_for(trio, trio->small, period_ms) && rests_for(trio, trio->large, period_ms);
-    stranger_set_conduct(trio, all_rest ? CONDUCT_FAIR : CONDUCT_APART);
+    stranger_set_conduct(trio, all_rest_for(trio, period_ms) ? CONDUCT_FAIR : CONDUCT_APART);
+}
+
+// The stranger drives the target up, and leaves. The others then find no link for so long that
+// their grains are too late for auxiliary credit, although each link includes all grains.
+// While they all rest, the same work at a steady rate is much cheaper to simulate.
+static void burst(struct trio *trio, const struct attack *attack)
+{
+    if (all_rest_for(trio, attack->period_ms)) {
+        trio_set_stranger(trio,
+                          attack->multiple * (double)attack->burst_ms / (double)attack->period_ms);
+        return;
+    }
+    trio_set_stranger(trio, attack->multiple);
+    full_net_skip(trio->net, attack->burst_ms);
+    trio_set_stranger(trio, 0);
 }
 
 static void play(struct trio *trio, const struct attack *attack, int64_t windows)
@@ -74,6 +100,8 @@ static void play(struct trio *trio, const struct attack *attack, int64_t windows
     for (int64_t ms = period_ms; ms < windows * trio->window_ms + period_ms; ms += period_ms) {
         if (attack->conduct == CONDUCT_APART)
             visit(trio, period_ms);
+        if (attack->burst_ms != 0)
+            burst(trio, attack);
         full_net_skip(trio->net, start_ms + ms - trio_now_ms(trio));
     }
 }
@@ -93,14 +121,19 @@ static struct row_name name_row(const struct attack *attack, const char *what)
 static size_t report_watch(const struct scenario_run *run, const struct attack *attack)
 {
     struct trio *trio = prepare(run, attack, true);
-    const struct node_watch *watch = trio->small->watch;
+    // Beside bursts, the small miner has so few shares that luck would decide.
+    const struct full_node *victim = attack->burst_ms != 0 ? trio->large : trio->small;
+    const struct node_watch *watch = victim->watch;
     int64_t start_us = trio->net->swarm.sim->now_us;
+    // In their first window, such bursts pay the earlier credit several times over.
+    if (attack->burst_ms != 0)
+        play(trio, attack, 1);
     play(trio, attack, run->is_small ? WINDOWS_SMALL : WINDOWS);
-    report_at_least(run->report, name_row(attack, "income").text,
-                    income_percent(trio->small, COIN_OWN), percent, attack->income_min);
+    report_at_least(run->report, name_row(attack, "income").text, income_percent(victim, COIN_OWN),
+                    percent, attack->income_min);
     if (trio->net->pool.aux_chain != NULL)
         report_at_least(run->report, name_row(attack, "auxiliary income").text,
-                        income_percent(trio->small, COIN_AUX), percent, attack->income_min);
+                        income_percent(victim, COIN_AUX), percent, attack->income_min);
     int64_t told_us =
         watch->first_strike_us >= start_us ? watch->first_strike_us : trio->net->swarm.sim->now_us;
     report_at_most(run->report, name_row(attack, "the owner is told after").text,
@@ -120,7 +153,7 @@ static size_t report_control(const struct scenario_run *run, const struct attack
     const struct row_name name = name_row(attack, "income without the watch");
     // In one window, the small miner may have only ten credited shares, so luck would decide.
     double income = income_percent(trio->large, COIN_OWN);
-    if (attack->conduct == CONDUCT_LATE)
+    if (costs_only_aux(attack))
         report_at_least(run->report, name.text, income, percent, attack->income_min);
     else
         report_at_most(run->report, name.text, income, percent, attack->control_max);
@@ -134,12 +167,11 @@ static size_t report_control(const struct scenario_run *run, const struct attack
 
 static bool applies(const struct scenario_run *run, const struct attack *attack)
 {
-    bool is_late = attack->conduct == CONDUCT_LATE;
     if (scenario_is_listed(attack->name, run->except))
         return false;
     if (trio_coin_of(run)->has_aux)
-        return is_late || !run->is_small;
-    return run->is_small ? attack->conduct == CONDUCT_DEAF : !is_late;
+        return attack->conduct == CONDUCT_LATE || !run->is_small;
+    return run->is_small ? attack->conduct == CONDUCT_DEAF : !costs_only_aux(attack);
 }
 
 void scenario_majority(const struct scenario_run *run)
