@@ -8,13 +8,14 @@ shoal_program(sim
     scenario_search.c wire_tap.c search/alter.c search/branch.c search/checks.c search/costs.c
     search/faulty.c search/faulty_mining.c search/honest.c search/plan.c search/plan_print.c
     income.c node_watch.c credit/majority.c credit/minority.c credit/mishaps.c credit/stranger.c
-    credit/trio.c credit/faults.c
+    credit/trio.c credit/faults.c credit/pass.c credit/homes.c credit/homes_stories.c
+    credit/true_loss.c node_daemon.c lag_model.c
     ${CMAKE_SOURCE_DIR}/tests/support/heap.c
   LINKS shoal_mining shoal_dht share_maker mainline_model crypto_model m)
-# Proof of work has a stand-in (work_model.h), memory is counted (tests/support/heap.h), and
-# messages to peers can be intercepted (wire_tap.h).
+# Proof of work has a stand-in (work_model.h), memory is counted (tests/support/heap.h), messages
+# to peers can be intercepted (wire_tap.h), and daemons are models (lag_model.h).
 foreach(function sha256d_80 sha256d_80_many pow_hash malloc calloc realloc free transport_send
-    transport_send_shared)
+    transport_send_shared ledger_find backend_refused_branches)
   target_link_options(sim PRIVATE "LINKER:--wrap=${function}")
 endforeach()
 # The slow functions of libsodium have stand-ins: crypto_model.h.

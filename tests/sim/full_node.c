@@ -6,6 +6,7 @@
 #include "sharechain/pool/pool_built_in.h"
 #include "sharechain/state.h"
 #include "tests/sim/miner.h"
+#include "tests/sim/node_daemon.h"
 #include "tests/sim/node_watch.h"
 #include "tests/sim/work_model.h"
 #include "tests/support/raw_store.h"
@@ -44,16 +45,25 @@ static void follow_topic(struct full_node *node)
     network_set_topic_block(node->swarm_node->network, &blocks[0], &blocks[1]);
 }
 
-static void follow_daemon(void *context)
+// While time is skipped, a node with a stalled daemon gets headers as if from the pool's peers.
+static bool gets_headers(const struct full_node *node)
+{
+    return node->stalled == NULL || (node->net->is_skipping && !node->is_alone_in_skip &&
+                                     node->swarm_node->host->partition == 0);
+}
+
+void full_node_follow_daemon(void *context)
 {
     struct full_node *node = context;
     const struct coin_model *coin = &node->net->coin;
     struct hash256 id;
     if (node->chain == NULL || node->lacks_daemon)
         return;
-    while (node->headers_count < coin->count)
+    while (gets_headers(node) && node->headers_count < coin->count)
         sharechain_add_header(node->chain, coin->headers[node->headers_count++]);
     header_id(coin_model_header(coin, coin->count), &id);
+    if (node->stalled != NULL)
+        id = node_daemon_tip(node);
     chain_port_set_daemon_tip(node->port, &id);
     follow_topic(node);
     node_watch_follow(node);
@@ -67,7 +77,7 @@ static void spread_block(void *context)
     struct sim *sim = net->swarm.sim;
     for (size_t i = 0; i < net->count; i++) {
         int64_t wait_us = net->is_skipping ? 0 : (int64_t)random_below(&sim->random, DAEMON_US);
-        sim_at(sim, sim->now_us + wait_us, follow_daemon, net->nodes[i]);
+        sim_at(sim, sim->now_us + wait_us, full_node_follow_daemon, net->nodes[i]);
     }
 }
 
@@ -177,6 +187,7 @@ void full_net_free(struct full_net *net, const struct scenario_run *run)
     for (size_t i = 0; i < net->count; i++) {
         store_close(net->nodes[i]->store);
         free(net->nodes[i]->watch);
+        node_daemon_free(net->nodes[i]);
         free(net->nodes[i]);
     }
     coin_model_clear(&net->coin);
@@ -247,7 +258,7 @@ void full_node_open(struct full_node *node)
     }
     if (node->lacks_daemon)
         chain_port_set_daemon_tip(node->port, NULL);
-    follow_daemon(node);
+    full_node_follow_daemon(node);
 }
 
 void full_node_start(struct full_node *node)
@@ -325,7 +336,7 @@ bool full_node_is_synced(const struct full_node *node)
 
 bool full_node_is_current(const struct full_node *node)
 {
-    return node->net->is_skipping || full_node_is_synced(node);
+    return node->net->is_skipping ? !node->is_alone_in_skip : full_node_is_synced(node);
 }
 
 struct network_stats full_node_stats(const struct full_node *node)

@@ -28,6 +28,7 @@
 
 struct full_net;
 struct node_watch;
+struct stalled_daemon;
 
 #define MINER_JOBS_MAX 8
 
@@ -72,7 +73,9 @@ struct full_node {
     struct network_chain table;
     struct miner miner;
     struct income income;
-    struct node_watch *watch;   // NULL: it has no credit watch
+    struct node_watch *watch;       // NULL: it has no credit watch
+    struct stalled_daemon *stalled; // NULL: its daemon gets blocks (node_daemon.h)
+    bool is_alone_in_skip;      // it is not synced while time is skipped, and receives no shares
     bool lacks_daemon;          // it gets headers only from peers, and has no miner
     size_t headers_count;       // that its daemon has given to the chain
     struct hash256 topic_block; // that its network has
@@ -140,6 +143,8 @@ void full_node_open(struct full_node *node);
 void full_node_start(struct full_node *node);
 // Keeps its store and the saved state of the network.
 void full_node_stop(struct full_node *node);
+// Gives a node the new blocks of its daemon.
+void full_node_follow_daemon(void *context);
 // Adds and starts honest nodes until there are `count`.
 void full_net_fill(struct full_net *net, size_t count);
 // The node of a table's context, for `twist`.
@@ -154,7 +159,7 @@ void full_net_skip(struct full_net *net, int64_t ms);
 void full_net_skip_blocks(struct full_net *net, size_t blocks);
 
 bool full_node_is_synced(const struct full_node *node);
-// The same, but always true while time is skipped.
+// The same, but true while time is skipped, unless the node `is_alone_in_skip`.
 bool full_node_is_current(const struct full_node *node);
 struct network_stats full_node_stats(const struct full_node *node);
 // Bytes in the store, without the coin's headers.

@@ -6,6 +6,7 @@
 #include "node/coin/pow/target.h"
 #include "node/mining/plan.h"
 #include "tests/sim/income.h"
+#include "tests/sim/node_daemon.h"
 #include "tests/sim/node_watch.h"
 #include "tests/sim/work_model.h"
 
@@ -30,7 +31,7 @@ static struct maker_spec spec_of(struct full_node *node)
     uint32_t script =
         node->miner.has_one_payee ? 0 : (uint32_t)random_below(&host->sim->random, FULL_SCRIPTS);
     return (struct maker_spec){
-        .prev = header_chain_best(sharechain_headers(node->chain))->id,
+        .prev = node_daemon_tip(node),
         .now = sim_now(host).wall,
         .script = full_net_script(node->net, node->miner.script_first + script),
         .aux_script = miner_payee(node).aux,
@@ -75,7 +76,7 @@ static void hand_over(struct full_node *finder, const struct made_share *made)
     const struct full_net *net = finder->net;
     for (size_t i = 0; i < net->count; i++) {
         struct full_node *node = net->nodes[i];
-        if (node->chain == NULL ||
+        if (node->chain == NULL || node->is_alone_in_skip ||
             node->swarm_node->host->partition != finder->swarm_node->host->partition)
             continue;
         if (node != finder && net->deliver != NULL)
@@ -159,7 +160,7 @@ static struct u256 job_target(const struct full_node *node, const struct mint *m
 
 static bool is_served(const struct full_node *node)
 {
-    const struct work_facts facts = {.coins[COIN_OWN].daemon = DAEMON_OFFER_GOOD,
+    const struct work_facts facts = {.coins[COIN_OWN].daemon = node_daemon_offer(node),
                                      .is_built_in = node->net->swarm.is_built_in,
                                      .is_resting = node_watch_is_resting(node),
                                      .not_synced =

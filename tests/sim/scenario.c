@@ -60,6 +60,13 @@ const struct scenario scenarios[] = {
     {"return", "a quarter of the hashrate erases the first work after all have rested", 3, 3,
      scenario_return},
     {"return-control", "two fifths do so, and renew the rest", 3, 0, scenario_return_control},
+    {"stall", "the daemon of the larger of two honest homes gets no blocks for hours", 2, 2,
+     scenario_stall},
+    {"thermostat", "the largest miner of a Litecoin pool runs every other hour", 3, 0,
+     scenario_thermostat},
+    {"homes", "the seed draws up to eight honest homes, with their habits and faults of a month", 8,
+     4, scenario_homes},
+    {"many-homes", "the same with 30 homes for four days", 30, 0, scenario_many_homes},
     {"replay", "the same seed gives the same run", 60, 40, scenario_replay},
 };
 const size_t scenarios_count = sizeof scenarios / sizeof scenarios[0];

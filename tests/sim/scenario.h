@@ -85,5 +85,9 @@ void scenario_minority(const struct scenario_run *run);
 void scenario_search_credit(const struct scenario_run *run);
 void scenario_return(const struct scenario_run *run);
 void scenario_return_control(const struct scenario_run *run);
+void scenario_stall(const struct scenario_run *run);
+void scenario_thermostat(const struct scenario_run *run);
+void scenario_homes(const struct scenario_run *run);
+void scenario_many_homes(const struct scenario_run *run);
 
 #endif

@@ -3,65 +3,12 @@
 #include <string.h>
 #include "node/base/memory.h"
 #include "sharechain/state.h"
+#include "tests/sim/credit/pass.h"
 #include "tests/sim/credit/trio.h"
 
-#define PEER          1
-#define AUX_BLOCKS    5  // protocol section 7
-#define LEAD_LINKS    2  // a selfish miner shows its branch when its lead is smaller
-#define DEFICIT_LINKS 6  // and gives up when it is further behind
-#define FETCH_DEPTH   64 // links that a node fetches below a share
-
-struct fetch {
-    const struct sharechain *from;
-    struct sharechain *to;
-    unsigned depth;
-};
-
-static void fetch_share(struct fetch fetch, const struct hash256 *id);
-
-static void fetch_grain(void *context, const struct share_view *grain)
-{
-    fetch_share(*(const struct fetch *)context, &grain->id);
-}
-
-// Copies a share with all that it refers to, as a node requests these from the sender.
-static void fetch_share(struct fetch fetch, const struct hash256 *id)
-{
-    struct share_view view;
-    struct buffer share, body;
-    if (fetch.depth++ == FETCH_DEPTH || !sharechain_share(fetch.from, id, &view))
-        return;
-    if (view.is_link ? find_entry_link(fetch.to, id) != NULL : sharechain_has_share(fetch.to, id))
-        return;
-    fetch_share(fetch, &view.anchor);
-    buffer_init(&share, SHARE_SIZE_MAX);
-    buffer_init(&body, CHAIN_BODY_MAX);
-    bool has_body = view.is_link &&
-                    sharechain_each_included(fetch.from, id, fetch_grain, &fetch) == FOUND_YES &&
-                    sharechain_body_bytes(fetch.from, id, &body) == FOUND_YES;
-    if (sharechain_share_bytes(fetch.from, id, &share) == FOUND_YES)
-        sharechain_add_share(fetch.to, &(struct share_arrival){.source = PEER,
-                                                               .bytes = share.data,
-                                                               .size = share.size,
-                                                               .body = has_body ? body.data : NULL,
-                                                               .body_size = body.size,
-                                                               .is_sync = true});
-    buffer_clear(&share);
-    buffer_clear(&body);
-}
-
-static void pass(const struct full_node *from, struct full_node *to, const struct hash256 *id)
-{
-    fetch_share((struct fetch){.from = from->chain, .to = to->chain}, id);
-}
-
-static void pass_new(const struct full_node *from, struct full_node *to,
-                     const struct made_share *made)
-{
-    if (maker_add(to->chain, made, PEER) != VERDICT_VALID ||
-        (made->body != NULL && find_entry_link(to->chain, &made->id) == NULL))
-        pass(from, to, &made->id);
-}
+#define AUX_BLOCKS    5 // protocol section 7
+#define LEAD_LINKS    2 // a selfish miner shows its branch when its lead is smaller
+#define DEFICIT_LINKS 6 // and gives up when it is further behind
 
 static void hold(const struct trio *trio, struct held_shares *held, const struct hash256 *id)
 {
@@ -75,7 +22,7 @@ static void accept_below(struct trio *trio, int64_t coin_height)
     struct held_shares *held = &trio->to_stranger;
     size_t count = 0;
     for (; count < held->count && held->shares[count].coin_height < coin_height; count++)
-        pass(trio->large, trio->stranger, &held->shares[count].id);
+        pass_share(trio->large, trio->stranger, &held->shares[count].id);
     held->count -= count;
     if (count > 0)
         memmove(held->shares, held->shares + count, held->count * sizeof *held->shares);
@@ -85,8 +32,8 @@ static void publish(struct trio *trio)
 {
     struct held_shares *held = &trio->from_stranger;
     for (size_t i = 0; i < held->count; i++) {
-        pass(trio->stranger, trio->small, &held->shares[i].id);
-        pass(trio->stranger, trio->large, &held->shares[i].id);
+        pass_share(trio->stranger, trio->small, &held->shares[i].id);
+        pass_share(trio->stranger, trio->large, &held->shares[i].id);
     }
     held->count = 0;
 }
@@ -118,7 +65,7 @@ static void receive(struct trio *trio, struct full_node *finder, const struct ma
     switch (trio->conduct) {
     case CONDUCT_FAIR:
     case CONDUCT_HOARD:
-        pass_new(finder, trio->stranger, made);
+        pass_new_share(finder, trio->stranger, made);
         return;
     case CONDUCT_APART:
     case CONDUCT_DEAF:
@@ -141,7 +88,7 @@ static void send(struct trio *trio, struct full_node *receiver, const struct mad
     if (trio->conduct == CONDUCT_APART)
         return;
     if (trio->conduct != CONDUCT_SELFISH && trio->conduct != CONDUCT_HOARD) {
-        pass_new(trio->stranger, receiver, made);
+        pass_new_share(trio->stranger, receiver, made);
         return;
     }
     if (receiver == trio->large)
@@ -161,7 +108,7 @@ void stranger_deliver(void *context, struct full_node *finder, struct full_node 
     else if (receiver == trio->stranger)
         receive(trio, finder, made);
     else
-        pass_new(finder, receiver, made);
+        pass_new_share(finder, receiver, made);
 }
 
 void stranger_set_conduct(struct trio *trio, enum conduct conduct)

@@ -26,9 +26,24 @@ const struct trio_coin *trio_coin_of(const struct scenario_run *run)
     return &coins[run->seed % TRIO_COINS_COUNT];
 }
 
-static struct full_node *add_node(struct full_net *net, bool has_watch)
+struct full_net *trio_coin_net(const struct scenario_run *run, const struct trio_coin *coin)
 {
-    struct full_node *node = full_net_add(net, NULL);
+    const struct full_options options = {.built_in = coin->pool,
+                                         .coin_hashrate = coin->coin_hashrate};
+    struct full_net *net = full_net_new(run, &options);
+    if (coin->fast != FAST_NEVER)
+        net->coin.params.fast_time = SIM_START_SECS + FAST_AFTER_S;
+    while (coin->fast != FAST_NEVER && net->coin.pace.fast_above == 0)
+        full_net_skip(net, HOUR_MS);
+    net->grain_shift = UINT8_MAX;
+    net->tidy_links = TIDY_LINKS;
+    return net;
+}
+
+struct full_node *trio_add_node(struct full_net *net, const struct host_options *options,
+                                bool has_watch)
+{
+    struct full_node *node = full_net_add(net, options);
     node->miner.script_first = (uint32_t)net->count;
     node->miner.has_one_payee = true;
     node->miner.has_aux_script = true;
@@ -41,9 +56,7 @@ static struct full_node *add_node(struct full_net *net, bool has_watch)
 struct trio *trio_new(const struct scenario_run *run, bool has_watches)
 {
     const struct trio_coin *coin = trio_coin_of(run);
-    const struct full_options options = {.built_in = coin->pool,
-                                         .coin_hashrate = coin->coin_hashrate};
-    struct full_net *net = full_net_new(run, &options);
+    struct full_net *net = trio_coin_net(run, coin);
     struct trio *trio = memory_new(1, sizeof *trio);
     int64_t level_ms = 1000 * (int64_t)net->coin.params.spacing;
     *trio = (struct trio){.run = run,
@@ -51,17 +64,11 @@ struct trio *trio_new(const struct scenario_run *run, bool has_watches)
                           .net = net,
                           .slot_ms = CREDIT_SLOT_LEVELS * level_ms,
                           .window_ms = net->pool.window_blocks * level_ms};
-    if (coin->fast != FAST_NEVER)
-        net->coin.params.fast_time = SIM_START_SECS + FAST_AFTER_S;
-    while (coin->fast != FAST_NEVER && net->coin.pace.fast_above == 0)
-        full_net_skip(net, HOUR_MS);
-    net->grain_shift = UINT8_MAX;
-    net->tidy_links = TIDY_LINKS;
     net->deliver = stranger_deliver;
     net->watch_context = trio;
-    trio->small = add_node(net, has_watches);
-    trio->large = add_node(net, has_watches);
-    trio->stranger = add_node(net, false);
+    trio->small = trio_add_node(net, NULL, has_watches);
+    trio->large = trio_add_node(net, NULL, has_watches);
+    trio->stranger = trio_add_node(net, NULL, false);
     trio->small->miner.finds_all_grains = true;
     miner_set_hashrate(trio->small, coin->hashrate * SMALL_PART);
     miner_set_hashrate(trio->large, coin->hashrate * (1 - SMALL_PART));

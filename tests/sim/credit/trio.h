@@ -56,6 +56,12 @@ struct trio {
 // trio.c
 // The coin that --pool or --fast-blocks names. Otherwise seeds take them in turn.
 const struct trio_coin *trio_coin_of(const struct scenario_run *run);
+// The built-in pool of a coin, without nodes. Miners find only links, unless they are told
+// otherwise.
+struct full_net *trio_coin_net(const struct scenario_run *run, const struct trio_coin *coin);
+// Adds a node with an open chain, whose miner has one address on each chain. options may be NULL.
+struct full_node *trio_add_node(struct full_net *net, const struct host_options *options,
+                                bool has_watch);
 // A new pool, in which only the honest nodes mine.
 struct trio *trio_new(const struct scenario_run *run, bool has_watches);
 void trio_free(struct trio *trio);

@@ -1,0 +1,50 @@
+#include "tests/sim/lag_model.h"
+
+#include "node/base/memory.h"
+#include "node/books/payments/ledger.h"
+#include "node/mining/daemons/chain_lag.h"
+#include "sharechain/state.h"
+
+#define STILL_MS 600000
+
+struct ledger_block *__wrap_ledger_find(const struct ledger *ledger, enum coin coin,
+                                        const struct hash256 *id);
+const struct refused_branches *__wrap_backend_refused_branches(struct backend *backend);
+
+struct ledger_block *__wrap_ledger_find(const struct ledger *ledger, enum coin coin,
+                                        const struct hash256 *id)
+{
+    (void)ledger;
+    (void)coin;
+    (void)id;
+    return NULL;
+}
+
+const struct refused_branches *__wrap_backend_refused_branches(struct backend *backend)
+{
+    static const struct refused_branches none;
+    (void)backend;
+    return &none;
+}
+
+struct chain_lag *lag_model_new(void)
+{
+    return memory_new(1, sizeof(struct chain_lag));
+}
+
+enum daemon_offer lag_model_judge(struct chain_lag *lag, struct sharechain *chain,
+                                  const struct hash256 *tip, int64_t height, struct now now)
+{
+    const struct node_core core = {
+        .pool = chain->pool, .log = chain->env->log, .sharechain = chain};
+    const struct block_template newest = {.prev = *tip, .height = height + 1};
+    chain_lag_judge(lag, &(struct lag_evidence){.core = &core, .block_template = &newest}, now);
+    if (lag->state == LAG_BEHIND)
+        return DAEMON_OFFER_BEHIND;
+    return lag->state == LAG_NONE ? DAEMON_OFFER_GOOD : DAEMON_OFFER_TRAILING;
+}
+
+bool lag_model_wants_headers(const struct chain_lag *lag, struct now now)
+{
+    return mono_is_due(mono_after(lag->tip_at, STILL_MS), now);
+}

@@ -1,0 +1,19 @@
+// The real node/mining/daemons/chain_lag.h, for a daemon on a coin without forks or blocks of the
+// pool. It is apart from node_daemon.c because the node and the simulation both have an `event`.
+#ifndef SHOAL_TESTS_SIM_LAG_MODEL_H
+#define SHOAL_TESTS_SIM_LAG_MODEL_H
+
+#include "node/mining/plan.h"
+#include "sharechain/sharechain.h"
+
+struct chain_lag;
+
+// The caller frees it.
+struct chain_lag *lag_model_new(void);
+// Judges a daemon whose best block is `tip`, at this height.
+enum daemon_offer lag_model_judge(struct chain_lag *lag, struct sharechain *chain,
+                                  const struct hash256 *tip, int64_t height, struct now now);
+// As in node/mining/mining.c: the node asks its peers for headers.
+bool lag_model_wants_headers(const struct chain_lag *lag, struct now now);
+
+#endif
