@@ -12,7 +12,7 @@ import { FOR_RESTING_RIGS, Rig } from '../lib/rig.mjs';
 import { Node } from '../lib/shoal.mjs';
 
 const POOL = { path: 'litecoin-regtest', chain: 'litecoin-regtest', easiest_bits: '2003ffff' };
-const STEP_S = 10; // of the clock; short enough that peers and miners stay connected
+const STEP_S = 3; // of the clock; a call to a full node may take three steps
 const LINK_SPACING_S = 30; // of the pool, so that the link target stays easy
 const DETECTION_S = 15 * 60; // a lead of ten minutes, with time to spare
 const STALLED_ROUNDS = 14; // of four blocks; enough samples for a strike of the credit watch
@@ -73,10 +73,14 @@ function mineOutside({ small }, count) {
 async function findShare(scene, home) {
     await pass(scene, LINK_SPACING_S);
     await waitForTemplate(home);
+    await waitFor('a job on that block', WAIT_S, async () => {
+        // On a slow machine, the skipped time can make a full node seem to hang for a moment.
+        if (home.rig.connection.isClosed)
+            await home.rig.connect();
+        return home.rig.job.prev === reversed(await tipOf(home));
+    });
     if (!hasAlert(await statusOf(home), 'daemon_behind'))
         await home.rig.update(); // else its job cannot build on the best link
-    await waitFor('a job on that block', WAIT_S, async () =>
-        home.rig.job.prev === reversed(await tipOf(home)));
     const share = await home.rig.find((pow) => pow <= home.rig.linkTarget);
     await waitFor('the full node to have the block', WAIT_S, async () =>
         await tipOf(home) === reversed(share.id));
@@ -121,6 +125,7 @@ async function stall(scene) {
     await pass(scene, DETECTION_S);
     await checkReached('the larger home reports its full node', WAIT_S, async () =>
         hasAlert(await statusOf(large), 'daemon_behind'));
+    await waitForTemplate(large);
     const { choice } = await statusOf(large);
     checkEqual('its jobs are solo', [choice.jobs, choice.code].join(), 'solo,daemon_behind');
 }
