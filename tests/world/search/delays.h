@@ -46,6 +46,7 @@
 // jobs.md, "The watch"
 #define DELAY_VERDICT       (5 * MINUTE)   // until a device that fails on the coinbase is named
 #define DELAY_VERDICT_MIN   (155 * SECOND) // of silence on long jobs, in five rounds
+#define DELAY_FIRST_CONTROL (16 * MINUTE)  // for a device that seems slow at a fixed difficulty
 #define DELAY_VERDICT_LASTS HOUR
 #define DELAY_CONTROL       (30 * SECOND) // a solo job for a device that has sent no share
 // miners.md, "When the coinbase is too long"

@@ -60,14 +60,17 @@ static void update_sources(struct judge *judge)
     }
 }
 
-// A new block can lengthen the coinbase, and the node may lose its job before the next status.
-void judge_note_block(struct judge *judge)
+// A new block or link can lengthen the coinbase, and the node may lose its job before the next
+// status.
+void judge_note_finds(struct judge *judge)
 {
     const struct stage *stage = judge->stage;
     const struct hash256 *tip = stage_tip(stage->networks[COIN_OWN]);
-    if (!stage->plan->has_real_devices || hash_equal(&judge->tip, tip))
+    if (!stage->plan->has_real_devices ||
+        (hash_equal(&judge->tip, tip) && judge->finds_count == stage->finds_count))
         return;
     judge->tip = *tip;
+    judge->finds_count = stage->finds_count;
     read_statuses(judge);
     update_sources(judge);
 }
@@ -113,7 +116,7 @@ void judge_look(struct judge *judge)
             stage_find_event(stage, NODE_IS_OFF, site->number, 0) == NULL)
             judge_fail(judge, "node ends", "node %s has ended by itself", site->name);
     }
-    judge_note_block(judge);
+    judge_note_finds(judge);
     if (judge->are_statuses_new)
         read_statuses(judge);
     update_sources(judge);
@@ -171,14 +174,10 @@ bool judge_is_owed_work(const struct judge *judge, const struct device *device)
     const struct site_sources *own = &judge->sources.sites[device->site->number];
     enum judge_job job = judge->jobs[device->number];
     const struct device_sources *fit = &judge->sources.devices[device->number];
-    bool was_unserved =
-        fit->may_not_fit.is_on &&
-        !sources_have_fall_back(&judge->sources, device,
-                                fit->may_not_fit.seen_ms - fit->may_not_fit.since_ms +
-                                    DELAY_FALL_BACK_RETRY);
-    int64_t retry_ms = DELAY_FALL_BACK_RETRY + (was_unserved ? DELAY_DIVERSION : 0);
-    bool has_source = (own->has_work.is_on && !fit->may_not_fit.is_on) ||
-                      sources_have_fall_back(&judge->sources, device, retry_ms);
+    bool has_fall_back = sources_have_fall_back(&judge->sources, device, DELAY_FALL_BACK_RETRY);
+    bool has_source = fit->may_not_fit.is_on
+                          ? has_fall_back && !spell_is_recent(&fit->is_unserved, DELAY_DIVERSION)
+                          : has_fall_back || own->has_work.is_on;
     bool is_lost =
         job == JOB_NONE || (job == JOB_WASTED && !own->coins[COIN_OWN].is_deceived.is_on);
     // rule_needs.c limits the time that a device loses by a long coinbase.
@@ -209,23 +208,4 @@ struct judge_miner judge_miner(const struct judge *judge, size_t i, enum coin co
                                     judge_address(&stage->devices[i], coin)};
     return (struct judge_miner){&stage->sites[0],
                                 rig_address(stage->newcomers[i - stage->devices_count])};
-}
-
-const struct block_entry *judge_find_block(const struct coin_daemon *daemon,
-                                           const struct find *find, enum coin coin)
-{
-    const struct chain *chain = coin_daemon_chain(daemon);
-    struct hash256 id, parent;
-    assert_true(hash_from_display(&id, find->share.block_id));
-    if (coin == COIN_OWN)
-        return chain_find(chain, &id);
-    size_t cursor = 0;
-    for (const struct block_entry *entry; (entry = chain_next(chain, &cursor)) != NULL;) {
-        if (!entry->block.has_auxpow)
-            continue;
-        header_id(entry->block.auxpow.parent, &parent);
-        if (hash_equal(&parent, &id))
-            return entry;
-    }
-    return NULL;
 }

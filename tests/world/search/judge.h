@@ -33,6 +33,7 @@ struct judge {
     int64_t changed_ms; // of the last event, or change of any site's sources
     struct judge_verdict *verdict;
     struct hash256 tip; // the last one that it has noted
+    size_t finds_count; // the same
     uint64_t looks;
     void *memories[]; // of the rules
 };
@@ -48,8 +49,8 @@ extern const struct judge_rule rule_needs, rule_work, rule_blocks, rule_problems
 
 // The judge lasts as long as the world.
 struct judge *judge_new(const struct stage *stage, struct judge_verdict *verdict);
-// Call it before each event.
-void judge_note_block(struct judge *judge);
+// Call it before each event, and after the hashing of each step.
+void judge_note_finds(struct judge *judge);
 // Call it after each event, which may be over before the next look.
 void judge_note_event(struct judge *judge);
 // Applies all rules. Call it every STAGE_STEP_MS.
@@ -78,9 +79,5 @@ struct judge_miner {
 };
 size_t judge_miners_count(const struct judge *judge);
 struct judge_miner judge_miner(const struct judge *judge, size_t i, enum coin coin);
-// The block of this coin that the find has made, in any branch of the daemon; NULL if there is
-// none.
-const struct block_entry *judge_find_block(const struct coin_daemon *daemon,
-                                           const struct find *find, enum coin coin);
 
 #endif

@@ -46,7 +46,7 @@ static void check_delivery(struct judge *judge, const struct find *find, enum co
     bool is_sure = spell_has_lasted(&own->is_current, SETTLED_MS) ||
                    (spell_has_lasted(&own->is_good, SETTLED_MS) && are_lenders_steady(judge, coin));
     if (find->is_block[coin] && find->is_on_tip[coin] && is_sure &&
-        judge_find_block(judge->stage->networks[coin], find, coin) == NULL)
+        stage_find_block(judge->stage->networks[coin], find, coin) == NULL)
         judge_fail(judge, "spoiled block",
                    "the %sblock %s of device %s is lost, although its node has a good source",
                    coin_word(coin), find->share.block_id, find->device->name);
@@ -54,7 +54,7 @@ static void check_delivery(struct judge *judge, const struct find *find, enum co
         !spell_has_lasted(&own->is_astray, SETTLED_MS))
         return;
     const struct coin_daemon *daemon = find->device->site->daemons[coin];
-    const struct block_entry *block = judge_find_block(daemon, find, coin);
+    const struct block_entry *block = stage_find_block(daemon, find, coin);
     struct header header;
     header_decode(find->share.task.work.header, &header);
     // A daemon keeps no entry of a block with a wrong header, or a coinbase that is not final.
@@ -143,7 +143,7 @@ static bool had_no_rival(const struct stage *stage, const struct find *find, enu
 static bool has_reached_a_daemon(const struct stage *stage, const struct find *find, enum coin coin)
 {
     for (size_t i = 0; i < stage->sites_count; i++) {
-        if (judge_find_block(stage->sites[i].daemons[coin], find, coin) != NULL)
+        if (stage_find_block(stage->sites[i].daemons[coin], find, coin) != NULL)
             return true;
     }
     return false;
@@ -155,7 +155,7 @@ static void check_report(struct judge *judge, const struct site *site, const str
     const struct site_sources *own = &judge->sources.sites[site->number];
     if (!find->is_block[coin] || site->forgot_ms >= find->at_ms)
         return;
-    const struct block_entry *block = judge_find_block(judge->stage->networks[coin], find, coin);
+    const struct block_entry *block = stage_find_block(judge->stage->networks[coin], find, coin);
     bool has_daemon = own->coins[coin].is_current.is_on;
     if (block != NULL && block->is_active && site == find->device->site) {
         check_payment(judge, find, coin, block->height);

@@ -10,7 +10,9 @@
 #include "tests/world/search/judge.h"
 
 struct device_needs {
-    int64_t lost_ms;    // by a coinbase that is too long, since the node could begin to watch
+    int64_t lost_ms;   // by a coinbase that is too long, since the node could begin to watch
+    int64_t waited_ms; // beside that time, for the first control
+    bool has_had_control;
     int64_t silent_ms;  // in the whole story, with such a coinbase
     int64_t listed_ms;  // when it was first seen with its present verdict; 0: it has none
     size_t listed_size; // the verdict also covers a coinbase that is shorter by less than an eighth
@@ -66,6 +68,12 @@ static int64_t age_of(const struct stage *stage, const struct site *site, struct
     return now - needs->refused_ms;
 }
 
+static void clear_loss(struct device_needs *needs)
+{
+    needs->lost_ms = needs->waited_ms = 0;
+    needs->has_had_control = false;
+}
+
 static void read_refusal(struct judge *judge, const struct device *device,
                          struct device_needs *needs)
 {
@@ -91,10 +99,24 @@ static void read_refusal(struct judge *judge, const struct device *device,
         spell_is_recent(&own->overflows, age_ms - STAGE_STEP_MS - SECOND) ||
         !is_true_verdict(device, row))
         return;
-    needs->lost_ms = 0;
+    clear_loss(needs);
     needs->has_overflowed = false;
     needs->listed_ms = stage_now(stage) - age_ms;
     needs->listed_size = (size_t)integer_at(row, "coinbase_size");
+}
+
+// The node cannot lower a fixed difficulty. So it takes a device that has been silent for a slow
+// one, and waits longer for its share.
+static void count_loss(const struct stage *stage, const struct device *device,
+                       const struct device_sources *own, struct device_needs *needs)
+{
+    bool seems_slow = !stage->plan->sites[device->site->number].devices[device->part].has_vardiff &&
+                      device->model.overflow == OVERFLOW_SILENT && device->disturbed_ms > 0;
+    needs->has_had_control |= own->has_control;
+    if (seems_slow && !needs->has_had_control && needs->waited_ms < DELAY_FIRST_CONTROL)
+        needs->waited_ms += STAGE_STEP_MS;
+    else
+        needs->lost_ms += STAGE_STEP_MS;
 }
 
 // Only time with the node's own jobs counts, and a break of the device or the node begins it anew.
@@ -113,9 +135,9 @@ static void check_failure(struct judge *judge, const struct device *device,
     if (!site->has_work.is_on || !own->may_not_fit.is_on ||
         now - device->disturbed_ms <= STAGE_STEP_MS ||
         now - device->readdressed_ms <= STAGE_STEP_MS)
-        needs->lost_ms = 0;
+        clear_loss(needs);
     else if (own->overflows.is_on || own->has_control)
-        needs->lost_ms += STAGE_STEP_MS;
+        count_loss(judge->stage, device, own, needs);
     if (needs->lost_ms > DELAY_VERDICT + DELAY_LOOK)
         judge_fail(judge, "unnamed device",
                    "device %s (%s) fails above %zu bytes, and is not listed", device->name,

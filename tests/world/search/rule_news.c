@@ -99,7 +99,7 @@ static bool add_unconfirmed(const struct stage *stage, enum coin coin, struct co
     for (const struct find *find = stage->finds; find < stage->finds + stage->finds_count; find++) {
         if (!find->is_block[coin] || (coin == COIN_AUX && find->aux_height != height))
             continue;
-        const struct block_entry *block = judge_find_block(stage->networks[coin], find, coin);
+        const struct block_entry *block = stage_find_block(stage->networks[coin], find, coin);
         allowed += block == NULL || !block->is_active;
     }
     return ++news->heights[height].unconfirmed <= allowed;

@@ -330,7 +330,7 @@ static void look(struct judge *judge, void *context)
         for (; check.coin < stage->coins; check.coin++) {
             check.network = stage->networks[check.coin];
             check.block = check.find->is_block[check.coin]
-                              ? judge_find_block(check.network, check.find, check.coin)
+                              ? stage_find_block(check.network, check.find, check.coin)
                               : NULL;
             if (check.block != NULL && check.block->is_active)
                 check_block(&check);

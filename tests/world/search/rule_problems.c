@@ -30,12 +30,12 @@ enum cause {
     CAUSE_REFUSAL,  // by a fall-back pool
     CAUSE_COINBASE, // it is too long for a device
     CAUSE_PEER,
-    CAUSE_REST,
-    CAUSE_SOLO, // either of these two
+    CAUSE_SOLO,   // the same, or a rest
+    CAUSE_CREDIT, // the site has lost some, before its rest or by a clock that is far ahead
     CAUSE_DISK,
     CAUSE_DRAIN,
     CAUSE_NO_LENDING,
-    CAUSE_WASTE,    // devices have hashed in vain for a good part of the time that an alert needs
+    CAUSE_WASTE,    // devices have hashed in vain for the time that an alert needs
     CAUSE_LATENESS, // the daemon has been astray for all of that time
     CAUSE_UNSERVED, // a device has been without work
     CAUSE_CLOCK,
@@ -74,7 +74,7 @@ static const struct {
     {"network", CAUSE_PEER, false},
     {"cut_off", CAUSE_PEER, false},
     {"solo", CAUSE_SOLO, false},
-    {"not_credited", CAUSE_REST, false},
+    {"not_credited", CAUSE_CREDIT, false},
     {"disk", CAUSE_DISK, false},
     {"drained", CAUSE_DRAIN, false},
     {"work_wasted", CAUSE_WASTE, true},
@@ -100,6 +100,7 @@ struct site_problems {
     bool has_open_limit, has_open_failure;
     bool has_late_message; // it may come before the judge is sure that the node must know
     unsigned uncredited;
+    bool may_lack_credit; // by a clock that is far ahead
     int64_t astray_ms[COINS_COUNT];
     struct spell has_idle_device;
     bool has_joined; // the judge has seen it serve jobs of the pool
@@ -198,8 +199,8 @@ static void update_causes(const struct judge *judge, const struct site *site,
         [CAUSE_NO_LENDING] = !site->settings.lends && stage->plan->pool != PLAN_PUBLIC,
         [CAUSE_CLOCK] = llabs(site->clock_ahead_ms) > DELAY_CLOCK,
         [CAUSE_DRAIN] = site->is_drained,
-        [CAUSE_REST] = rest_is_allowed(site)};
-    causes[CAUSE_SOLO] = causes[CAUSE_PEER] || causes[CAUSE_REST];
+        [CAUSE_CREDIT] = rest_is_allowed(site) || problems->may_lack_credit};
+    causes[CAUSE_SOLO] = causes[CAUSE_PEER] || rest_is_allowed(site);
     find_device_causes(judge, site, problems, causes);
     for (enum coin coin = 0; coin < stage->coins; coin++) {
         causes[CAUSE_DAEMON] = !spell_has_lasted(&own->coins[coin].is_current, DELAY_LOOK);
@@ -208,8 +209,8 @@ static void update_causes(const struct judge *judge, const struct site *site,
             !own->coins[coin].is_good.is_on ||
             ((is_reconnecting || has_lost_lender(judge, coin)) && causes[CAUSE_DAEMON]);
         problems->astray_ms[coin] += own->coins[coin].is_astray.is_on ? STAGE_STEP_MS : 0;
-        causes[CAUSE_LATENESS] = problems->astray_ms[coin] >= DELAY_WASTE_FAST;
-        causes[CAUSE_WASTE] = judge->wasted_ms[site->number][coin] >= DELAY_WASTE_FAST / 2;
+        causes[CAUSE_LATENESS] = problems->astray_ms[coin] >= sources_alert_ms(stage, site);
+        causes[CAUSE_WASTE] = judge->wasted_ms[site->number][coin] >= sources_alert_ms(stage, site);
         causes[CAUSE_BLOCK] = memory->has_lost_block[coin];
         for (size_t i = 0; i < CAUSES_COUNT; i++)
             spell_set(&problems->causes[coin][i], causes[i], stage_now(stage));
@@ -495,11 +496,32 @@ static void check_credit(const struct judge *judge, const struct find *find,
     }
 }
 
+static bool is_far_ahead(const struct find *find)
+{
+    return find->is_for_pool && find->clock_ahead_ms > DELAY_LINK_HELD;
+}
+
+// limits.md, "A fault in the largest home can cost the others": its peers ignore the links of a
+// clock that is far ahead. If those are at least half of the pool's, they win once their time has
+// come.
+static bool is_outweighed_by_fast_clock(const struct stage *stage, const struct find *find)
+{
+    size_t ahead = 0, all = 0;
+    bool leads = false;
+    for (const struct find *at = stage->finds; at < stage->finds + stage->finds_count; at++) {
+        ahead += is_far_ahead(at);
+        all += ahead > 0 && at->is_for_pool;
+        if (is_far_ahead(at))
+            leads = 2 * ahead >= all;
+    }
+    return find->do_clocks_differ && leads;
+}
+
 // ledger.md, "Lost blocks": an orphan is no fault, but only an own daemon proves its delivery. By a
 // fast clock, its rival looks as old as behind a late daemon.
 static bool is_lost_by_fault(const struct stage *stage, const struct find *find, enum coin coin)
 {
-    const struct block_entry *block = judge_find_block(stage->networks[coin], find, coin);
+    const struct block_entry *block = stage_find_block(stage->networks[coin], find, coin);
     return block == NULL || !block->was_connected ||
            (!block->is_active && (find->lacks_daemon[coin] || find->clock_ahead_ms > DELAY_CLOCK));
 }
@@ -530,12 +552,16 @@ static void read_finds(const struct judge *judge, struct problems_memory *memory
     }
     for (; memory->credited_count < stage->finds_count; memory->credited_count++) {
         const struct find *find = &stage->finds[memory->credited_count];
+        struct site_problems *problems = &memory->sites[find->device->site->number];
         if (stage_now(stage) - find->at_ms <
             (find->do_clocks_differ ? DELAY_LINK_HELD : DELAY_LOOK))
             break;
-        if (find->is_for_pool && find->is_on_tip[COIN_OWN] &&
-            find->clock_ahead_ms <= DELAY_LINK_HELD)
-            check_credit(judge, find, &memory->sites[find->device->site->number]);
+        if (!find->is_for_pool)
+            continue;
+        if (is_far_ahead(find) || is_outweighed_by_fast_clock(stage, find))
+            problems->may_lack_credit = true;
+        else if (find->is_on_tip[COIN_OWN])
+            check_credit(judge, find, problems);
     }
 }
 

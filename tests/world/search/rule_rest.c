@@ -29,12 +29,7 @@ static void check_site(struct judge *judge, const struct site *site, struct json
 
 static void check_find(struct judge *judge, const struct find *find)
 {
-    const struct site *site = find->device->site;
-    if (!rest_is_due(judge->stage, site) || !shoal_is_running(site->node))
-        return;
-    struct json_value link =
-        shoal_ask(site->node, "{\"command\":\"link\",\"id\":\"%s\"}", find->share.id);
-    if (json_is_present(json_get(link, "height")))
+    if (rest_is_due(judge->stage, find->device->site) && stage_is_link(find))
         judge_fail(judge, "link in a rest", "device %s has found one", find->device->name);
 }
 

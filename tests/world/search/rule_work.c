@@ -1,6 +1,6 @@
 // A device has a job that can earn, whenever its site has a good source. A job shows only its tip;
 // rule_blocks.c checks the rest with the blocks that devices find. A repeated header earns
-// nothing either.
+// nothing either. Work on the tip of a daemon that is behind stays out of the share-chain.
 #include <math.h>
 #include "tests/world/search/delays.h"
 #include "tests/world/search/judge.h"
@@ -11,6 +11,7 @@
 struct work_memory {
     int64_t debts_ms[STAGE_DEVICES_MAX], aux_debts_ms[STAGE_DEVICES_MAX];
     struct spell is_kept_away[STAGE_DEVICES_MAX];
+    size_t finds_count; // that are checked
 };
 
 // Good time only pays off as much bad time, so that a moment of work hides no outage.
@@ -92,9 +93,24 @@ static void check_repeats(struct judge *judge, const struct device *device)
                    device->name, time.repeated_ms / SECOND, time.all_ms / SECOND);
 }
 
+// A daemon that trails its own headers gives no work, and a lender may have the same old tip.
+static void check_old_tip(struct judge *judge, const struct find *find)
+{
+    const struct site *site = find->device->site;
+    const struct coin_sources *own = &judge->sources.sites[site->number].coins[COIN_OWN];
+    if (!spell_has_lasted(&own->is_behind, DELAY_SWITCH) || own->trails_own_headers.is_on ||
+        find->prev_height > coin_daemon_height(site->daemons[COIN_OWN]))
+        return;
+    if (stage_is_link(find))
+        judge_fail(judge, "link on an old tip", "device %s finds one while its daemon is behind",
+                   find->device->name);
+}
+
 static void look(struct judge *judge, void *context)
 {
     struct work_memory *memory = context;
+    for (; memory->finds_count < judge->stage->finds_count; memory->finds_count++)
+        check_old_tip(judge, &judge->stage->finds[memory->finds_count]);
     for (size_t i = 0; i < judge->stage->devices_count; i++) {
         const struct device *device = &judge->stage->devices[i];
         if (device->refusal != NULL)

@@ -39,22 +39,27 @@ static bool trails_network(const struct stage *stage, const struct site *site, e
     return is_above(stage, site, coin, coin_daemon_height(stage->networks[coin]), levels);
 }
 
+int64_t sources_alert_ms(const struct stage *stage, const struct site *site)
+{
+    const struct coin_daemon *daemon = site->daemons[COIN_OWN];
+    bool is_fast = stage->plan->coin == PLAN_LITECOIN ||
+                   pace_is_fast(stage_pace(daemon), coin_daemon_height(daemon));
+    return is_fast ? DELAY_WASTE_FAST : DELAY_WASTE_SLOW;
+}
+
 // The node counts a late block only when it arrives, and long gaps only in part. Half as much time
 // again covers that.
 static void update_lag(struct coin_sources *own, const struct stage *stage, const struct site *site,
                        int64_t heard)
 {
     int64_t now = stage_now(stage), height = coin_daemon_height(site->daemons[COIN_OWN]);
-    bool is_fast = stage->plan->coin == PLAN_LITECOIN ||
-                   pace_is_fast(stage_pace(site->daemons[COIN_OWN]), height);
     if (!own->is_astray.is_on || own->disagrees.is_on ||
         stage_find_event(stage, DAEMON_IS_LATE, site->number, COIN_OWN) == NULL ||
         stage_find_event(stage, DAEMON_STALLS, site->number, COIN_OWN) != NULL)
         own->known_late_ms = 0;
     else if (heard > height)
         own->known_late_ms += now - own->lags.seen_ms;
-    spell_set(&own->lags,
-              own->known_late_ms > (is_fast ? DELAY_WASTE_FAST : DELAY_WASTE_SLOW) * 3 / 2, now);
+    spell_set(&own->lags, own->known_late_ms > sources_alert_ms(stage, site) * 3 / 2, now);
 }
 
 // choice-of-work.md: such a daemon is not behind, whether or not it gets further blocks.
@@ -124,6 +129,8 @@ static void update_daemon(struct site_sources *all, const struct stage *stage,
                    hash_equal(stage_tip(site->daemons[coin]), stage_tip(stage->networks[coin]));
     // The node learns of an update only from the daemon.
     spell_set(&own->disagrees, is_used && (!agrees || (own->disagrees.is_on && !answers)), now);
+    spell_set(&own->cheats, stage_find_event(stage, LENDER_CHEATS, site->number, coin) != NULL,
+              now);
     spell_set(&own->is_down, is_used && !answers, now);
     spell_set(&own->is_current, is_used && answers && follows, now);
     spell_set(&own->is_astray, is_used && answers && !follows, now);
@@ -222,14 +229,24 @@ static bool is_far_behind(const struct stage *stage, const struct site *site, en
     return coin == COIN_OWN && trails_network(stage, site, coin, 3);
 }
 
-static bool has_new_block(const struct sources *sources, const struct stage *stage,
-                          const struct site *site, enum coin coin)
+// NULL if the site has found none since the last update.
+static const struct find *find_new_block(const struct sources *sources, const struct stage *stage,
+                                         const struct site *site, enum coin coin)
 {
     for (size_t i = sources->finds_count; i < stage->finds_count; i++) {
         if (stage->finds[i].device->site == site && stage->finds[i].is_block[coin])
-            return true;
+            return &stage->finds[i];
     }
-    return false;
+    return NULL;
+}
+
+// A spoiled template outlives the cheating, until lender and borrower have both renewed their work.
+static bool is_spoiled_late(const struct stage *stage, const struct coin_sources *lent,
+                            const struct find *block, enum coin coin)
+{
+    if (lent->cheats.is_on || !spell_is_recent(&lent->cheats, DELAY_LENDER_LOST))
+        return false;
+    return stage_find_block(stage->networks[coin], block, coin) == NULL;
 }
 
 // A trusted lender that has spoiled a block stays barred until the owner acts.
@@ -255,6 +272,8 @@ static void update_loan(struct sources *sources, const struct stage *stage, cons
 {
     struct coin_sources *own = &sources->sites[site->number].coins[coin];
     int64_t now = stage_now(stage);
+    const struct find *block =
+        own->is_current.is_on ? NULL : find_new_block(sources, stage, site, coin);
     bool has_good = false, has_bad = false, trusts_good = false, trusts_bad = false,
          is_misled = false;
     for (const struct site *peer = stage->sites; peer < stage->sites + stage->sites_count; peer++) {
@@ -272,8 +291,9 @@ static void update_loan(struct sources *sources, const struct stage *stage, cons
         // A stranger's transactions come only over a connection that the borrower has dialled.
         bool is_reached = !stage->plan->sites[peer->number].has_router || !takes_any(stage, site);
         struct lender_bar *bar = &own->bars[peer->number];
-        if (is_bad && !own->is_current.is_on && has_new_block(sources, stage, site, coin))
-            extend_bar(bar, cheats && !takes_any(stage, site), now);
+        bool is_late = block != NULL && is_spoiled_late(stage, lent, block, coin);
+        if (block != NULL && (is_bad || is_late))
+            extend_bar(bar, (cheats || is_late) && !takes_any(stage, site), now);
         // A barred lender still serves for empty blocks.
         bool is_barred = now < bar->until_ms && stage->plan->coin == PLAN_LITECOIN;
         bool is_good = !cheats && is_reached && are_peers(sources, site, peer) && !is_barred &&
@@ -363,6 +383,10 @@ static void update_device(struct sources *sources, const struct stage *stage,
     spell_set(&own->may_not_fit,
               exceeds(size + COINBASE_REST_MAX, listed) || exceeds(size + COINBASE_REST_MAX, limit),
               stage_now(stage));
+    spell_set(&own->is_unserved,
+              own->may_not_fit.is_on &&
+                  !sources_have_fall_back(sources, device, DELAY_FALL_BACK_RETRY),
+              stage_now(stage));
     spell_set(&own->overflows,
               rig_lack(device->rig) == RIG_LACKS_SHORT_COINBASE &&
                   (rig_has_job(device->rig) || strstr(rig_error(device->rig), "restarted") != NULL),
@@ -429,10 +453,10 @@ void sources_update(struct sources *sources, const struct stage *stage,
             update_loan(sources, stage, site, coin);
         update_work(sources, stage, site, statuses[site->number]);
     }
-    for (size_t i = 0; i < stage->devices_count; i++)
-        update_device(sources, stage, &stage->devices[i]);
     for (unsigned pool = 0; pool < PLAN_FALL_BACKS; pool++)
         update_fall_back(sources, stage, pool);
+    for (size_t i = 0; i < stage->devices_count; i++)
+        update_device(sources, stage, &stage->devices[i]);
     sources->finds_count = stage->finds_count;
 }
 

@@ -33,6 +33,7 @@ struct coin_sources {
     int64_t known_late_ms;  // in which a daemon with a delay has lacked a block of the pool's links
     struct spell lags;      // that has added up, so the node must know
 
+    struct spell cheats; // as a lender
     struct lender_bar bars[PLAN_SITES_MAX];
     struct spell has_loan; // a good one, or a peer that takes empty blocks
     struct spell is_good;  // daemon or loan, after the time that the node has to find it
@@ -57,7 +58,8 @@ struct site_sources {
 
 // How the coinbase of its site suits a device. The payouts give its size only within some bytes.
 struct device_sources {
-    struct spell may_not_fit;                      // so the node may keep the device out
+    struct spell may_not_fit; // so the node may keep the device out
+    struct spell is_unserved; // the same, while no fall-back pool is good for it
     bool exceeds_listed_limit, exceeds_true_limit; // surely
     struct spell overflows; // it has a job that is too long, or has hung up on one
     // It has no job, and the coinbase of a fall-back pool is too long for it.
@@ -77,6 +79,8 @@ struct sources {
 // number of payouts, and whether it has joined its pool, come from there.
 void sources_update(struct sources *sources, const struct stage *stage,
                     const struct json_value *statuses);
+// The time that a site must lose for an alert about wasted work or a late daemon.
+int64_t sources_alert_ms(const struct stage *stage, const struct site *site);
 // The coinbase limit by which the node must keep the device out; 0: none.
 size_t sources_listed_limit(const struct device *device);
 // True if a fall-back pool has been good for the device for this long.

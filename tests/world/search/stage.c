@@ -195,6 +195,18 @@ static void add_device(struct stage *stage, struct site *site, unsigned part)
     stage->devices_count++;
 }
 
+// In a scaled world every hash meets difficulty 1, and so would a spoiled share.
+static double least_difficulty(const struct plan_site *site)
+{
+    for (const struct plan_device *at = site->devices; at < site->devices + PLAN_DEVICES_MAX;
+         at++) {
+        if (at->is_present && at->has_vardiff && at->coinbase_max > 0 &&
+            at->overflow == OVERFLOW_SPOILS)
+            return 2;
+    }
+    return DIFFICULTY_MIN;
+}
+
 static const char *await_key(struct shoal *node)
 {
     world_until(shoal_world(node), json_is_present(value_at(shoal_ask(node, "dht"), "own.seed")),
@@ -223,7 +235,7 @@ static void add_site(struct stage *stage, unsigned number)
                     "pool =\nfirst-node =\nrendezvous-node = 127.0.0.1:6881\n"
                     "stratum-difficulty-min = %g\nstratum-public = 1\nstratum-connections = %d\n"
                     "notify = http://%s-phone/",
-                    DIFFICULTY_MIN, STAGE_PLACES, site->name);
+                    least_difficulty(&stage->plan->sites[number]), STAGE_PLACES, site->name);
     if (stage->plan->has_rendezvous)
         shoal_configure(site->node, "rendezvous-node = " MAINLINE_DHT_NODE);
     if (stage->plan->sites[number].has_name)
@@ -319,6 +331,35 @@ struct json_value stage_find_refusal(const struct device *device)
     while (json_exists(row) && strncmp(text_at(row, "user"), address, strlen(address)) != 0)
         row = json_next(row);
     return row;
+}
+
+const struct block_entry *stage_find_block(const struct coin_daemon *daemon,
+                                           const struct find *find, enum coin coin)
+{
+    const struct chain *chain = coin_daemon_chain(daemon);
+    struct hash256 id, parent;
+    assert_true(hash_from_display(&id, find->share.block_id));
+    if (coin == COIN_OWN)
+        return chain_find(chain, &id);
+    size_t cursor = 0;
+    for (const struct block_entry *entry; (entry = chain_next(chain, &cursor)) != NULL;) {
+        if (!entry->block.has_auxpow)
+            continue;
+        header_id(entry->block.auxpow.parent, &parent);
+        if (hash_equal(&parent, &id))
+            return entry;
+    }
+    return NULL;
+}
+
+bool stage_is_link(const struct find *find)
+{
+    struct shoal *node = find->device->site->node;
+    if (!shoal_is_running(node))
+        return false;
+    struct json_value link =
+        shoal_ask(node, "{\"command\":\"link\",\"id\":\"%s\"}", find->share.id);
+    return json_is_present(json_get(link, "height"));
 }
 
 bool stage_has_new_address(const struct stage *stage, const struct site *site, int64_t within_ms)

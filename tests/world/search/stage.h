@@ -138,6 +138,12 @@ struct pace stage_pace(const struct coin_daemon *daemon);
 bool stage_has_control(const struct device *device, int64_t payouts);
 // The device's row in the list of refused miners of its running node; absent if it has none.
 struct json_value stage_find_refusal(const struct device *device);
+// The block of this coin that the find has made, in any branch of the daemon; NULL if there is
+// none.
+const struct block_entry *stage_find_block(const struct coin_daemon *daemon,
+                                           const struct find *find, enum coin coin);
+// True if the finder's node runs, and has the share as a link.
+bool stage_is_link(const struct find *find);
 bool stage_has_new_address(const struct stage *stage, const struct site *site, int64_t within_ms);
 bool stage_is_off(const struct stage *stage, const struct device *device);
 // The event of this kind that the subject is in; NULL if there is none.

@@ -36,7 +36,7 @@ static void play(struct world *world, const struct plan *plan, struct judge_verd
          (ms <= end_ms || awaits_fast_blocks(stage)) && judge_holds(verdict); ms += STAGE_STEP_MS) {
         while (events_next_ms(stage) < ms) {
             advance_to(stage, events_next_ms(stage));
-            judge_note_block(judge);
+            judge_note_finds(judge);
             events_play_next(stage);
             judge_note_event(judge);
         }
@@ -44,6 +44,7 @@ static void play(struct world *world, const struct plan *plan, struct judge_verd
         judge_look(judge);
         events_step(stage);
         hashing_step(stage, (uint64_t)(ms / STAGE_STEP_MS));
+        judge_note_finds(judge);
     }
 }
 
