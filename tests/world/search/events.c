@@ -1,6 +1,8 @@
 #include "tests/world/search/events.h"
 #include <stdlib.h>
 #include <string.h>
+#include "node/io/pool/pool_earlier.h"
+#include "node/io/private_file.h"
 #include "tests/world/client.h"
 #include "tests/world/command.h"
 #include "tests/world/search/delays.h"
@@ -127,6 +129,19 @@ static void set_split(struct stage *stage, struct site *site, const struct plan_
     stage_apply_settings(stage, site);
 }
 
+// True while an event explains that the node refuses any request of its owner.
+static bool may_refuse(const struct stage *stage, const struct site *site)
+{
+    return shoal_is_upgrading(site->node) ||
+           stage_find_event(stage, DISK_IS_FULL, site->number, 0) != NULL;
+}
+
+static void note_refusal(struct site *site, bool is_excused, const char *answer)
+{
+    if (!is_excused)
+        site->refusal = answer;
+}
+
 static void back_up(struct stage *stage, struct site *site, const struct plan_event *event)
 {
     const char *path =
@@ -135,8 +150,12 @@ static void back_up(struct stage *stage, struct site *site, const struct plan_ev
     if (site->is_elsewhere || !shoal_is_running(site->node))
         return;
     site->backup.before = holdings_read(stage, site, site->backup.at_ms);
-    if (shoal_try(site->node, "backup %s", path).status == 0)
+    bool is_excused = may_refuse(stage, site);
+    struct command_output output = shoal_try(site->node, "backup %s", path);
+    if (output.status == 0)
         site->backup.path = path;
+    else
+        note_refusal(site, is_excused, output.error);
 }
 
 static void restore(struct stage *stage, struct site *site, const struct plan_event *event)
@@ -155,37 +174,60 @@ static void restore(struct stage *stage, struct site *site, const struct plan_ev
     start_node(stage, site, event);
 }
 
-static const char *request_for_own_pool(const struct stage *stage, const struct site *site)
+// A request has no room for the comments of a pool file.
+static const char *request_for(struct world *world, const struct pool *pool)
 {
-    struct pool_error error;
     struct buffer text;
-    struct pool pool = stage->pool;
-    assert_true(pool_set(&pool, "name", site->name, &error) && pool_finish(&pool, &error));
     buffer_init(&text, SIZE_MAX);
-    pool_write_canonical(&pool, &text);
+    pool_write_text(pool, &text);
     write_u8(&text, 0);
     const char *lines = "";
-    for (char *rest = (char *)text.data; rest != NULL;)
-        lines = world_text(stage->world, "%s%s\\n", lines, strsep(&rest, "\n"));
+    for (char *rest = (char *)text.data; rest != NULL;) {
+        const char *line = strsep(&rest, "\n");
+        if (line[0] != '#')
+            lines = world_text(world, "%s%s\\n", lines, line);
+    }
     buffer_clear(&text);
-    return world_text(stage->world, "{'pool':'%s','first_node':true}", lines);
+    return world_text(world, "{'pool':'%s'}", lines);
 }
 
-// NULL if the node makes no token.
-static struct client *sign_in(const struct site *site)
+// The pools that Settings creates have real targets. So the node gets a copy of the plan's pool,
+// with the settings that it would have kept as the founder.
+static const char *found_own_pool(const struct stage *stage, const struct site *site)
+{
+    static const char settings[] = "first-node = 1\n";
+    char path[CONFIG_PATH_SIZE];
+    struct error error;
+    struct pool_error wrong;
+    struct pool pool = stage->pool;
+    assert_true(pool_set(&pool, "name", site->name, &wrong) && pool_finish(&pool, &wrong));
+    if (!pool_earlier_path(shoal_data(site->node), &pool.id, path))
+        assert_true(private_file_write(path, settings, strlen(settings), &error));
+    return request_for(stage->world, &pool);
+}
+
+// The status is 0 if the node makes no token.
+static struct answer post_as_owner(const struct site *site, const char *path, const char *body)
 {
     struct json_value token = json_get(
         shoal_ask(site->node,
                   "{\"command\":\"tokens/create\",\"label\":\"owner\",\"role\":\"admin\"}"),
         "token");
     if (!json_is_present(token))
-        return NULL;
+        return (struct answer){.text = "no token"};
     struct client *owner = client_new(site->node, "owner");
     client_set_token(owner, text_at(token, ""));
-    return owner;
+    return client_post(owner, path, body);
 }
 
-// Settings may refuse the change, as during an upgrade. The node then stays where it is.
+// Settings tests the daemon, and needs one unless the node has another source of work.
+static bool may_fail_daemon_test(const struct stage *stage, const struct site *site)
+{
+    if (!site->settings.has_daemon[COIN_OWN])
+        return !site->settings.borrows && site->settings.fall_backs == 0;
+    return stage_find_event(stage, DAEMON_FAILS, site->number, COIN_OWN) != NULL;
+}
+
 static void change_pool(struct stage *stage, struct site *site, const struct plan_event *event)
 {
     char id[65];
@@ -193,19 +235,21 @@ static void change_pool(struct stage *stage, struct site *site, const struct pla
     if (!shoal_is_running(site->node) || site->is_elsewhere == leaves)
         return;
     hash_to_hex(&stage->pool.id, id);
-    struct client *owner = sign_in(site);
-    if (owner == NULL)
+    bool is_excused = may_refuse(stage, site) || may_fail_daemon_test(stage, site);
+    struct answer answer = post_as_owner(site, "settings/pool",
+                                         leaves ? found_own_pool(stage, site)
+                                                : world_text(stage->world, "{'pool':'%.16s'}", id));
+    if (answer.status != 200) {
+        note_refusal(site, is_excused, answer.text);
         return;
-    struct answer answer = client_post(owner, "settings/pool",
-                                       leaves ? request_for_own_pool(stage, site)
-                                              : world_text(stage->world, "{'pool':'%.16s'}", id));
-    if (answer.status != 200 || !truth_at(answer.json, "is_saved"))
-        return;
+    }
     world_advance(stage->world, STAGE_STEP_MS); // the node restarts
     note_end_of_process(stage, site);
     site->started_ms = site->moved_ms = stage_now(stage);
     site->is_elsewhere =
         !json_text_equals(value_at(shoal_ask(site->node, "status"), "pool.id"), id);
+    if (site->is_elsewhere != leaves)
+        note_refusal(site, false, "the saved change of pool has no effect");
 }
 
 static void drain(struct stage *stage, struct site *site, const struct plan_event *event)
@@ -383,14 +427,16 @@ static void grow(struct stage *stage, struct site *site, const struct plan_event
 static void try_anyway(struct stage *stage, struct site *site, const struct plan_event *event)
 {
     const struct device *tried = device_of(stage, site, event->part);
-    struct client *owner = shoal_is_running(site->node) ? sign_in(site) : NULL;
-    if (owner == NULL)
+    if (!shoal_is_running(site->node))
         return;
+    bool is_excused = may_refuse(stage, site);
     struct answer answer =
-        client_post(owner, "settings/tried-devices",
-                    world_text(stage->world, "{'add':'%s'}", tried->model.agent));
-    if (answer.status != 200)
+        post_as_owner(site, "settings/tried-devices",
+                      world_text(stage->world, "{'add':'%s'}", tried->model.agent));
+    if (answer.status != 200) {
+        note_refusal(site, is_excused, answer.text);
         return;
+    }
     site->changed_ms = stage_now(stage);
     for (size_t i = 0; i < stage->devices_count; i++) {
         if (stage->devices[i].site == site && stage->devices[i].kind == tried->kind)

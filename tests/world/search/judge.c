@@ -115,6 +115,9 @@ void judge_look(struct judge *judge)
         if (!shoal_is_running(site->node) &&
             stage_find_event(stage, NODE_IS_OFF, site->number, 0) == NULL)
             judge_fail(judge, "node ends", "node %s has ended by itself", site->name);
+        if (site->refusal != NULL)
+            judge_fail(judge, "refused request", "node %s answers its owner: %s", site->name,
+                       site->refusal);
     }
     judge_note_finds(judge);
     if (judge->are_statuses_new)

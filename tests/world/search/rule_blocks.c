@@ -185,7 +185,8 @@ static void check_report(struct judge *judge, const struct site *site, const str
     if ((is_finder || is_witness) && !json_exists(row))
         judge_fail(judge, is_finder ? "unlisted own block" : "unlisted block",
                    "node %s does not list the lost %s", site->name, what);
-    if (is_finder && !was_notified(site, find))
+    // events.md, "Each payment once": a change of pool ends the watch over earlier blocks.
+    if (is_finder && site->moved_ms < find->at_ms && !was_notified(site, find))
         judge_fail(judge, "untold block", "node %s does not notify the loss of the %s", site->name,
                    what);
 }

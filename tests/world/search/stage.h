@@ -39,6 +39,7 @@ struct site {
     struct rig *guests[STAGE_PLACES];           // NULL before their first visit
     struct site_backup backup, restored;        // the last one that it has made, and restored
     int64_t clock_ahead_ms, clock_ahead_min_ms; // now, and the least so far
+    const char *refusal; // of its owner's request, which no event explains; NULL: none
     bool is_drained;
     bool is_elsewhere;      // in a pool of its own
     int64_t started_ms;     // a live upgrade is no start
