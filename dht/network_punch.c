@@ -48,7 +48,10 @@ void network_knock_answered(void *context, const struct endpoint *knocked,
                            .begins =
                                memcmp(own->bytes, record->dht_key.bytes, sizeof own->bytes) < 0,
                            .until = mono_after(now.mono, PUNCH_MS)};
+    record_node_id(record, &wanted.dial.id);
     network_rendezvous_answered(network, now);
+    peers_retry_node(network->peers, &wanted.dial.id, now);
+    network->wants_dial = true;
     // A node cannot learn its new address while it has no peer, so its record may name the old one.
     if (is_seed ? (record->flags & (RECORD_HAS_IPV4 | RECORD_HAS_IPV6)) != 0
                 : ip_equal(&record->ipv4.address, &knocked->address) ||
@@ -59,7 +62,6 @@ void network_knock_answered(void *context, const struct endpoint *knocked,
     }
     if (is_seed)
         network_seed_key_reported(network, knocked, &record->dht_key, now);
-    record_node_id(record, &wanted.dial.id);
     struct punch *punch = find(punches, &wanted.dial);
     if (punch == NULL && punches->count < PUNCHES_MAX) {
         punch = &punches->items[punches->count++];
@@ -71,7 +73,6 @@ void network_knock_answered(void *context, const struct endpoint *knocked,
         punch->is_seed = punch->is_seed || (is_seed && has_key(punch, &wanted.dial.key));
     else
         *punch = wanted;
-    network->wants_dial = true;
 }
 
 static void remove_punch(struct network *network, struct punch *punch)

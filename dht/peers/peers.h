@@ -136,6 +136,8 @@ bool peers_dial_node(struct peers *peers, const struct node_id *id, struct now n
 // connection ignores earlier failures, since the node has evidently returned.
 bool peers_dial_inbound(struct peers *peers, uint32_t peer, struct now now,
                         struct peers_dial *dial);
+// The node has answered a knock. While there is no peer, that ends its back-off.
+void peers_retry_node(struct peers *peers, const struct node_id *id, struct now now);
 // Ends the back-off of the fixed peers.
 void peers_retry_fixed(struct peers *peers, struct now now);
 // Counts a connection that the caller has opened by itself as a dial in progress, unless there is

@@ -420,6 +420,15 @@ bool peers_dial_inbound(struct peers *peers, uint32_t peer, struct now now, stru
     return true;
 }
 
+void peers_retry_node(struct peers *peers, const struct node_id *id, struct now now)
+{
+    struct book_node *node = book_find(peers, id);
+    if (node == NULL || peers->connections_count > 0)
+        return;
+    node->next_dial = mono_min(node->next_dial, now.mono);
+    peers_look_again(peers);
+}
+
 void peers_retry_fixed(struct peers *peers, struct now now)
 {
     for (size_t i = 0; i < peers->fixed_count; i++)

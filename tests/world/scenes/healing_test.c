@@ -100,6 +100,17 @@ WORLD_TEST(reboot_of_the_router_heals_with_the_same_or_a_new_address)
     }
 }
 
+// Only Ben can call. They have met before Ann knew her address, so he has never called her there.
+WORLD_TEST(reachable_node_is_called_soon_after_a_long_outage)
+{
+    const struct homes homes = meet(world, PORT_BY_HAND);
+    world_advance(world, 15 * MINUTE);
+    shoal_stop(homes.ann);
+    world_advance(world, 35 * MINUTE);
+    shoal_start(homes.ann);
+    await_meeting(&homes, HEALED_MS);
+}
+
 WORLD_TEST(node_whose_line_comes_up_late_finds_a_reachable_one_at_once)
 {
     const struct homes homes = prepare(world, PORT_BY_UPNP);
