@@ -305,6 +305,7 @@ static bool rests_on_lender(const struct ledger_block *block)
 }
 
 // For a block whose place is open. Once the lent tips have passed it, nothing will show its place.
+// The signs of a find from another pool have stayed in that pool's store.
 static bool is_doubted(const struct loss_pass *pass, const struct ledger_block *block)
 {
     const struct trail_tip *tip = tip_trail_find(&pass->watch->trail, block->height);
@@ -313,7 +314,7 @@ static bool is_doubted(const struct loss_pass *pass, const struct ledger_block *
         return false;
     if (has_sign(block, SIGN_WAS_IN_CHAIN))
         return tip != NULL && tip->height == block->height && looks_cut_off(pass, tip);
-    return has_waited(pass, block, RESULT_MS) &&
+    return !block->find.is_carried && has_waited(pass, block, RESULT_MS) &&
            pass->watch->began_at.ms - block->loss.seen_at.ms < DOUBT_MS;
 }
 
