@@ -74,7 +74,7 @@ class Tiers(unittest.TestCase):
         self.assertEqual(seeds_of(version_number("project(shoal VERSION 1.12.3 LANGUAGES C)"), 10),
                          ["--seed", "11203000", "--last-seed", "11203009"])
         searches = [command for step in chosen("--release") for command in step.commands
-                    if "--last-seed" in command]
+                    if "--last-seed" in command and "--effects" not in command]
         self.assertEqual({words[words.index("--seed") + 1] for words in searches},
                          {f"{VERSION}000"})
         self.assertTrue(any("--rest" in words for words in searches))

@@ -180,6 +180,9 @@ SEARCHES = [
     scenarios("seeds-sim", ["search-seeds"], "--seed", str(VERSION)),
     scenarios("seeds-credit", ["mishaps", "minority", "search-credit", "return", "tiny-pool"],
               *seeds_of(VERSION, 3)),
+    # The same seeds in each version, because a rare kind of event could miss others by chance.
+    Step("search-effects", ["tools-build"],
+         [[SEARCH, "--effects", "--jobs", "1", "--last-seed", "56"]], is_patient=True),
     stories("seeds-world", 90),
     stories("seeds-fast", 10, "--fast-blocks", "during"),
     stories("seeds-devices", 30, "--devices", "real"),

@@ -68,7 +68,7 @@ set_source_files_properties(scenes/pool_change_test.c actors/machine_room.c
   PROPERTIES COMPILE_DEFINITIONS SHOAL_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
 
 # The kept seeds, each with the fault that it finds. `tests/run --all` runs 1 to 1000.
-set(by_seed 1e0000000000000000) # the cuts of rendezvous, delay, clock and retarget
+set(by_seed 3e0000000000000000) # the cuts of rendezvous, delay, clock, majority and retarget
 set(seeds
   5   # A failed dogecoind keeps miners from a working fall-back pool.
   30  # Miners stay on the tip of a daemon that gets no blocks.
@@ -83,7 +83,7 @@ set(seeds_with_move
   117 # A backup on a full disk lacks the newest shares.
 )
 foreach(seed IN LISTS seeds seeds_with_move)
-  set(cuts 1ee000000000000000) # also the three events of a move
+  set(cuts 3ee000000000000000) # also the three events of a move
   if(seed IN_LIST seeds_with_move)
     set(cuts ${by_seed})
   endif()
@@ -94,14 +94,16 @@ endforeach()
 
 # Kept short stories.
 set(short_seeds
-  57351 # A device finds a Dogecoin block on its last job, which the status no longer shows.
-  57374 # An address seems slower than its only worker, which once left without a share.
-  17    # An empty block pays too much.
-  131   # An empty block keeps the bits of its parent at a retarget.
-  160   # Miners stay with a daemon that gets each block late, although a lender has it.
+  57351  # A device finds a Dogecoin block on its last job, which the status no longer shows.
+  57374  # An address seems slower than its only worker, which once left without a share.
+  17     # An empty block pays too much.
+  131    # An empty block keeps the bits of its parent at a retarget.
+  160    # Miners stay with a daemon that gets each block late, although a lender has it.
+  400027 # A change of pool makes a borrower doubt a Dogecoin block that its lender had confirmed.
+  46     # A node finds links on the tip of a daemon that is behind.
 )
-set(short_cuts 1ea03ffbec00024620 1e005ebb5c64000008 1e0000d3ee40000068 e00002dc040020268
-  1bfffffffe00000000)
+set(short_cuts 3ea03ffbec00024620 3e005ebb5c64000008 3e0000d3ee40000068 1e00002dc040020268
+  3bfffffffe00000000 2003c5de02080014 30001bfffe60024628)
 foreach(seed cuts IN ZIP_LISTS short_seeds short_cuts)
   add_test(NAME world_search_${seed} COMMAND world_search --seed ${seed} --cuts ${cuts})
   shoal_label_test(world_search_${seed} world_search)
@@ -114,27 +116,30 @@ set_tests_properties(world_search_fast PROPERTIES COST 100)
 shoal_label_test(world_search_fast world_search)
 
 # Kept seeds with real devices.
-foreach(seed
+set(device_seeds
   9  # A device that is refused after its login stays connected without work for ten minutes.
   11 # Rented hashrate gets too short an extranonce. A device is tried anyway.
 )
+set(device_cuts ${by_seed} 3e2000000000000000) # also a change of pool
+foreach(seed cuts IN ZIP_LISTS device_seeds device_cuts)
   add_test(NAME world_search_devices_${seed}
-    COMMAND world_search --devices real --seed ${seed} --cuts ${by_seed})
+    COMMAND world_search --devices real --seed ${seed} --cuts ${cuts})
   set_tests_properties(world_search_devices_${seed} PROPERTIES COST 100)
   shoal_label_test(world_search_devices_${seed} world_search)
 endforeach()
 
 # A device that rolls the whole extranonce of a fall-back pool reconnects, and repeats its work.
 add_test(NAME world_search_undivided
-  COMMAND world_search --devices real --seed 690146 --cuts 2183525bc2000003c)
+  COMMAND world_search --devices real --seed 690146 --cuts 12183525bc2000003c)
 shoal_label_test(world_search_undivided world_search)
 
 # A resting node loses its Dogecoin work. That alert must not be blamed for the solo jobs.
 add_test(NAME world_search_rest COMMAND world_search --rest --seed 5)
 shoal_label_test(world_search_rest world_search)
 
-# A node forgets that it has sent away a device, which then stays off.
+# A node forgets that it has sent away a device, which then stays off. The cuts also remove two
+# changes of pool, after which the judge would not expect a report.
 add_test(NAME world_search_failing
-  COMMAND world_search --devices failing --seed 8 --cuts ${by_seed})
+  COMMAND world_search --devices failing --seed 8 --cuts 3e2000000400000000)
 set_tests_properties(world_search_failing PROPERTIES COST 100)
 shoal_label_test(world_search_failing world_search)

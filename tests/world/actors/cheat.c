@@ -16,6 +16,8 @@ struct cheat_coin {
     struct buffer lent;      // the last template that went to the network
     struct buffer borrowed, found;
     struct node_id lender;
+    bool is_lent_edited;
+    size_t tricks_count;
 };
 
 struct cheat {
@@ -136,6 +138,7 @@ void __wrap_swarm_lend(struct swarm *swarm, enum coin coin, const struct bytes_v
         __real_swarm_lend(swarm, coin, bytes);
         return;
     }
+    cheat->coins[coin].is_lent_edited = cheat->coins[coin].lent_edit != NULL;
     const struct bytes_view lent = to_lend(&cheat->coins[coin], *bytes);
     __real_swarm_lend(swarm, coin, &lent);
 }
@@ -153,15 +156,18 @@ void __wrap_swarm_hand_over(struct swarm *swarm, const struct loan_block *block)
 
 static void on_template_lent(void *context, enum coin coin)
 {
-    const struct loan_lender_events *events = &((struct cheat_process *)context)->events.lender;
-    events->template_lent(events->context, coin);
+    const struct cheat_process *process = context;
+    process->cheat->coins[coin].tricks_count += process->cheat->coins[coin].is_lent_edited;
+    process->events.lender.template_lent(process->events.lender.context, coin);
 }
 
 static enum loan_receipt on_block(void *context, enum coin coin, const struct bytes_view *bytes)
 {
     const struct cheat_process *process = context;
-    if (process->cheat->coins[coin].lending == KEEPS_BLOCKS)
+    if (process->cheat->coins[coin].lending == KEEPS_BLOCKS) {
+        process->cheat->coins[coin].tricks_count++;
         return LOAN_RECEIPT_SUBMITTED;
+    }
     return process->events.lender.block_handed_over(process->events.lender.context, coin, bytes);
 }
 
@@ -278,6 +284,11 @@ void cheat_stay_behind(struct cheat *cheat, enum coin coin)
 void cheat_keep_blocks(struct cheat *cheat, enum coin coin)
 {
     set_lending(cheat, coin, KEEPS_BLOCKS);
+}
+
+size_t cheat_tricks(const struct cheat *cheat, enum coin coin)
+{
+    return cheat->coins[coin].tricks_count;
 }
 
 void cheat_drop_relayed(struct cheat *cheat)

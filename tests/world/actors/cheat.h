@@ -24,6 +24,8 @@ void cheat_lend_bytes(struct cheat *cheat, enum coin coin, struct bytes_view byt
 void cheat_stay_behind(struct cheat *cheat, enum coin coin);
 // Answers that it has submitted the blocks of this coin, and drops them.
 void cheat_keep_blocks(struct cheat *cheat, enum coin coin);
+// The changed templates that a borrower has got, and the blocks that it has dropped.
+size_t cheat_tricks(const struct cheat *cheat, enum coin coin);
 
 // From now on, its daemons get none of the whole blocks that peers send.
 void cheat_drop_relayed(struct cheat *cheat);

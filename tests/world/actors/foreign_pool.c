@@ -277,8 +277,10 @@ static void authorize(struct foreign_session *session, uint64_t id,
 {
     struct foreign_pool *pool = session->pool;
     const struct foreign_settings *settings = &pool->settings;
-    if (settings->fault == FOREIGN_REFUSES ||
-        (settings->refused_user != NULL && strcmp(login->texts[0], settings->refused_user) == 0)) {
+    bool is_refused =
+        settings->refused_user != NULL && strcmp(login->texts[0], settings->refused_user) == 0;
+    pool->counts.refused_logins += is_refused;
+    if (settings->fault == FOREIGN_REFUSES || is_refused) {
         send_error(session, id, "24,\"Unknown user\"");
         return;
     }
@@ -428,6 +430,7 @@ void foreign_pool_change_extranonce(struct foreign_pool *pool)
             continue;
         each->extranonce1 = (uint32_t)env_random_u64(world_env(pool->world));
         each->extranonce2_size = pool->settings.extranonce2_size;
+        pool->counts.changed_extranonces++;
         send_notice(each, "mining.set_extranonce",
                     world_text(pool->world, "[\"%08" PRIx32 "\",%zu]", each->extranonce1,
                                each->extranonce2_size));

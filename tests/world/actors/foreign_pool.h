@@ -55,7 +55,9 @@ struct foreign_settings {
 struct foreign_counts {
     size_t connections; // since its creation
     size_t open;
-    size_t side_logins; // on the side port
+    size_t side_logins;         // on the side port
+    size_t refused_logins;      // of `refused_user`
+    size_t changed_extranonces; // of connections
     size_t accepted;
     size_t rejected;
     double suggested, minimum; // the latest difficulties that were requested

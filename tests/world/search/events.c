@@ -220,11 +220,11 @@ static struct answer post_as_owner(const struct site *site, const char *path, co
     return client_post(owner, path, body);
 }
 
-// Settings tests the daemon, and needs one unless the node has another source of work.
+// Settings tests the daemon, and needs one unless the node borrows.
 static bool may_fail_daemon_test(const struct stage *stage, const struct site *site)
 {
     if (!site->settings.has_daemon[COIN_OWN])
-        return !site->settings.borrows && site->settings.fall_backs == 0;
+        return !site->settings.borrows;
     return stage_find_event(stage, DAEMON_FAILS, site->number, COIN_OWN) != NULL;
 }
 
@@ -598,6 +598,7 @@ static const struct event_type types[PLAN_EVENT_KINDS] = {
                     .each_step = rest_step,
                     .end = rest_end,
                     .ways = {"loses its credit twice, and its node rests"}},
+    [NODE_HAS_MAJORITY] = {.ways = {"has most of the hashrate"}},
 };
 
 const struct event_type *event_type(enum plan_event_kind kind)
@@ -635,7 +636,7 @@ static int64_t due_ms(const struct stage *stage, size_t i)
     return stage->plan->age_ms + event->at_ms + (lasts(stage, event) ? event->lasts_ms : 0);
 }
 
-static size_t next_event(const struct stage *stage)
+size_t events_next_slot(const struct stage *stage)
 {
     size_t next = 0;
     for (size_t i = 1; i < PLAN_EVENTS_MAX; i++) {
@@ -647,7 +648,7 @@ static size_t next_event(const struct stage *stage)
 
 int64_t events_next_ms(const struct stage *stage)
 {
-    return due_ms(stage, next_event(stage));
+    return due_ms(stage, events_next_slot(stage));
 }
 
 static void act(struct stage *stage, const struct plan_event *event, event_action *action)
@@ -661,7 +662,7 @@ static void act(struct stage *stage, const struct plan_event *event, event_actio
 
 void events_play_next(struct stage *stage)
 {
-    size_t next = next_event(stage);
+    size_t next = events_next_slot(stage);
     const struct plan_event *event = &stage->plan->events[next];
     stage->phases[next]++;
     act(stage, event, lasts(stage, event) ? types[event->kind].begin : types[event->kind].end);

@@ -39,7 +39,9 @@ unsigned event_ways(enum plan_event_kind kind);
 // True if the two cannot overlap, because the end of one would undo the other.
 bool events_exclude(const struct plan_event *a, const struct plan_event *b);
 
-// The world's time at which the next event begins or ends; INT64_MAX if all are over.
+// The slot of the event that begins or ends next.
+size_t events_next_slot(const struct stage *stage);
+// The world's time for that; INT64_MAX if all are over.
 int64_t events_next_ms(const struct stage *stage);
 // Begins or ends that event.
 void events_play_next(struct stage *stage);

@@ -15,6 +15,7 @@
 // On a regtest every link is a block, and the pool must not outgrow the coin's network.
 #define REGTEST_LINK_STEPS (2 * BLOCK_STEPS)
 #define BURST_LINK_BITS    0x2007ffffu
+#define MAJORITY_TURNS     4
 #define DIAL_STEPS         2
 #define STEP_HASHES        (STAGE_SHARE_HASHES * STAGE_STEP_MS / (4.0 * SECOND)) // of a real device
 // Targets of a pool with real devices.
@@ -251,6 +252,23 @@ static void dial(const struct stage *stage, struct device *device)
     rig_dial(device->rig);
 }
 
+// The devices of a majority have three of four turns, and their part of the others.
+static const struct device *choose_finder(const struct stage *stage, uint64_t turn)
+{
+    const struct device *large[PLAN_DEVICES_MAX];
+    size_t count = 0;
+    for (const struct device *at = stage->devices; at < stage->devices + stage->devices_count;
+         at++) {
+        if (!at->is_solo && stage_find_event(stage, NODE_HAS_MAJORITY, at->site->number, 0) != NULL)
+            large[count++] = at;
+    }
+    if (count == 0)
+        return &stage->devices[turn % stage->devices_count];
+    if (turn % MAJORITY_TURNS == 0)
+        return &stage->devices[turn / MAJORITY_TURNS % stage->devices_count];
+    return large[(turn - turn / MAJORITY_TURNS) % count];
+}
+
 void hashing_step(struct stage *stage, uint64_t step)
 {
     uint64_t steps =
@@ -266,7 +284,7 @@ void hashing_step(struct stage *stage, uint64_t step)
             device->disturbed_ms = stage_now(stage);
         if (device->kind != NULL)
             hash_steadily(stage, device);
-        if (step % steps == 0 && step / steps % stage->devices_count == i)
+        if (step % steps == 0 && device == choose_finder(stage, step / steps))
             submit(stage, device, link_bits_of(stage), bits_of(stage, stage->coins - 1));
     }
     for (enum coin coin = 0; coin < stage->coins; coin++) {

@@ -16,7 +16,7 @@
 struct wishes {
     uint64_t seed, last_seed, jobs;
     const char *cuts, *activation, *devices;
-    bool has_rest, shrinks;
+    bool has_rest, needs_effects, shrinks;
 };
 
 static const struct option options[] = {
@@ -33,6 +33,8 @@ static const struct option options[] = {
      "off around an outage of its node."},
     {"rest", OPTION_FLAG, offsetof(struct wishes, has_rest), 0, 0, NULL, NULL, NULL,
      "Stories in a public pool, which drops the shares of a node until that rests."},
+    {"effects", OPTION_FLAG, offsetof(struct wishes, needs_effects), 0, 0, NULL, NULL, NULL,
+     "Seeds take the kinds of stories in turn. Fail if a kind of event has no effect in any."},
     {"jobs", OPTION_COUNT, offsetof(struct wishes, jobs), 0, JOBS_MAX, "0", NULL, "N",
      "Seeds that run at once; 0: one for each core."},
     {"shrink", OPTION_FLAG, offsetof(struct wishes, shrinks), 0, 0, NULL, NULL, NULL,
@@ -48,8 +50,19 @@ static const struct option_set option_set = {
 
 static struct plan_origin origin_of(const struct wishes *wishes, uint64_t seed)
 {
-    struct plan_origin origin = {seed, ACTIVATION_NEVER, strcmp(wishes->devices, "real") == 0,
-                                 strcmp(wishes->devices, "failing") == 0, wishes->has_rest};
+    static const struct plan_origin turns[] = {{.activation = ACTIVATION_NEVER},
+                                               {.has_real_devices = true},
+                                               {.activation = ACTIVATION_DURING},
+                                               {.has_failing_device = true},
+                                               {.has_real_devices = true},
+                                               {.activation = ACTIVATION_DURING},
+                                               {.has_rest = true}};
+    struct plan_origin origin =
+        turns[wishes->needs_effects ? seed % (sizeof(turns) / sizeof(turns[0])) : 0];
+    origin.seed = seed;
+    origin.has_real_devices |= strcmp(wishes->devices, "real") == 0;
+    origin.has_failing_device |= strcmp(wishes->devices, "failing") == 0;
+    origin.has_rest |= wishes->has_rest;
     if (strcmp(wishes->activation, "during") == 0)
         origin.activation = ACTIVATION_DURING;
     if (strcmp(wishes->activation, "before") == 0)
@@ -71,10 +84,10 @@ static void report(const struct wishes *wishes, uint64_t seed, u128 cuts,
     if (!wishes->shrinks)
         return;
     const struct plan plan = shrink_apply(origin_of(wishes, seed), cuts);
-    printf("  world_search --fast-blocks %s --devices %s%s --seed %" PRIu64 " --cuts %x%016" PRIx64
-           "\n",
-           wishes->activation, wishes->devices, wishes->has_rest ? " --rest" : "", seed,
-           (unsigned)(cuts >> 64), (uint64_t)cuts);
+    printf("  world_search --fast-blocks %s --devices %s%s%s --seed %" PRIu64
+           " --cuts %x%016" PRIx64 "\n",
+           wishes->activation, wishes->devices, wishes->has_rest ? " --rest" : "",
+           wishes->needs_effects ? " --effects" : "", seed, (unsigned)(cuts >> 64), (uint64_t)cuts);
     story_print(&plan);
 }
 
@@ -87,7 +100,7 @@ static u128 parse_cuts(const char *hex)
 }
 
 // Reports each seed as it ends, and returns how many have failed.
-static uint64_t run(const struct wishes *wishes)
+static uint64_t run(const struct wishes *wishes, struct effect_counts *effects)
 {
     struct trial trials[JOBS_MAX];
     size_t count = 0;
@@ -101,9 +114,10 @@ static uint64_t run(const struct wishes *wishes)
             trials[count++] = trial_begin(&plan);
         }
         struct trial *ended = &trials[trial_await_any(trials, count)];
-        const struct judge_verdict verdict = trial_end(ended);
-        failed += !judge_holds(&verdict);
-        report(wishes, ended->seed, cuts, verdict);
+        const struct trial_result result = trial_end(ended);
+        failed += !judge_holds(&result.verdict);
+        effects_add(effects, &result.effects);
+        report(wishes, ended->seed, cuts, result.verdict);
         *ended = trials[--count];
     }
     return failed;
@@ -116,12 +130,11 @@ int main(int argc, char **argv)
     enum options_result result = options_parse(&option_set, argc, argv, &wishes, &error);
     if (result != OPTIONS_OK)
         return options_end(&option_set, result, error.text);
-    const struct plan_origin origin = origin_of(&wishes, wishes.seed);
-    if (origin.has_real_devices + origin.has_failing_device + origin.has_rest +
-            (origin.activation != ACTIVATION_NEVER) >
+    if ((strcmp(wishes.activation, "never") != 0) + (strcmp(wishes.devices, "plain") != 0) +
+            wishes.has_rest + wishes.needs_effects >
         1)
         return options_end(&option_set, OPTIONS_BAD,
-                           "choose one of --fast-blocks, --devices and --rest");
+                           "choose one of --fast-blocks, --devices, --rest and --effects");
     uint64_t cores = (uint64_t)sysconf(_SC_NPROCESSORS_ONLN);
     if (wishes.jobs == 0)
         wishes.jobs = cores < JOBS_MAX ? cores : JOBS_MAX;
@@ -131,8 +144,10 @@ int main(int argc, char **argv)
     setenv("CMOCKA_TEST_ABORT", "1", 1); // outside a test, only this makes cmocka print a failure
     if (sodium_init() < 0)
         return EXIT_FAILURE;
-    uint64_t failed = run(&wishes);
-    printf("%" PRIu64 " passed, %" PRIu64 " failed\n", wishes.last_seed - wishes.seed + 1 - failed,
-           failed);
+    struct effect_counts effects = {.begun = {0}};
+    uint64_t failed = run(&wishes, &effects), passed = wishes.last_seed - wishes.seed + 1 - failed;
+    if (wishes.last_seed > wishes.seed)
+        failed += effects_print(&effects, wishes.needs_effects);
+    printf("%" PRIu64 " passed, %" PRIu64 " failed\n", passed, failed);
     return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }

@@ -351,6 +351,26 @@ static void draw_retarget(struct seeded *rng, struct plan *plan)
     plan->is_retarget_easier = chance(rng, 50);
 }
 
+// A fault costs the others most if it is the majority's, so a node with a stalled daemon is
+// preferred. It has its hashrate from the start.
+static void draw_majority(struct seeded *rng, struct plan *plan, unsigned sites)
+{
+    struct plan_event event = {.kind = NODE_HAS_MAJORITY,
+                               .site = below(rng, sites),
+                               .at_ms = -plan->age_ms,
+                               .lasts_ms = plan->age_ms + plan_end_ms(plan)};
+    for (const struct plan_event *at = plan->events; at < plan->events + EVENTS_MAX; at++) {
+        if (at->kind == DAEMON_STALLS && at->part == COIN_OWN && chance(rng, 50))
+            event.site = at->site;
+    }
+    for (unsigned i = 0; i < PLAN_DEVICES_MAX; i++) {
+        const struct plan_device *device = &plan->sites[event.site].devices[i];
+        event.is_present |= device->is_present && !device->is_solo;
+    }
+    if (event.is_present && chance(rng, 50))
+        plan->events[PLAN_SLOT_MAJORITY] = event;
+}
+
 struct plan plan_draw(struct plan_origin origin)
 {
     static const enum plan_coin coins[] = {PLAN_BITCOIN, PLAN_BITCOIN, PLAN_LITECOIN, PLAN_LITECOIN,
@@ -394,6 +414,8 @@ struct plan plan_draw(struct plan_origin origin)
     if (origin.has_rest)
         draw_rest(&rng, &plan, sites);
     draw_retarget(&rng, &plan);
+    if (sites > 1 && !origin.has_rest)
+        draw_majority(&rng, &plan, sites);
     return plan;
 }
 

@@ -20,6 +20,7 @@ enum plan_slot {
     PLAN_SLOT_ADDRESS = PLAN_SLOT_MOVE + PLAN_MOVE_EVENTS,
     PLAN_SLOT_DELAY,
     PLAN_SLOT_CLOCK,
+    PLAN_SLOT_MAJORITY,
     PLAN_EVENTS_MAX
 };
 
@@ -77,7 +78,7 @@ struct plan_site {
     struct plan_device devices[PLAN_DEVICES_MAX];
 };
 
-// events.c has a row for each.
+// events.c and effects.c have a row for each.
 enum plan_event_kind {
     NODE_IS_OFF,
     NODE_UPGRADES,
@@ -107,6 +108,7 @@ enum plan_event_kind {
     DAEMON_IS_LATE,
     CLOCK_IS_WRONG,
     NODE_RESTS,
+    NODE_HAS_MAJORITY,
     PLAN_EVENT_KINDS
 };
 
@@ -117,7 +119,7 @@ struct plan_event {
     // Its subject. A member that the kind does not use is 0.
     unsigned site;
     unsigned part; // a coin, a device or a fall-back pool
-    int64_t at_ms; // after the pool has reached its age; growth and a rest begin before
+    int64_t at_ms; // after the pool has reached its age; a few kinds begin before
     int64_t lasts_ms;
 };
 

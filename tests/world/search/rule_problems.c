@@ -103,7 +103,7 @@ struct site_problems {
     bool may_lack_credit; // by a clock that is far ahead
     int64_t astray_ms[COINS_COUNT];
     struct spell has_idle_device;
-    bool has_joined; // the judge has seen it serve jobs of the pool
+    bool has_joined; // the judge has seen it serve jobs of the plan's pool
     struct spell lacks_red, has_false_red;
 };
 
@@ -144,6 +144,10 @@ static void find_device_causes(const struct judge *judge, const struct site *sit
             continue;
         is_gone |= stage_is_off(stage, &stage->devices[i]);
         is_idle |= judge->jobs[i] == JOB_NONE && !stage_is_off(stage, &stage->devices[i]);
+        // A device that no fall-back pool suits keeps its last job for seconds after its refusal.
+        causes[CAUSE_UNSERVED] |= site->settings.fall_backs > 0 &&
+                                  !judge->sources.sites[site->number].has_work.is_on &&
+                                  !sources_have_fall_back(&judge->sources, &stage->devices[i], 0);
         causes[CAUSE_COINBASE] |= may_be_listed_unfit(judge, i);
         causes[CAUSE_SPLIT] |=
             site->settings.split_percent > 0 &&
@@ -153,7 +157,7 @@ static void find_device_causes(const struct judge *judge, const struct site *sit
     }
     // The node cannot know that a device which it has sent away is off, or has a new address.
     spell_set(&problems->has_idle_device, is_idle, stage_now(stage));
-    causes[CAUSE_UNSERVED] = is_idle || (is_gone && may_be_listed(&problems->has_idle_device));
+    causes[CAUSE_UNSERVED] |= is_idle || (is_gone && may_be_listed(&problems->has_idle_device));
 }
 
 // A borrower needs some seconds to return to a lender that it has just left for the failed one.
@@ -423,10 +427,11 @@ static void check_red(struct judge *judge, const struct site *site, struct site_
         judge_fail(judge, "false red alert", "all devices of node %s earn", site->name);
 }
 
-static bool is_new(struct json_value status, struct site_problems *problems)
+static bool is_new(const struct site *site, struct json_value status,
+                   struct site_problems *problems)
 {
     problems->has_joined |=
-        json_text_equals(value_at(status, "choice.jobs"), "pool") &&
+        !site->is_elsewhere && json_text_equals(value_at(status, "choice.jobs"), "pool") &&
         !(json_is_present(json_get(status, "upstream")) && truth_at(status, "upstream.is_away"));
     return !problems->has_joined && json_size(json_get(status, "checklist")) > 0;
 }
@@ -443,7 +448,7 @@ static void check_site(struct judge *judge, const struct site *site, struct site
     struct json_value status = judge->statuses[site->number];
     bool is_alerted =
         judge_has_alert(status, "loss", NULL) || judge_has_alert(status, "warning", NULL);
-    bool takes_steps = serves && is_new(status, problems) && !is_alerted;
+    bool takes_steps = serves && is_new(site, status, problems) && !is_alerted;
     check_red(judge, site, problems, serves);
     read_health(judge, site, problems);
     read_inbox(judge, site, problems);

@@ -115,7 +115,7 @@ static bool fails_alike(struct plan_origin origin, u128 cuts, struct judge_verdi
 {
     const struct plan plan = shrink_apply(origin, cuts);
     const struct trial trial = trial_begin(&plan);
-    const struct judge_verdict next = trial_end(&trial);
+    const struct judge_verdict next = trial_end(&trial).verdict;
     if (strcmp(next.check, verdict->check) != 0)
         return false;
     *verdict = next;

@@ -27,8 +27,10 @@ static bool awaits_fast_blocks(const struct stage *stage)
            !pace_is_fast(stage_pace(network), coin_daemon_height(network) - FAST_BLOCKS_MIN);
 }
 
-static void play(struct world *world, const struct plan *plan, struct judge_verdict *verdict)
+static void play(struct world *world, const struct plan *plan, struct trial_result *result)
 {
+    struct judge_verdict *verdict = &result->verdict;
+    struct effects effects = {.counts = &result->effects};
     struct stage *stage = stage_new(world, plan);
     struct judge *judge = judge_new(stage, verdict);
     int64_t end_ms = plan->age_ms + plan_end_ms(plan) + CALM_MS;
@@ -37,11 +39,16 @@ static void play(struct world *world, const struct plan *plan, struct judge_verd
         while (events_next_ms(stage) < ms) {
             advance_to(stage, events_next_ms(stage));
             judge_note_finds(judge);
+            if (stage->phases[events_next_slot(stage)] == EVENT_WAITS)
+                effects_note_start(&effects, judge, events_next_slot(stage));
             events_play_next(stage);
             judge_note_event(judge);
+            effects_look(&effects, judge);
         }
         advance_to(stage, ms);
         judge_look(judge);
+        if (judge->are_statuses_new)
+            effects_look(&effects, judge);
         events_step(stage);
         hashing_step(stage, (uint64_t)(ms / STAGE_STEP_MS));
         judge_note_finds(judge);
@@ -51,9 +58,9 @@ static void play(struct world *world, const struct plan *plan, struct judge_verd
 struct trial trial_begin(const struct plan *plan)
 {
     struct trial trial = {.seed = plan->seed, .folder = test_folder_new_in_memory()};
-    trial.verdict = mmap(NULL, sizeof(*trial.verdict), PROT_READ | PROT_WRITE,
-                         MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-    assert_true(trial.verdict != MAP_FAILED);
+    trial.result = mmap(NULL, sizeof(*trial.result), PROT_READ | PROT_WRITE,
+                        MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    assert_true(trial.result != MAP_FAILED);
     fflush(NULL);
     trial.process = fork();
     assert_true(trial.process >= 0);
@@ -61,7 +68,7 @@ struct trial trial_begin(const struct plan *plan)
         return trial;
     alarm(REAL_TIME_S);
     struct world *world = world_new(plan->seed, trial.folder.path);
-    play(world, plan, trial.verdict);
+    play(world, plan, trial.result);
     world_free(world);
     exit(EXIT_SUCCESS);
 }
@@ -76,17 +83,18 @@ size_t trial_await_any(const struct trial *trials, size_t count)
     return i;
 }
 
-struct judge_verdict trial_end(const struct trial *trial)
+struct trial_result trial_end(const struct trial *trial)
 {
     int status;
     assert_int_equal(waitpid(trial->process, &status, 0), trial->process);
-    struct judge_verdict verdict = *trial->verdict;
-    munmap(trial->verdict, sizeof(verdict));
+    struct trial_result result = *trial->result;
+    struct judge_verdict *verdict = &result.verdict;
+    munmap(trial->result, sizeof(result));
     test_folder_remove(&trial->folder);
-    if (status != 0 && judge_holds(&verdict)) {
-        snprintf(verdict.check, sizeof(verdict.check), "crash");
-        snprintf(verdict.text, sizeof(verdict.text), "%s",
+    if (status != 0 && judge_holds(verdict)) {
+        snprintf(verdict->check, sizeof(verdict->check), "crash");
+        snprintf(verdict->text, sizeof(verdict->text), "%s",
                  WIFSIGNALED(status) ? strsignal(WTERMSIG(status)) : "the process failed");
     }
-    return verdict;
+    return result;
 }

@@ -5,19 +5,24 @@
 
 #include <sys/types.h>
 #include "tests/support/test_folder.h"
-#include "tests/world/search/judge.h"
+#include "tests/world/search/effects.h"
+
+struct trial_result {
+    struct judge_verdict verdict;
+    struct effect_counts effects;
+};
 
 struct trial {
     uint64_t seed;
     pid_t process;
     struct test_folder folder;
-    struct judge_verdict *verdict; // shared with that process
+    struct trial_result *result; // shared with that process
 };
 
 struct trial trial_begin(const struct plan *plan);
 // Waits until one of all running trials has ended, and returns its index.
 size_t trial_await_any(const struct trial *trials, size_t count);
 // Waits for its end.
-struct judge_verdict trial_end(const struct trial *trial);
+struct trial_result trial_end(const struct trial *trial);
 
 #endif
