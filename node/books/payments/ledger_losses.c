@@ -179,8 +179,11 @@ static enum block_place place_of(const struct loss_pass *pass, const struct ledg
 {
     if (block->state == BLOCK_MATURE)
         return PLACE_IN_CHAIN;
+    // A find that was orphaned while the node was in another pool has no verdict in this store.
+    bool lacks_verdict =
+        block->state == BLOCK_ORPHANED && block_is_found_here(block) && !block_is_lost(block);
     if (pass->watch->witness == WITNESS_HEADERS &&
-        (block->state == BLOCK_PENDING || pass->watch->is_daemon_behind ||
+        (block->state == BLOCK_PENDING || lacks_verdict || pass->watch->is_daemon_behind ||
          is_answer_outdated(pass, block)))
         return place_by_headers(pass, block);
     if (block->state == BLOCK_PENDING)
