@@ -94,16 +94,17 @@ endforeach()
 
 # Kept short stories.
 set(short_seeds
-  57351  # A device finds a Dogecoin block on its last job, which the status no longer shows.
-  57374  # An address seems slower than its only worker, which once left without a share.
-  17     # An empty block pays too much.
-  131    # An empty block keeps the bits of its parent at a retarget.
-  160    # Miners stay with a daemon that gets each block late, although a lender has it.
-  400027 # A change of pool makes a borrower doubt a Dogecoin block that its lender had confirmed.
-  46     # A node finds links on the tip of a daemon that is behind.
+  57351   # A device finds a Dogecoin block on its last job, which the status no longer shows.
+  57374   # An address seems slower than its only worker, which once left without a share.
+  17      # An empty block pays too much.
+  131     # An empty block keeps the bits of its parent at a retarget.
+  160     # Miners stay with a daemon that gets each block late, although a lender has it.
+  400027  # A change of pool makes a borrower doubt a Dogecoin block that its lender had confirmed.
+  46      # A node finds links on the tip of a daemon that is behind.
+  8220106 # A block that is orphaned while its node is in another pool is not listed as lost.
 )
 set(short_cuts 3ea03ffbec00024620 3e005ebb5c64000008 3e0000d3ee40000068 1e00002dc040020268
-  3bfffffffe00000000 2003c5de02080014 30001bfffe60024628)
+  3bfffffffe00000000 2003c5de02080014 30001bfffe60024628 20001cb9ee820a0224)
 foreach(seed cuts IN ZIP_LISTS short_seeds short_cuts)
   add_test(NAME world_search_${seed} COMMAND world_search --seed ${seed} --cuts ${cuts})
   shoal_label_test(world_search_${seed} world_search)

@@ -147,6 +147,12 @@ static int64_t doubts_clock(const struct subject *subject)
            judge_has_alert(subject->status, NULL, "old_tips");
 }
 
+static int64_t doubts_activation(const struct subject *subject)
+{
+    return judge_has_alert(subject->status, NULL, "daemon_disagrees") ||
+           judge_has_alert(subject->status, NULL, "coin_upgrade");
+}
+
 static int64_t rests(const struct subject *subject)
 {
     return json_exists(subject->status) && truth_at(subject->status, "credit.is_resting");
@@ -188,7 +194,7 @@ static const struct {
     [GUESTS_IDLE] = {"idle guests", .read = has_guest},
     [DEVICE_RECONNECTS] = {"a device reconnects", .read = lacks_job},
     [DEVICE_FINDS_BLOCK] = {"a device finds a block", .read = count_blocks},
-    [DAEMON_DISAGREES] = {"a daemon has another activation", .alert = "daemon_disagrees"},
+    [DAEMON_DISAGREES] = {"a daemon has another activation", .read = doubts_activation},
     [POOL_GROWS] = {"the pool grows", .read = count_accepted_newcomers},
     [SPLIT_IS_SET] = {"a new split", .line = "config: changed key=upstream-share"},
     [FALL_BACK_CHANGES_TERMS] = {"a fall-back pool has new terms", .read = count_new_terms},

@@ -172,6 +172,11 @@ int64_t judge_return_ms(const struct judge *judge, const struct site *site)
     return site->settings.back_s * SECOND << (outages < DOUBLINGS_MAX ? outages : DOUBLINGS_MAX);
 }
 
+bool judge_works_here(const struct judge *judge, const struct device *device)
+{
+    return judge->jobs[device->number] == JOB_HERE && rig_has_job(device->rig);
+}
+
 bool judge_is_owed_work(const struct judge *judge, const struct device *device)
 {
     const struct site_sources *own = &judge->sources.sites[device->site->number];

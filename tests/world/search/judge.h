@@ -68,6 +68,8 @@ const char *judge_banner(const struct judge *judge, const struct site *site, con
 bool judge_has_alert(struct json_value status, const char *severity, const char *code);
 // The longest time for which the site's devices may stay at a fall-back pool when own work is back.
 int64_t judge_return_ms(const struct judge *judge, const struct site *site);
+// True if the device has JOB_HERE, and has kept a job while earlier rules waited for answers.
+bool judge_works_here(const struct judge *judge, const struct device *device);
 // True if the device earns nothing now, although an allowed source has work for it.
 bool judge_is_owed_work(const struct judge *judge, const struct device *device);
 const struct chain_params *judge_chain(const struct judge *judge, enum coin coin);

@@ -64,6 +64,8 @@ void rest_step(struct stage *stage, struct site *site, const struct plan_event *
         if (&stage->sites[i] != site)
             world_cut(stage->world, shoal_host(site->node), shoal_host(stage->sites[i].node));
     }
+    if (step == 0)
+        site->cut_until_ms = stage_now(stage) + CUT_STEPS * STAGE_STEP_MS;
     if (step == CUT_STEPS)
         world_heal(stage->world);
     // The watch judges once a slot.

@@ -94,6 +94,15 @@ static void end_turn(struct judge *judge, const struct device *device,
     *figures = (struct device_figures){.part = part, .is_settled = is_alike && has_shared};
 }
 
+// api-reference.md, "credited": the node prefers the pace of an address's credits if that is much
+// higher. It measures that by the times of links, which a wrong clock has moved closer together.
+static bool rests_on_wrong_times(const struct stage *stage, struct json_value page)
+{
+    bool is_elsewhere = false;
+    (void)json_to_bool(value_at(page, "credited.is_elsewhere"), &is_elsewhere);
+    return is_elsewhere && stage->clocks_differ_until_ms > 0;
+}
+
 // The node's part is the mean of those of its addresses.
 static void read_site(struct judge *judge, const struct site *site, struct device_figures *all)
 {
@@ -107,7 +116,7 @@ static void read_site(struct judge *judge, const struct site *site, struct devic
         struct json_value page =
             shoal_ask(site->node, "{\"command\":\"address\",\"address\":\"%s\"}", miner.address);
         double rate = number_or(page, "hashrate_10m", 0);
-        if (i < stage->devices_count)
+        if (i < stage->devices_count && !rests_on_wrong_times(stage, page))
             read_address(page, status, &all[i]);
         sum += rate;
         if (rate > 0)

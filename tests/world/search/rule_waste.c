@@ -26,7 +26,7 @@ static void check_part(struct judge *judge, const struct device *device, const c
 static bool lacks_fees(const struct judge *judge, const struct device *device)
 {
     const struct coin_sources *own = &judge->sources.sites[device->site->number].coins[COIN_OWN];
-    return judge->jobs[device->number] == JOB_HERE && !rig_job(device->rig)->has_root &&
+    return judge_works_here(judge, device) && !rig_job(device->rig)->has_root &&
            rig_job(device->rig)->branches_count == 0 &&
            spell_has_lasted(&own->has_fees, DELAY_SWITCH);
 }

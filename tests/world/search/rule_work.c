@@ -76,7 +76,7 @@ static void check_return(struct judge *judge, const struct device *device,
 static void check_bits(struct judge *judge, const struct device *device)
 {
     uint32_t bits = chain_bits(coin_daemon_chain(judge->stage->networks[COIN_OWN]));
-    if (judge->jobs[device->number] == JOB_HERE && rig_job(device->rig)->bits != bits)
+    if (judge_works_here(judge, device) && rig_job(device->rig)->bits != bits)
         judge_fail(judge, "wrong bits", "device %s has a job with %08x instead of %08x",
                    device->name, rig_job(device->rig)->bits, bits);
 }

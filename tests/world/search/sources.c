@@ -136,6 +136,18 @@ static void update_daemon(struct site_sources *all, const struct stage *stage,
     spell_set(&own->is_astray, is_used && answers && !follows, now);
 }
 
+static bool has_found(const struct stage *stage, const struct site *site, const struct hash256 *id)
+{
+    char text[65];
+    hash_to_display(id, text);
+    for (const struct find *find = stage->finds; find < stage->finds + stage->finds_count; find++) {
+        if (find->device->site == site && strcmp(find->share.block_id, text) == 0)
+            return true;
+    }
+    return false;
+}
+
+// The node's own blocks are no evidence against its clock.
 static void update_old_tips(struct site_sources *own, const struct stage *stage,
                             const struct site *site)
 {
@@ -144,7 +156,7 @@ static void update_old_tips(struct site_sources *own, const struct stage *stage,
     if (site->clock_ahead_ms <= DELAY_OLD_TIP || !own->coins[COIN_OWN].is_current.is_on ||
         stage_now(stage) - site->changed_ms < DELAY_LOOK)
         own->old_tips = 0;
-    else if (!hash_equal(&own->coins[COIN_OWN].tip, &tip->id))
+    else if (!hash_equal(&own->coins[COIN_OWN].tip, &tip->id) && !has_found(stage, site, &tip->id))
         own->old_tips += stage_now(stage) + site->clock_ahead_ms - dated_ms > DELAY_OLD_TIP;
 }
 
@@ -191,9 +203,12 @@ static void update_poll(struct sources *sources, const struct stage *stage, cons
     for (const struct site *peer = stage->sites; peer < stage->sites + stage->sites_count; peer++)
         has_witness |= are_peers(sources, site, peer) &&
                        sources->sites[peer->number].coins[COIN_OWN].is_current.is_on;
+    // A daemon that was late before its stall has not stood still then.
+    const struct plan_event *stall = stage_find_event(stage, DAEMON_STALLS, site->number, COIN_OWN);
+    bool is_still = stall != NULL &&
+                    stage_now(stage) - stage->plan->age_ms - stall->at_ms >= DELAY_DAEMON_STILL;
     spell_set(&own->trails_peer,
-              has_witness && spell_has_lasted(&own->is_astray, DELAY_DAEMON_STILL) &&
-                  stage_find_event(stage, DAEMON_STALLS, site->number, COIN_OWN) != NULL &&
+              has_witness && is_still && spell_has_lasted(&own->is_astray, DELAY_DAEMON_STILL) &&
                   trails_network(stage, site, COIN_OWN, 2) &&
                   !has_parked_network(stage, site, COIN_OWN),
               stage_now(stage));
@@ -292,7 +307,10 @@ static void update_loan(struct sources *sources, const struct stage *stage, cons
         bool is_reached = !stage->plan->sites[peer->number].has_router || !takes_any(stage, site);
         struct lender_bar *bar = &own->bars[peer->number];
         bool is_late = block != NULL && is_spoiled_late(stage, lent, block, coin);
-        if (block != NULL && (is_bad || is_late))
+        // borrowing.md, "Found blocks": a block that a cut has kept from its lender bars that, too.
+        bool is_cut = block != NULL &&
+                      (block->at_ms < site->cut_until_ms || block->at_ms < peer->cut_until_ms);
+        if (block != NULL && (is_bad || is_late || is_cut))
             extend_bar(bar, (cheats || is_late) && !takes_any(stage, site), now);
         // A barred lender still serves for empty blocks.
         bool is_barred = now < bar->until_ms && stage->plan->coin == PLAN_LITECOIN;

@@ -49,6 +49,7 @@ struct site {
     int64_t moved_ms;       // of its last change of pool
     int64_t readdressed_ms; // when it got a new address; 0: never
     int64_t dropped_ms;     // when NODE_RESTS began; 0: never
+    int64_t cut_until_ms;   // that event keeps it from the other nodes
     int64_t rejoined_ms;    // when the owner ended that rest; 0: never
     // It has changed its pool and then ended, all on one full disk. A real node refuses that
     // change, because it cannot write its files.

@@ -27,6 +27,16 @@ static bool awaits_fast_blocks(const struct stage *stage)
            !pace_is_fast(stage_pace(network), coin_daemon_height(network) - FAST_BLOCKS_MIN);
 }
 
+// A step of NODE_RESTS changes settings, too.
+static bool has_just_reloaded(const struct stage *stage)
+{
+    for (size_t i = 0; i < stage->sites_count; i++) {
+        if (stage->sites[i].changed_ms == stage_now(stage))
+            return true;
+    }
+    return false;
+}
+
 static void play(struct world *world, const struct plan *plan, struct trial_result *result)
 {
     struct judge_verdict *verdict = &result->verdict;
@@ -50,6 +60,8 @@ static void play(struct world *world, const struct plan *plan, struct trial_resu
         if (judge->are_statuses_new)
             effects_look(&effects, judge);
         events_step(stage);
+        if (has_just_reloaded(stage))
+            judge_note_event(judge);
         hashing_step(stage, (uint64_t)(ms / STAGE_STEP_MS));
         judge_note_finds(judge);
     }
