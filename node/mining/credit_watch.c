@@ -123,11 +123,14 @@ static size_t next_credited(const struct credit_set *set, size_t from)
 
 // Only a long series can show that a loss just above the limit is no chance. So while the loss is
 // above it, the two oldest credited samples become one, and nothing is forgotten. That sample later
-// leaves together with the lost ones of its time.
+// leaves together with the lost ones of its time. If these fill the set, it shrinks with each one
+// that leaves, or old credit would hide any further loss.
 static void make_room(const struct credit_watch *watch, struct credit_set *set)
 {
     size_t first = next_credited(set, 0), second = next_credited(set, first + 1);
     if (second >= set->count) {
+        if (first < set->count)
+            set->samples[first].weight *= 1 - 1.0 / CREDIT_SAMPLES_MAX;
         remove_samples(set, 0, 1);
     } else if (figures_of(watch, set).lost_part <= LOST_PART_MAX) {
         remove_samples(set, 0, first + 1);

@@ -202,6 +202,21 @@ static void merged_samples_do_not_hide_a_later_loss(void **state)
     assert_int_not_equal(test->watch.count, 0);
 }
 
+// The slow loss fills the set with lost samples. A rare credited one would renew the merged sample.
+static void nor_do_they_if_the_loss_never_falls_below_the_limit(void **state)
+{
+    struct watch_test *test = *state;
+    const struct hash256 ids[] = {find(test, test->best, MAKER_LINK),
+                                  find(test, test->side, MAKER_LINK)};
+    for (int64_t slot = 0; slot < 20 * WINDOW_SLOTS; slot++)
+        repeat(test, ids, slot % 18 == 17);
+    assert_int_equal(test->watch.count, 0);
+    for (int64_t slot = 0; !credit_watch_is_resting(&test->watch); slot++) {
+        assert_true(slot < WINDOW_SLOTS / 3);
+        repeat(test, ids, slot % 20 != 0);
+    }
+}
+
 static void share_that_can_still_be_credited_is_not_ripe(void **state)
 {
     struct watch_test *test = *state;
@@ -297,6 +312,7 @@ int main(void)
         TEST(nor_does_it_if_a_few_slots_have_most_of_the_work),
         TEST(even_loss_of_a_twelfth_causes_a_rest),
         TEST(merged_samples_do_not_hide_a_later_loss),
+        TEST(nor_do_they_if_the_loss_never_falls_below_the_limit),
         TEST(share_that_can_still_be_credited_is_not_ripe),
         TEST(sample_that_was_not_judged_within_a_window_is_dropped),
         TEST(each_share_of_a_slot_is_drawn_alike),
