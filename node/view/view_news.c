@@ -269,11 +269,7 @@ static int64_t walk_aux_claims(struct news_walk walk, int64_t after)
 {
     const struct view *view = walk.view;
     int64_t last = ledger_last_arrival(view->books->ledger, COIN_AUX);
-    const struct mint *mint = view->mining->work.mint;
-    const struct work_facts *facts = &view->mining->work.facts;
-    bool is_apart = facts->is_resting || view->mining->work.plan.solo_reason == REASON_BEHIND;
-    bool follows_pool = is_apart ? facts->not_synced == NULL : mint != NULL && !mint->is_alone;
-    if (last < 0 || !follows_pool)
+    if (last < 0 || view->mining->work.facts.not_synced != NULL)
         return -1;
     if (after == INT64_MAX)
         return last;

@@ -618,8 +618,6 @@ bool view_problem_is_undecided(const struct view *view, enum problem_kind kind, 
         return true;
     if (kind == PROBLEM_NETWORK)
         return swarm_awaits_members(view->mining->swarm);
-    if (kind == PROBLEM_SOLO)
-        return view->mining->work.plan.solo_reason == REASON_BEHIND;
     if (kind == PROBLEM_CUT_OFF)
         return swarm_is_cut_off(view->mining->swarm);
     if (kind == PROBLEM_DAEMON_BEHIND || kind == PROBLEM_DAEMON_FORK)

@@ -171,6 +171,26 @@ WORLD_TEST(resting_split_shows_its_own_part_as_solo)
     assert_contains(shoal_try(stage.own.node, "status").out, "50 % solo");
 }
 
+WORLD_TEST(daemon_that_falls_behind_during_a_rest_solves_nothing)
+{
+    struct credit_stage stage = begin(world, true, "");
+    struct scene *own = &stage.own;
+    struct coin_daemon *daemon = coin_daemon_new_built_in(world, "own", &own->pool);
+    coin_daemon_connect(daemon, own->daemon);
+    shoal_stop(own->node);
+    shoal_configure(own->node, "daemon = %s", coin_daemon_url(daemon));
+    scene_start(own);
+    world_until(world, has_pool_jobs(own->node), 3 * MINUTE);
+    erase_work(&stage);
+    erase_work(&stage);
+    world_advance(world, 20 * MINUTE);
+    coin_daemon_isolate(daemon, true);
+    coin_daemon_mine(own->daemon, 3);
+    world_advance(world, 30 * MINUTE);
+    assert_string_equal(text_at(status_of(&stage), "choice.code"), "daemon_behind");
+    assert_int_equal(inbox_count(stage.hook, "\"solved\""), 0);
+}
+
 WORLD_TEST(club_warns_once_a_window_and_moves_no_miner)
 {
     struct credit_stage stage = begin(world, false, "");
