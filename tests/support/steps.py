@@ -105,7 +105,8 @@ V2_CORE = "^world_(cash|connect|extranonce|fallback|job_time|merged|needs|split|
 SLOW_SCENARIOS = "black-holes,nat,flood,eclipse,churn,catch-up-120,catch-up-v2,decade,replay"
 # The scenarios of the credit watch, with their numbers of seeds. Seeds take three coins in turn.
 CREDIT_SEEDS = {"majority": 3, "mishaps": 100, "minority": 100, "search-credit": 100, "return": 100,
-                "return-control": 3, "tiny-pool": 100}
+                "return-control": 3, "tiny-pool": 100, "stall": 30, "thermostat": 3, "homes": 20,
+                "many-homes": 3}
 CASES = "tests/vectors/cases"
 SECOND = "tests/vectors/second/run"
 FUZZ = "tests/fuzz/run"
@@ -180,6 +181,7 @@ SEARCHES = [
     scenarios("seeds-sim", ["search-seeds"], "--seed", str(VERSION)),
     scenarios("seeds-credit", ["mishaps", "minority", "search-credit", "return", "tiny-pool"],
               *seeds_of(VERSION, 3)),
+    scenarios("seeds-homes", ["stall", "thermostat", "homes"], "--small", *seeds_of(VERSION, 3)),
     # The same seeds in each version, because a rare kind of event could miss others by chance.
     Step("search-effects", ["tools-build"],
          [[SEARCH, "--effects", "--jobs", "1", "--last-seed", "56"]], is_patient=True),

@@ -195,7 +195,15 @@ static bool is_online(const struct full_node *node)
     return node->chain != NULL && node->swarm_node->host->partition == 0;
 }
 
-// Settled nodes with a line are synced and have one tip, and know whether their daemon is behind.
+// A node whose daemon is behind may keep another tip: it follows no deep fork that the daemon
+// lacks.
+static bool is_comparable(const struct full_node *node)
+{
+    return is_online(node) && node->swarm_node->peers > 0 &&
+           node_daemon_offer(node) != DAEMON_OFFER_BEHIND;
+}
+
+// Settled nodes with a line are synced, have one tip, and know whether their daemon is behind.
 static bool is_unsettled(void *context)
 {
     const struct full_net *net = context;
@@ -203,35 +211,50 @@ static bool is_unsettled(void *context)
     bool has_good_daemon = false, awaits_verdict = false;
     for (size_t i = 0; i < net->count; i++) {
         const struct full_node *node = net->nodes[i];
-        if (!is_online(node) || node->swarm_node->peers == 0)
+        if (!is_comparable(node))
             continue;
         sharechain_tip(node->chain, &tip);
         first = first.time == 0 ? tip : first;
         if (!hash_equal(&first.id, &tip.id) || !full_node_is_synced(node))
             return true;
         has_good_daemon |= node->stalled == NULL;
-        awaits_verdict |= node->stalled != NULL && node_daemon_offer(node) != DAEMON_OFFER_BEHIND;
+        awaits_verdict |= node->stalled != NULL;
     }
     return has_good_daemon && awaits_verdict;
 }
 
+// Shares can pass directly only between nodes with one chain. The others catch up afterwards.
+static void skip(struct full_net *net, int64_t ms)
+{
+    struct link_view common = {0}, tip;
+    for (size_t i = 0; i < net->count; i++) {
+        if (is_comparable(net->nodes[i]))
+            sharechain_tip(net->nodes[i]->chain, &common);
+    }
+    for (size_t i = 0; i < net->count; i++) {
+        struct full_node *node = net->nodes[i];
+        node->is_alone_in_skip = !full_node_is_synced(node);
+        if (node->is_alone_in_skip || !is_online(node) || is_comparable(node))
+            continue;
+        sharechain_tip(node->chain, &tip);
+        node->is_alone_in_skip = !hash_equal(&tip.id, &common.id);
+    }
+    full_net_skip(net, ms);
+}
+
 static void advance(struct homes *homes, int64_t until_ms)
 {
-    struct full_net *net = homes->net;
-    struct sim *sim = net->swarm.sim;
+    struct sim *sim = homes->net->swarm.sim;
     int64_t left_ms = until_ms - homes_now_ms(homes) - SETTLING_MS;
+    bool is_settled = false;
     if (left_ms > 0) {
         sim_run_ms(sim, SETTLING_MS);
-        bool has_time = left_ms > SETTLING_MAX_MS;
-        homes->unsettled +=
-            !sim_run_while(sim, has_time ? SETTLING_MAX_MS : left_ms, is_unsettled, net) &&
-            has_time;
+        is_settled = sim_run_while(sim, left_ms < SETTLING_MAX_MS ? left_ms : SETTLING_MAX_MS,
+                                   is_unsettled, homes->net);
+        homes->unsettled += !is_settled && left_ms > SETTLING_MAX_MS;
     }
-    if (until_ms - homes_now_ms(homes) > SETTLING_MS) {
-        for (size_t i = 0; i < net->count; i++)
-            net->nodes[i]->is_alone_in_skip = !full_node_is_synced(net->nodes[i]);
-        full_net_skip(net, until_ms - homes_now_ms(homes) - LEAD_MS);
-    }
+    if (is_settled && until_ms - homes_now_ms(homes) > SETTLING_MS)
+        skip(homes->net, until_ms - homes_now_ms(homes) - LEAD_MS);
     sim_run_until(sim, 1000 * until_ms);
 }
 
