@@ -37,7 +37,8 @@ struct shoal {
     struct pool pool;
     uint32_t switch_level;
     const char *data;
-    const char *argv[2];
+    int argc;
+    const char *argv[8];
     const char *settings; // the text of the configuration file
     struct buffer log;    // ends with a zero beyond its size
     struct process *running, *successor;
@@ -115,7 +116,7 @@ static void on_signal(void *context, struct now now)
 static bool read_files(struct process *process, struct error *error)
 {
     struct error wrong;
-    if (config_read(2, process->shoal->argv, &process->config, &wrong))
+    if (config_read(process->shoal->argc, process->shoal->argv, &process->config, &wrong))
         return pool_value_read(process->config.pool, &process->pool, error);
     error_set(error, "%s", wrong.text);
     return false;
@@ -124,7 +125,7 @@ static bool read_files(struct process *process, struct error *error)
 static struct node *start_node(struct process *process, struct error *error)
 {
     const struct node_options options = {.config = &process->config,
-                                         .argc = 2,
+                                         .argc = process->shoal->argc,
                                          .argv = process->shoal->argv,
                                          .pool = &process->pool,
                                          .loop = process->loop,
@@ -191,6 +192,7 @@ struct shoal *shoal_new(struct world *world, const char *name, const struct pool
                             .host = world_host(world, name),
                             .pool = *pool,
                             .data = base,
+                            .argc = 2,
                             .argv = {"--config", world_text(world, "%s.conf", base)},
                             .settings = ""};
     const char *late_seed = getenv("WORLD_LATE");
@@ -251,6 +253,16 @@ void shoal_configure(struct shoal *shoal, const char *format, ...)
     fchmod(fileno(file), 0600);
     fputs(shoal->settings, file);
     assert_int_equal(fclose(file), 0);
+}
+
+void shoal_set_flags(struct shoal *shoal, const char *flags)
+{
+    for (shoal->argc = 2; flags[0] != '\0'; shoal->argc++) {
+        size_t size = strcspn(flags, " ");
+        assert_true((size_t)shoal->argc < sizeof(shoal->argv) / sizeof(shoal->argv[0]));
+        shoal->argv[shoal->argc] = world_text(shoal->world, "%.*s", (int)size, flags);
+        flags += size + strspn(flags + size, " ");
+    }
 }
 
 void shoal_seed(struct shoal *shoal, struct shoal *seed)

@@ -20,6 +20,8 @@ struct shoal *shoal_new(struct world *world, const char *name, const struct pool
 // one line for each item, and "key =" removes the key.
 __attribute__((format(printf, 2, 3))) void shoal_configure(struct shoal *shoal, const char *format,
                                                            ...);
+// Replaces the flags of a stopped node by these words, which spaces separate.
+void shoal_set_flags(struct shoal *shoal, const char *flags);
 // Makes the running node `seed` the seed of this one. A node without a seed is a first node.
 void shoal_seed(struct shoal *shoal, struct shoal *seed);
 // Before the first start in a pool of Litecoin's main chain, where a new identity takes seconds.
