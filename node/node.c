@@ -355,7 +355,7 @@ struct node *node_new(const struct node_options *options, struct error *error)
         return NULL;
     }
     backup_overrides_remove(options->config, options->log);
-    pool_earlier_drop_settings(options->config->data, &options->pool->id);
+    pool_earlier_finish(options->config, options->pool);
     store_end_start(node->core.store);
     node->read_timer = net_timer_new(options->loop, on_read_timer, node);
     net_loop_each_turn(options->loop, on_turn_ended, node);

@@ -662,6 +662,11 @@ bool config_error_name_key(const struct config *config, const char *key, struct 
     return error_append(error, "; use the flag --%s or the variable %s", key, variable);
 }
 
+enum config_layer config_layer_of(const struct config *config, const char *key)
+{
+    return config->given[config_row_index(config_row_find(key))];
+}
+
 void config_copy_key(struct config *to, const struct config *from, const char *key)
 {
     const struct config_row *row = config_row_find(key);

@@ -166,6 +166,8 @@ void config_write_setup(const struct config *config, struct buffer *out);
 // Completes the error of a value that cannot be used, such as a port that is taken: names the key,
 // and the place in which a change of it takes effect. Returns false.
 bool config_error_name_key(const struct config *config, const char *key, struct error *error);
+// The source of the value of one key.
+enum config_layer config_layer_of(const struct config *config, const char *key);
 // Copies the value of one key, and its source.
 void config_copy_key(struct config *to, const struct config *from, const char *key);
 // The same for all keys that a reload applies in this way.

@@ -65,7 +65,7 @@ static const struct config_row rows[] = {
      .range = "the first 16 digits of a pool id",
      .help = "Confirms a change of pool: the first 16 digits of the id of the pool that the node "
              "leaves. Without it, the node refuses to start with another pool than that of its "
-             "data directory. It has no effect after the change"},
+             "data directory. Remove it after the change"},
     {"data", "", CONFIG_PATH, FIELD(data), "~/.shoal", NO_RANGE, .value_name = "DIR",
      .range = "a writable directory",
      .help = "Directory for the share-chain, found blocks, accounts and the control socket. Each "

@@ -5,7 +5,6 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
-#include "node/config/config_table.h"
 #include "node/io/pool/pool_carried.h"
 #include "node/io/pool/pool_earlier.h"
 #include "node/io/pool/pool_kept.h"
@@ -140,23 +139,6 @@ static bool open_file(struct data_store *data, const struct hash256 *pool_id,
     return data->store != NULL;
 }
 
-static enum config_layer pool_layer(const struct data_store_options *options)
-{
-    return options->config->given[config_row_index(config_row_find("pool"))];
-}
-
-// Settings keeps the settings of the pool that it leaves. After a failed start, the node returns to
-// that pool.
-static bool is_changed_in_settings(const struct data_store_options *options,
-                                   const struct hash256 *stored)
-{
-    char path[CONFIG_PATH_SIZE];
-    const char *folder = options->config->data;
-    return pool_layer(options) == CONFIG_LAYER_SETUP &&
-           (pool_earlier_path(folder, stored, path) ||
-            pool_earlier_path(folder, &options->pool->id, path));
-}
-
 static bool refuse_pool(const struct data_store_options *options, const struct pool *stored,
                         struct error *error)
 {
@@ -166,55 +148,62 @@ static bool refuse_pool(const struct data_store_options *options, const struct p
               "payments, ",
               options->config->data, stored->chain != NULL ? stored->name : "name unknown",
               options->pool->name);
-    pool_earlier_advise(pool_layer(options), &stored->id, error);
+    pool_earlier_advise(options->config, &stored->id, error);
     return false;
 }
 
-// left: NULL if that pool is unknown, as after a start in it has failed. All kept settings of the
-// next pool then return. A pool in CONFIG_SETUP_FILE already has its own keys beside it.
-static bool take_settings(struct data_store *data, const struct data_store_options *options,
-                          const struct pool *left, struct error *error)
+// Checks that the owner wants the configured pool in place of the present one, and gives
+// CONFIG_SETUP_FILE its keys. is_unfinished: an earlier start has begun to leave the present pool.
+static bool change_settings(struct data_store *data, const struct data_store_options *options,
+                            const struct hash256 *present, bool is_unfinished, struct error *error)
 {
     char path[CONFIG_PATH_SIZE];
-    if (left == NULL && !pool_earlier_path(data->folder, &options->pool->id, path))
-        left = options->pool;
-    data->has_new_settings = pool_layer(options) != CONFIG_LAYER_SETUP;
-    return !data->has_new_settings ||
-           pool_earlier_take_settings(data->folder, left, options->pool, error);
-}
-
-// Does the part of Settings for a change by flag, variable or file. A start that repeats it after a
-// crash must not replace the kept settings.
-static bool leave_pool(struct data_store *data, const struct data_store_options *options,
-                       const struct hash256 *stored, struct error *error)
-{
-    char path[CONFIG_PATH_SIZE];
-    struct pool left;
-    pool_kept_identify(data->store, data->folder, stored, &left);
-    if (!pool_earlier_may_leave(options->config, stored))
+    const struct config *config = options->config;
+    const struct pool *next = options->pool;
+    bool is_saved = config_layer_of(config, "pool") == CONFIG_LAYER_SETUP;
+    struct pool left = *next;
+    bool stays = hash_equal(present, &next->id);
+    // Settings keeps the settings of the pool that it leaves. Those of the next pool are kept here,
+    // so that the way back after a failed start passes this test, too.
+    if (!stays && is_saved && pool_earlier_path(data->folder, present, path))
+        return options->lock > 0 || pool_earlier_path(data->folder, &next->id, path) ||
+               pool_earlier_keep_settings(data->folder, next, error);
+    if (!stays && !(is_unfinished && pool_earlier_read(data->folder, present, &left)))
+        pool_kept_identify(data->store, data->folder, present, &left);
+    if (!stays && !pool_earlier_may_leave(config, present))
         return refuse_pool(options, &left, error);
-    if (options->lock > 0)
+    if (stays && !is_saved && pool_earlier_may_leave(config, present))
+        return error_set(error,
+                         "leave-pool: names the configured pool %s, so any mistake in pool would "
+                         "replace it; remove the setting, or set the new pool",
+                         next->name);
+    if (options->lock > 0 || (stays && !is_unfinished))
         return true;
-    return (pool_earlier_path(data->folder, stored, path) ||
-            pool_earlier_keep_settings(data->folder, &left, error)) &&
-           take_settings(data, options, left.chain != NULL ? &left : NULL, error);
+    data->has_new_settings = true;
+    return (is_unfinished || pool_earlier_keep_settings(data->folder, &left, error)) &&
+           pool_earlier_take_settings(config, present, next, error);
 }
 
-// A store that a full disk has left without its pool id is kept under the id 0.
-static bool change_pool(struct data_store *data, const struct data_store_options *options,
-                        const struct store_lmdb_options *lmdb, struct error *error)
+// A store that a full disk or a failed start has left without its pool id is kept under the id 0.
+static bool open_for_pool(struct data_store *data, const struct data_store_options *options,
+                          const struct store_lmdb_options *lmdb, struct error *error)
 {
     const struct hash256 *next = &options->pool->id;
-    struct hash256 stored = {{0}};
+    struct hash256 stored = {{0}}, present = *next;
+    // Until the node has run in the next pool, it counts as a node of the one that it leaves.
+    bool is_unfinished = pool_earlier_find_unfinished(data->folder, &present);
+    if (!open_file(data, &present, lmdb, error))
+        return false;
     enum found found = stored_pool_read(data->store, &stored);
     if (found == FOUND_LATER)
         return true; // sharechain_load reads it again, and refuses the start
     bool has_pool = found == FOUND_YES;
+    if (has_pool && !is_unfinished)
+        present = stored;
+    if (!change_settings(data, options, &present, is_unfinished, error))
+        return false;
     if (has_pool ? hash_equal(&stored, next) : !pool_earlier_has_store(data->folder, next))
         return true;
-    if (has_pool && !is_changed_in_settings(options, &stored) &&
-        !leave_pool(data, options, &stored, error))
-        return false;
     if (options->lock > 0)
         return true; // sharechain_load refuses the start
     if (has_pool && !pool_carried_save(data->store, data->folder, error))
@@ -248,7 +237,7 @@ bool data_store_open(struct data_store *data, const struct data_store_options *o
                      struct error *error)
 {
     const char *folder = options->config->data;
-    char path[CONFIG_TEXT_SIZE + 16], kept[CONFIG_PATH_SIZE];
+    char path[CONFIG_TEXT_SIZE + 16];
     snprintf(path, sizeof(path), "%s/chain", folder);
     data->log = options->log;
     data->folder = folder;
@@ -258,18 +247,11 @@ bool data_store_open(struct data_store *data, const struct data_store_options *o
         return false;
     struct store_lmdb_options lmdb = {
         .path = path, .wake = wake_loop, .context = data->wake, .lock = options->lock};
-    bool was_left = pool_earlier_has_store(folder, &options->pool->id) &&
-                    pool_earlier_path(folder, &options->pool->id, kept);
-    if (!open_file(data, &options->pool->id, &lmdb, error) ||
-        !change_pool(data, options, &lmdb, error))
+    if (!open_for_pool(data, options, &lmdb, error))
         return false;
     // A process that takes over shares the store with the running one.
     if (options->lock > 0)
         return true;
-    // The node is back from a change that failed before the next store had its pool.
-    bool is_back = was_left && !pool_earlier_has_store(folder, &options->pool->id);
-    if (is_back && !data->has_new_settings && !take_settings(data, options, NULL, error))
-        return false;
     if (!pool_carried_apply(data->store, folder, data->log, error))
         return false;
     note_loss(data, DATA_STORE_RESTORED_FILE);

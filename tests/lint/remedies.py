@@ -56,7 +56,7 @@ EXEMPT = {
         "; set %s in",
         "%s: missing; TLS needs",
     ],
-    "node/io/pool/pool_earlier.c": ["add %s%s, remove", "leave-pool = "],
+    "node/io/pool/pool_earlier.c": ["set %s%s, remove", "leave-pool = "],
     # They end the start, so no page shows them.
     "node/api/accounts/access_file.c": ["accounts: "],
     "node/mining/swarm/swarm.c": ["seed: missing", "or --rendezvous", "--rendezvous"],

@@ -355,8 +355,7 @@ static void check_pool(struct reload *reload, const struct reload_files *files)
         pool_earlier_may_leave(&files->fresh, running))
         return;
     error_set(&reload->pool_problem, "this is another pool; to change to it, ");
-    pool_earlier_advise(files->fresh.given[config_row_index(config_row_find("pool"))], running,
-                        &reload->pool_problem);
+    pool_earlier_advise(&files->fresh, running, &reload->pool_problem);
 }
 
 static void apply(struct operation *operation, struct sink *answer)

@@ -37,14 +37,9 @@ struct fitting {
     struct error overridden; // a list of keys
 };
 
-static enum config_layer layer_of(const struct config *config, const char *key)
-{
-    return config->given[config_row_index(config_row_find(key))];
-}
-
 static bool is_locked(const struct fitting *fitting, const char *key)
 {
-    return layer_of(&fitting->machine->config, key) > CONFIG_LAYER_SETUP;
+    return config_layer_of(&fitting->machine->config, key) > CONFIG_LAYER_SETUP;
 }
 
 static void mark_set(struct config *setup, const char *key)
@@ -90,7 +85,7 @@ static void keep_page(struct fitting *fitting)
     const struct config_list names = setup->http_host;
     for (size_t i = 0; i < sizeof(keys) / sizeof(keys[0]); i++) {
         config_setup_remove(setup, keys[i]);
-        if (layer_of(own, keys[i]) == CONFIG_LAYER_SETUP)
+        if (config_layer_of(own, keys[i]) == CONFIG_LAYER_SETUP)
             config_copy_key(setup, own, keys[i]);
     }
     struct config_list *kept = &setup->http_host;
@@ -104,7 +99,7 @@ static void keep_page(struct fitting *fitting)
 // The copy of a lost proxy counts. An earlier backup may have left the key with an empty value.
 static bool has_chosen_proxy(const struct config *own)
 {
-    return layer_of(own, "proxy") <= CONFIG_LAYER_SETUP && own->proxy[0] != '\0';
+    return config_layer_of(own, "proxy") <= CONFIG_LAYER_SETUP && own->proxy[0] != '\0';
 }
 
 static void take_proxy(struct config *setup, const struct config *own)
@@ -115,7 +110,7 @@ static void take_proxy(struct config *setup, const struct config *own)
 
 static bool turns_off_proxy(const struct config *own, const struct config *restored)
 {
-    return restored->proxy[0] != '\0' && layer_of(own, "proxy") > CONFIG_LAYER_SETUP &&
+    return restored->proxy[0] != '\0' && config_layer_of(own, "proxy") > CONFIG_LAYER_SETUP &&
            own->proxy[0] == '\0';
 }
 
@@ -243,7 +238,7 @@ static void note_overridden(void *context, const char *key)
 {
     struct fitting *fitting = context;
     struct error *keys = &fitting->overridden;
-    if (layer_of(&fitting->setup, key) == CONFIG_LAYER_SETUP && is_locked(fitting, key) &&
+    if (config_layer_of(&fitting->setup, key) == CONFIG_LAYER_SETUP && is_locked(fitting, key) &&
         strncmp(key, "setup", strlen("setup")) != 0)
         error_append(keys, "%s%s", error_is_set(keys) ? ", " : "", key);
 }
@@ -316,8 +311,8 @@ struct inspection {
 
 static bool is_of_backup(const struct inspection *inspection, const char *key)
 {
-    return layer_of(inspection->restored, key) == CONFIG_LAYER_SETUP &&
-           layer_of(inspection->own, key) <= CONFIG_LAYER_SETUP;
+    return config_layer_of(inspection->restored, key) == CONFIG_LAYER_SETUP &&
+           config_layer_of(inspection->own, key) <= CONFIG_LAYER_SETUP;
 }
 
 static void warn_of(const struct inspection *inspection, struct error *fault)

@@ -69,7 +69,7 @@ static size_t find_key(const char *key)
     return i;
 }
 
-// running: the node's pool, if the row locks the key `pool`; else NULL.
+// running: the node's pool, if the row is `pool`; else NULL.
 static bool is_overridden(const struct config *config, const struct config_row *row,
                           const struct pool *running, struct error *sentence)
 {
@@ -88,12 +88,14 @@ static bool is_overridden(const struct config *config, const struct config_row *
                   layer == CONFIG_LAYER_FLAG ? name : variable);
     if (running != NULL) {
         error_append(sentence, "To change the pool, set the new one there, ");
-        pool_earlier_advise(layer, &running->id, sentence);
+        pool_earlier_advise(config, &running->id, sentence);
     } else if (is_invited) {
         error_append(sentence, "Its invitation sets this. Put a new invitation to this pool there, "
                                "and restart the node");
     } else {
         error_append(sentence, "Change it there, or remove it there to set it here");
+        if (strcmp(name, "secret") == 0)
+            error_append(sentence, ". Keep a copy of it");
     }
     error_append(sentence, ".");
     return true;
@@ -110,7 +112,7 @@ bool settings_is_locked(const struct config *config, const struct pool *running,
         return true;
     for (size_t i = 0; i < BELONG_MAX && keys[at].belonging[i] != NULL; i++) {
         const struct config_row *row = config_row_find(keys[at].belonging[i]);
-        if (!config_row_is_empty(row, config) && is_overridden(config, row, running, sentence))
+        if (!config_row_is_empty(row, config) && is_overridden(config, row, NULL, sentence))
             return true;
     }
     return false;
@@ -241,9 +243,11 @@ static bool prepare(struct settings_change *change, const char *path, const stru
 static bool read_setup(const struct settings_change *change, struct config *setup,
                        struct error *error)
 {
-    return config_setup_read(change->path, setup, error) &&
-           (!config_proxy_is_from_copy(&change->before) ||
-            config_setup_set(setup, "proxy", change->before.proxy, error));
+    bool is_read = config_setup_read(change->path, setup, error);
+    // If the start could not remove this note, the next one would undo the change (pool_earlier.h).
+    config_setup_remove(setup, "leave-pool");
+    return is_read && (!config_proxy_is_from_copy(&change->before) ||
+                       config_setup_set(setup, "proxy", change->before.proxy, error));
 }
 
 static bool read_files(struct settings_change *change)

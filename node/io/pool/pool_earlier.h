@@ -1,6 +1,10 @@
 // Pools that the node has left, and to which it can return. For each, the data directory keeps the
 // settings in pool-ID.conf, and its store in chain/ID.mdb. ID is the beginning of the pool id.
 // Blocks on the disk.
+//
+// A change outside Settings has four steps, and can be repeated or undone after each: keep the
+// settings, take those of the next pool, exchange the stores, finish. From the second step to the
+// last, `leave-pool` in CONFIG_SETUP_FILE notes the whole id of the pool that is left.
 #ifndef SHOAL_NODE_IO_POOL_POOL_EARLIER_H
 #define SHOAL_NODE_IO_POOL_POOL_EARLIER_H
 
@@ -27,8 +31,9 @@ bool pool_earlier_has_store(const char *data, const struct hash256 *id);
 
 // True if `leave-pool` names this pool.
 bool pool_earlier_may_leave(const struct config *config, const struct hash256 *id);
-// Appends the steps that change the pool outside Settings, for settings of this layer.
-void pool_earlier_advise(enum config_layer layer, const struct hash256 *left, struct error *text);
+// Appends the steps that change the pool outside Settings, where `config` has its pool.
+void pool_earlier_advise(const struct config *config, const struct hash256 *left,
+                         struct error *text);
 
 // Writes a file in the form of CONFIG_SETUP_FILE for this data directory.
 bool pool_earlier_write_settings(const char *path, const struct config *setup, const char *data,
@@ -41,12 +46,16 @@ bool pool_earlier_keep_settings(const char *data, const struct pool *left, struc
 // and the auxiliary daemon. left: NULL for all of them.
 void pool_earlier_take_keys(struct config *setup, const struct config *earlier,
                             const struct pool *left, const struct pool *next);
-// Does that to CONFIG_SETUP_FILE, if another layer sets the next pool. The file loses its pool, and
-// the daemon of another coin.
-bool pool_earlier_take_settings(const char *data, const struct pool *left, const struct pool *next,
-                                struct error *error);
-// Call when the node runs in this pool. Its kept settings would pass for a change in Settings.
-void pool_earlier_drop_settings(const char *data, const struct hash256 *id);
+// Does that to CONFIG_SETUP_FILE, also with the daemon of another coin. Needs the kept settings of
+// the pool that is left. If `next` is that pool, it gets them back.
+bool pool_earlier_take_settings(const struct config *config, const struct hash256 *left_id,
+                                const struct pool *next, struct error *error);
+// Finds the pool that was left, if the node has not run since pool_earlier_take_settings.
+// Otherwise *left is unchanged.
+bool pool_earlier_find_unfinished(const char *data, struct hash256 *left);
+// Call when the node runs in this pool. After a change, it replaces a pool in CONFIG_SETUP_FILE.
+// Its kept settings are deleted, unless they have another secret. The next start tries again.
+void pool_earlier_finish(const struct config *config, const struct pool *pool);
 
 // Both need a closed store, can be repeated after a crash, and return false with errno.
 // Gives the store the name of its pool.

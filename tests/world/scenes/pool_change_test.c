@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 #include "tests/world/actors/foreign_pool.h"
 #include "tests/world/actors/inbox.h"
@@ -37,18 +38,24 @@ static struct owner begin(struct scene scene)
 }
 
 // Starts the first node of another pool, and returns its invitation.
-static const char *add_pool(struct world *world, struct coin_daemon *daemon, const char *name)
+static const char *add_pool_with(struct world *world, struct coin_daemon *daemon, const char *name,
+                                 const char *settings)
 {
     struct pool_error error;
     struct pool pool = coin_daemon_pool(daemon);
     assert_true(pool_set(&pool, "name", name, &error) && pool_finish(&pool, &error));
     struct shoal *node = shoal_new(world, name, &pool);
-    shoal_configure(node, "daemon = %s", coin_daemon_url(daemon));
+    shoal_configure(node, "daemon = %s\n%s", coin_daemon_url(daemon), settings);
     shoal_start(node);
     scene_await_work(node);
     return text_at(shoal_ask(node, "{\"command\":\"invitation\",\"address\":\"%s\"}",
                              host_ip(shoal_host(node))),
                    "invitation");
+}
+
+static const char *add_pool(struct world *world, struct coin_daemon *daemon, const char *name)
+{
+    return add_pool_with(world, daemon, name, "");
 }
 
 static void change(const struct owner *owner, const char *pool, const struct coin_daemon *daemon)
@@ -491,6 +498,12 @@ static bool has_saved(struct shoal *node, const char *text)
     return strstr(saved, text) != NULL;
 }
 
+static void edit_saved(struct shoal *node, const char *script)
+{
+    run_shell(
+        world_text(shoal_world(node), "sed -i '%s' '%s/setup.conf'", script, shoal_data(node)));
+}
+
 WORLD_TEST(pool_of_a_file_changes_as_settings_and_the_start_advise)
 {
     struct scene scene = begin_with_file(world);
@@ -540,16 +553,17 @@ WORLD_TEST(failed_change_by_a_file_loses_no_saved_setting)
     static const char *const mistakes[] = {"first-node = 1", "rendezvous = 0"};
     struct scene scene = begin_with_file(world);
     struct shoal *node = scene.node;
-    const char *first = pool_id(node);
+    const char *first = pool_id(node), *third = add_pool(world, scene.daemon, "third");
     for (size_t i = 0; i < 2; i++) {
         shoal_stop(node);
         shoal_configure(node, "pool = regtest\nleave-pool = %.16s\n%s", first, mistakes[i]);
         assert_false(shoal_try_start(node));
-        shoal_configure(node, "pool = %s.pool\nleave-pool =\nfirst-node =", shoal_data(node));
-        if (i == 1) {
-            assert_false(shoal_try_start(node));
-            shoal_configure(node, "%s", advised_line(world, shoal_log(node)));
-        }
+        shoal_configure(node, "pool = %s\nleave-pool =\nfirst-node =", third);
+        assert_false(shoal_try_start(node));
+        // This leave-pool would admit the next mistake.
+        shoal_configure(node, "pool = %s.pool\nleave-pool = %.16s", shoal_data(node), first);
+        assert_false(shoal_try_start(node));
+        shoal_configure(node, "leave-pool =");
         shoal_start(node);
         scene_await_work(node);
         assert_true(has_saved(node, SECRET));
@@ -564,14 +578,14 @@ WORLD_TEST(restore_of_an_earlier_pool_has_the_settings_of_its_backup)
     const char *folder = world_folder(world), *first = pool_id(node);
     shoal_run(node, "backup %s/first", folder);
     shoal_stop(node);
-    run_shell(world_text(world, "sed -i /^secret/d '%s/setup.conf'", shoal_data(node)));
+    edit_saved(node, "/^secret/d");
     shoal_configure(node, "pool = %s\nleave-pool = %s", add_pool(world, scene.daemon, "second"),
                     world_text(world, "%.16s", first));
     shoal_start(node);
     shoal_stop(node);
     shoal_run(node, "restore %s/first --replace", folder);
     assert_false(has_saved(node, "leave-pool"));
-    shoal_configure(node, "pool = %s.pool", shoal_data(node));
+    shoal_configure(node, "pool = %s.pool\nleave-pool =", shoal_data(node));
     shoal_start(node);
     assert_true(has_saved(node, SECRET));
 }
@@ -581,7 +595,7 @@ WORLD_TEST(wrong_pool_is_refused_also_after_changes_in_settings)
     struct owner owner = begin(scene_prepare(world));
     struct shoal *node = owner.scene.node;
     struct coin_daemon *daemon = owner.scene.daemon;
-    const char *second = add_pool(world, daemon, "second"), *data = shoal_data(node);
+    const char *second = add_pool(world, daemon, "second");
     change(&owner, second, daemon);
     const char *left = pool_id(node);
     change(&owner, owner.first, daemon);
@@ -594,8 +608,177 @@ WORLD_TEST(wrong_pool_is_refused_also_after_changes_in_settings)
         assert_false(shoal_try_start(node));
     }
     shoal_configure(node, "pool =\nleave-pool =");
-    run_shell(world_text(
-        world, "sed -i 's/^pool = .*/pool = regtest/; /^first-node/d' '%s/setup.conf'", data));
+    edit_saved(node, "s/^pool = .*/pool = regtest/; /^first-node/d");
+    assert_false(shoal_try_start(node));
+    edit_saved(node, world_text(world, "s|^pool = .*|pool = %s/second.pool|; $a first-node = 1",
+                                world_folder(world)));
     assert_false(shoal_try_start(node));
     assert_int_equal(shoal_logged(node, "pool changed"), 2);
+}
+
+WORLD_TEST(interrupted_change_can_be_undone_or_repeated)
+{
+    struct scene scene = begin_with_file(world);
+    struct shoal *node = scene.node;
+    const char *first = pool_id(node), *second = add_pool(world, scene.daemon, "second");
+    const char *obstacle = world_text(world, "%s/chain/carried", shoal_data(node));
+    const char *flags = world_text(world, "--pool %s --leave-pool %.16s", second, first);
+    for (int repeats = 0; repeats < 2; repeats++) {
+        shoal_stop(node);
+        assert_int_equal(mkdir(obstacle, 0700), 0);
+        shoal_set_flags(node, flags);
+        assert_false(shoal_try_start(node));
+        assert_int_equal(rmdir(obstacle), 0);
+        shoal_set_flags(node, repeats ? flags : "");
+        shoal_start(node);
+        assert_int_equal(has_saved(node, SECRET), !repeats);
+    }
+    world_until(world, node_peers(node) == 1, MINUTE);
+    const char *back = world_text(world, "--leave-pool %.16s", pool_id(node));
+    shoal_stop(node);
+    shoal_set_flags(node, back);
+    shoal_start(node);
+    assert_true(has_saved(node, SECRET));
+}
+
+// Pool and secret are in setup.conf.
+static struct scene begin_with_setup(struct world *world)
+{
+    struct scene scene = scene_prepare(world);
+    scene_use_setup(&scene);
+    edit_saved(scene.node, "1i secret = " SECRET);
+    scene_start(&scene);
+    return scene;
+}
+
+WORLD_TEST(return_by_an_edit_of_the_saved_pool_needs_leave_pool_and_has_the_secret)
+{
+    struct scene scene = begin_with_setup(world);
+    struct shoal *node = scene.node;
+    const char *first = pool_id(node);
+    const char *second = add_pool(world, scene.daemon, "second");
+    shoal_stop(node);
+    shoal_set_flags(node, world_text(world, "--pool %s --leave-pool %.16s", second, first));
+    shoal_start(node);
+    const char *left = pool_id(node);
+    shoal_stop(node);
+    shoal_set_flags(node, "");
+    edit_saved(node, world_text(world, "/^pool/d; 1i pool = %s.pool", shoal_data(node)));
+    assert_false(shoal_try_start(node));
+    edit_saved(node, world_text(world, "1i leave-pool = %.16s", left));
+    shoal_start(node);
+    assert_string_equal(pool_id(node), first);
+    assert_true(has_saved(node, SECRET));
+    assert_false(has_saved(node, "leave-pool"));
+}
+
+WORLD_TEST(new_pool_in_the_saved_file_has_the_keys_beside_it)
+{
+    struct scene scene = begin_with_setup(world);
+    add_pool(world, scene.daemon, "second");
+    edit_saved(scene.node,
+               world_text(world, "s|^pool.*|pool = %s/second.pool|; 1i leave-pool = %.16s",
+                          world_folder(world), pool_id(scene.node)));
+    shoal_stop(scene.node);
+    shoal_start(scene.node);
+    assert_true(has_saved(scene.node, "first-node"));
+}
+
+WORLD_TEST(saved_pool_follows_a_change_by_variables_with_the_invited_secret)
+{
+    struct owner owner = begin(scene_prepare(world));
+    struct shoal *node = owner.scene.node;
+    const char *second = add_pool_with(world, owner.scene.daemon, "second", "secret = " SECRET);
+    shoal_stop(node);
+    assert_true(setenv("SHOAL_POOL", second, 1) == 0 &&
+                setenv("SHOAL_LEAVE_POOL", owner.first, 1) == 0);
+    bool has_started = shoal_try_start(node);
+    assert_true(unsetenv("SHOAL_POOL") == 0 && unsetenv("SHOAL_LEAVE_POOL") == 0 && has_started);
+    world_until(world, node_peers(node) == 1, MINUTE);
+    shoal_stop(node);
+    shoal_start(node);
+    world_until(world, node_peers(node) == 1, MINUTE);
+}
+
+WORLD_TEST(kept_settings_with_another_secret_are_not_deleted)
+{
+    struct scene scene = scene_begin(world);
+    const char *kept =
+        world_text(world, "%s/pool-%.16s.conf", shoal_data(scene.node), pool_id(scene.node));
+    shoal_stop(scene.node);
+    run_shell(world_text(world, "echo 'secret = " SECRET "' > '%s'", kept));
+    shoal_start(scene.node);
+    assert_int_equal(access(kept, F_OK), 0);
+}
+
+WORLD_TEST(founder_keeps_its_secret_and_stays_out_of_the_rendezvous)
+{
+    struct scene scene = begin_with_file(world);
+    struct shoal *node = scene.node;
+    const char *first = pool_id(node);
+    add_pool(world, scene.daemon, "second");
+    shoal_stop(node);
+    edit_saved(node, "1i rendezvous = 0");
+    shoal_configure(node, "pool = %s/second.pool\nleave-pool = %.16s", world_folder(world), first);
+    assert_false(shoal_try_start(node)); // it is not yet the first node of this pool
+    assert_true(has_saved(node, SECRET));
+    // The replicas of a site are seeds for each other.
+    shoal_configure(node, "first-node = 1\nseed = %s", host_ip(shoal_host(node)));
+    shoal_start(node);
+    assert_true(has_saved(node, SECRET));
+    assert_true(has_saved(node, "rendezvous = \"0\""));
+}
+
+WORLD_TEST(saved_full_node_stays_with_the_pool_of_its_coin)
+{
+    struct scene scene = begin_with_file(world);
+    struct shoal *node = scene.node;
+    struct coin_daemon *scrypt = coin_daemon_new(world, "scrypt", "devchain-scrypt");
+    const char *pools[] = {add_pool(world, scrypt, "second"),
+                           world_text(world, "%s.pool", shoal_data(node))};
+    for (size_t i = 0; i < 2; i++) {
+        shoal_configure(node, "pool = %s\nleave-pool = %.16s\ndaemon =%s", pools[i], pool_id(node),
+                        i == 0 ? coin_daemon_url(scrypt) : "");
+        shoal_stop(node);
+        shoal_start(node);
+        scene_await_work(node);
+        assert_int_equal(has_saved(node, coin_daemon_url(scene.daemon)), i == 1);
+    }
+}
+
+WORLD_TEST(card_that_only_first_node_locks_opens_without_leave_pool)
+{
+    struct owner owner = begin(scene_prepare(world));
+    struct shoal *node = owner.scene.node;
+    const char *second = add_pool(world, owner.scene.daemon, "second");
+    shoal_configure(node, "first-node = 1");
+    struct answer refusal =
+        client_post(owner.admin, "settings/pool", world_text(world, "{'pool':'%s'}", second));
+    assert_int_equal(refusal.status, 409);
+    assert_null(strstr(refusal.text, owner.first));
+    shoal_configure(node, "first-node =");
+    change(&owner, second, owner.scene.daemon);
+}
+
+// The note remains if the disk is full at the end of the start.
+WORLD_TEST(saved_change_ends_the_note_of_an_unfinished_one)
+{
+    struct owner owner = begin(scene_prepare(world));
+    edit_saved(owner.scene.node, world_text(world, "1i leave-pool = %064d", 0));
+    assert_true(truth_at(client_post(owner.admin, "settings/prices", "{'currency':'EUR'}").json,
+                         "is_saved"));
+    assert_false(has_saved(owner.scene.node, "leave-pool"));
+}
+
+WORLD_TEST(failed_start_after_a_change_in_settings_returns_to_the_pool)
+{
+    struct owner owner = begin(scene_prepare(world));
+    struct shoal *node = owner.scene.node;
+    const char *second = add_pool(world, owner.scene.daemon, "second");
+    // Without a seed, the start fails after the new store has its pool.
+    client_post(owner.admin, "settings/pool", world_text(world, "{'pool':'%s'}", second));
+    edit_saved(node, "/^seed/d");
+    world_advance(world, MINUTE);
+    assert_int_equal(shoal_logged(node, "pool changed"), 2);
+    assert_memory_equal(pool_id(node), owner.first, 16);
 }
