@@ -121,22 +121,33 @@ static size_t next_credited(const struct credit_set *set, size_t from)
     return from;
 }
 
+static size_t lightest_lost(const struct credit_set *set, size_t except)
+{
+    size_t lightest = set->count;
+    for (size_t i = 0; i < set->count; i++) {
+        if (i != except && is_lost(set->samples[i].verdict) &&
+            (lightest == set->count || set->samples[i].weight < set->samples[lightest].weight))
+            lightest = i;
+    }
+    return lightest;
+}
+
 // Only a long series can show that a loss just above the limit is no chance. So while the loss is
-// above it, the two oldest credited samples become one, and nothing is forgotten. That sample later
-// leaves together with the lost ones of its time. If these fill the set, it shrinks with each one
-// that leaves, or old credit would hide any further loss.
+// above it, nothing is forgotten: the two oldest credited samples become one, or else the two
+// lightest lost ones. A merged credited sample later leaves with the lost ones of its time.
 static void make_room(const struct credit_watch *watch, struct credit_set *set)
 {
+    bool merges = figures_of(watch, set).lost_part > LOST_PART_MAX;
     size_t first = next_credited(set, 0), second = next_credited(set, first + 1);
-    if (second >= set->count) {
-        if (first < set->count)
-            set->samples[first].weight *= 1 - 1.0 / CREDIT_SAMPLES_MAX;
-        remove_samples(set, 0, 1);
-    } else if (figures_of(watch, set).lost_part <= LOST_PART_MAX) {
-        remove_samples(set, 0, first + 1);
-    } else {
+    if (merges && second >= set->count) {
+        first = lightest_lost(set, set->count);
+        second = lightest_lost(set, first);
+    }
+    if (merges && second < set->count) {
         set->samples[second].weight += set->samples[first].weight;
         remove_samples(set, first, 1);
+    } else {
+        remove_samples(set, 0, first < set->count ? first + 1 : 1);
     }
 }
 

@@ -202,7 +202,7 @@ static void merged_samples_do_not_hide_a_later_loss(void **state)
     assert_int_not_equal(test->watch.count, 0);
 }
 
-// The slow loss fills the set with lost samples. A rare credited one would renew the merged sample.
+// The slow loss fills the set with lost samples. New ones must not merely replace these.
 static void nor_do_they_if_the_loss_never_falls_below_the_limit(void **state)
 {
     struct watch_test *test = *state;
@@ -212,8 +212,23 @@ static void nor_do_they_if_the_loss_never_falls_below_the_limit(void **state)
         repeat(test, ids, slot % 18 == 17);
     assert_int_equal(test->watch.count, 0);
     for (int64_t slot = 0; !credit_watch_is_resting(&test->watch); slot++) {
-        assert_true(slot < WINDOW_SLOTS / 3);
+        assert_true(slot < WINDOW_SLOTS / 2);
         repeat(test, ids, slot % 20 != 0);
+    }
+}
+
+static void light_losses_do_not_crowd_out_the_heavy_ones(void **state)
+{
+    struct watch_test *test = *state;
+    struct credit_set *set = &test->watch.sets[CREDIT_OWNER];
+    const struct hash256 ids[] = {find(test, test->best, MAKER_LINK),
+                                  find(test, test->side, MAKER_LINK)};
+    for (int64_t slot = 0; test->watch.count == 0; slot++) {
+        bool is_heavy = slot % 6 == 0;
+        assert_true(slot < 6 * WINDOW_SLOTS);
+        repeat(test, ids, !is_heavy || slot % 60 == 54);
+        if (is_heavy && set->count > 0)
+            set->samples[set->count - 1].weight *= 100;
     }
 }
 
@@ -313,6 +328,7 @@ int main(void)
         TEST(even_loss_of_a_twelfth_causes_a_rest),
         TEST(merged_samples_do_not_hide_a_later_loss),
         TEST(nor_do_they_if_the_loss_never_falls_below_the_limit),
+        TEST(light_losses_do_not_crowd_out_the_heavy_ones),
         TEST(share_that_can_still_be_credited_is_not_ripe),
         TEST(sample_that_was_not_judged_within_a_window_is_dropped),
         TEST(each_share_of_a_slot_is_drawn_alike),
