@@ -156,9 +156,6 @@ static bool open_store(struct node *node, struct error *error)
     error_set(error, "the operating system provides no random numbers");
     if (!net_env_init(&node->env, options->log) || !data_store_open(&node->data, &data, error))
         return false;
-    if (node->data.has_new_settings &&
-        !config_read(options->argc, options->argv, options->config, error))
-        return false;
     node->intake = (struct intake){.env = &node->env,
                                    .log = options->log,
                                    .data = options->config->data,
@@ -324,7 +321,7 @@ static bool open_servers(struct node *node, struct error *error)
 static bool open_parts(struct node *node, struct error *error)
 {
     struct takeover *takeover = node->options.takeover;
-    if (!open_store(node, error) || !check_built_in(&node->options, error))
+    if (!check_built_in(&node->options, error) || !open_store(node, error))
         return false;
     make_mining(node);
     return load_chain(node, error) && (takeover != NULL || open_swarm_and_take_in(node, error)) &&
@@ -355,7 +352,6 @@ struct node *node_new(const struct node_options *options, struct error *error)
         return NULL;
     }
     backup_overrides_remove(options->config, options->log);
-    pool_earlier_finish(options->config, options->pool);
     store_end_start(node->core.store);
     node->read_timer = net_timer_new(options->loop, on_read_timer, node);
     net_loop_each_turn(options->loop, on_turn_ended, node);

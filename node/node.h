@@ -18,7 +18,7 @@ struct node;
 struct takeover;
 
 struct node_options {
-    struct config *config; // borrowed, outlives the node; a reload or a new pool changes keys
+    struct config *config; // borrowed, outlives the node; a reload changes some keys
     int argc;              // of the start, needed for a reload
     const char *const *argv;
     const struct pool *pool;             // borrowed

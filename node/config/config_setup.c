@@ -37,19 +37,6 @@ bool config_setup_set(struct config *setup, const char *key, const char *value, 
     return error_append(wrong, "%smust be %s", error_is_set(wrong) ? "; it " : "", row->range);
 }
 
-void config_setup_copy_daemon(struct config *setup, const struct config *from, bool is_aux)
-{
-    static const char *const keys[2][4] = {
-        {"daemon", "daemon-cookie", "daemon-user", "daemon-password"},
-        {"aux-daemon", "aux-daemon-cookie", "aux-daemon-user", "aux-daemon-password"}};
-    for (size_t i = 0; i < 4; i++) {
-        if (from == NULL)
-            config_setup_remove(setup, keys[is_aux][i]);
-        else
-            config_copy_key(setup, from, keys[is_aux][i]);
-    }
-}
-
 void config_setup_write(const struct config *setup, const char *data, struct buffer *out)
 {
     const struct config_row *row;

@@ -16,8 +16,6 @@ bool config_setup_read(const char *path, struct config *setup, struct error *err
 bool config_setup_set(struct config *setup, const char *key, const char *value,
                       struct error *wrong);
 void config_setup_remove(struct config *setup, const char *key);
-// Replaces URL, login and cookie of a coin's daemon. from: NULL removes them.
-void config_setup_copy_daemon(struct config *setup, const struct config *from, bool is_aux);
 // Writes the file for the data directory `data`.
 void config_setup_write(const struct config *setup, const char *data, struct buffer *out);
 // config_read with another file in place of CONFIG_SETUP_FILE.

@@ -125,85 +125,42 @@ static bool fail_rename(const char *folder, struct error *error)
                      strerror(errno));
 }
 
-static bool open_file(struct data_store *data, const struct hash256 *pool_id,
+static bool open_file(struct data_store *data, const struct data_store_options *options,
                       const struct store_lmdb_options *lmdb, struct error *error)
 {
     bool is_taken;
-    if (!pool_earlier_take_store(data->folder, pool_id, &is_taken))
+    if (!pool_earlier_take_store(data->folder, &options->pool->id, &is_taken))
         return fail_rename(data->folder, error);
     data->store = store_lmdb_open(lmdb, error);
     if (data->store != NULL)
         data_store_log_notices(data);
     else if (is_taken) // it would block the way back to the pool before
-        (void)pool_earlier_keep_store(data->folder, pool_id);
+        (void)pool_earlier_keep_store(data->folder, &options->pool->id);
     return data->store != NULL;
 }
 
-static bool refuse_pool(const struct data_store_options *options, const struct pool *stored,
-                        struct error *error)
+static bool check_change(const struct data_store *data, const struct data_store_options *options,
+                         const struct hash256 *stored, struct error *error)
 {
-    error_set(error,
-              "pool: \"%.150s\" belongs to another pool (%s), not to the configured %s. If that is "
-              "a mistake, correct the pool or the data directory. To change the pool and keep your "
-              "payments, ",
-              options->config->data, stored->chain != NULL ? stored->name : "name unknown",
-              options->pool->name);
-    pool_earlier_advise(options->config, &stored->id, error);
-    return false;
+    struct pool left;
+    pool_kept_identify(data->store, data->folder, stored, &left);
+    return pool_earlier_check_change(options->config, &left, options->pool, error);
 }
 
-// Checks that the owner wants the configured pool in place of the present one, and gives
-// CONFIG_SETUP_FILE its keys. is_unfinished: an earlier start has begun to leave the present pool.
-static bool change_settings(struct data_store *data, const struct data_store_options *options,
-                            const struct hash256 *present, bool is_unfinished, struct error *error)
+// A store that a full disk has left without its pool id is kept under the id 0.
+static bool change_pool(struct data_store *data, const struct data_store_options *options,
+                        const struct store_lmdb_options *lmdb, struct error *error)
 {
-    char path[CONFIG_PATH_SIZE];
-    const struct config *config = options->config;
-    const struct pool *next = options->pool;
-    bool is_saved = config_layer_of(config, "pool") == CONFIG_LAYER_SETUP;
-    struct pool left = *next;
-    bool stays = hash_equal(present, &next->id);
-    // Settings keeps the settings of the pool that it leaves. Those of the next pool are kept here,
-    // so that the way back after a failed start passes this test, too.
-    if (!stays && is_saved && pool_earlier_path(data->folder, present, path))
-        return options->lock > 0 || pool_earlier_path(data->folder, &next->id, path) ||
-               pool_earlier_keep_settings(data->folder, next, error);
-    if (!stays && !(is_unfinished && pool_earlier_read(data->folder, present, &left)))
-        pool_kept_identify(data->store, data->folder, present, &left);
-    if (!stays && !pool_earlier_may_leave(config, present))
-        return refuse_pool(options, &left, error);
-    if (stays && !is_saved && pool_earlier_may_leave(config, present))
-        return error_set(error,
-                         "leave-pool: names the configured pool %s, so any mistake in pool would "
-                         "replace it; remove the setting, or set the new pool",
-                         next->name);
-    if (options->lock > 0 || (stays && !is_unfinished))
-        return true;
-    data->has_new_settings = true;
-    return (is_unfinished || pool_earlier_keep_settings(data->folder, &left, error)) &&
-           pool_earlier_take_settings(config, present, next, error);
-}
-
-// A store that a full disk or a failed start has left without its pool id is kept under the id 0.
-static bool open_for_pool(struct data_store *data, const struct data_store_options *options,
-                          const struct store_lmdb_options *lmdb, struct error *error)
-{
-    const struct hash256 *next = &options->pool->id;
-    struct hash256 stored = {{0}}, present = *next;
-    // Until the node has run in the next pool, it counts as a node of the one that it leaves.
-    bool is_unfinished = pool_earlier_find_unfinished(data->folder, &present);
-    if (!open_file(data, &present, lmdb, error))
-        return false;
+    struct hash256 stored = {{0}};
     enum found found = stored_pool_read(data->store, &stored);
     if (found == FOUND_LATER)
         return true; // sharechain_load reads it again, and refuses the start
     bool has_pool = found == FOUND_YES;
-    if (has_pool && !is_unfinished)
-        present = stored;
-    if (!change_settings(data, options, &present, is_unfinished, error))
-        return false;
-    if (has_pool ? hash_equal(&stored, next) : !pool_earlier_has_store(data->folder, next))
+    if (has_pool ? hash_equal(&stored, &options->pool->id)
+                 : !pool_earlier_has_store(data->folder, &options->pool->id))
         return true;
+    if (has_pool && !check_change(data, options, &stored, error))
+        return false;
     if (options->lock > 0)
         return true; // sharechain_load refuses the start
     if (has_pool && !pool_carried_save(data->store, data->folder, error))
@@ -212,7 +169,7 @@ static bool open_for_pool(struct data_store *data, const struct data_store_optio
     data->store = NULL;
     if (!pool_earlier_keep_store(data->folder, &stored))
         return fail_rename(data->folder, error);
-    if (!open_file(data, next, lmdb, error))
+    if (!open_file(data, options, lmdb, error))
         return false;
     log_plain(data->log, LOG_INFO, "store", "pool changed, the store of the earlier one is kept");
     return true;
@@ -247,8 +204,11 @@ bool data_store_open(struct data_store *data, const struct data_store_options *o
         return false;
     struct store_lmdb_options lmdb = {
         .path = path, .wake = wake_loop, .context = data->wake, .lock = options->lock};
-    if (!open_for_pool(data, options, &lmdb, error))
+    if (!open_file(data, options, &lmdb, error) || !change_pool(data, options, &lmdb, error))
         return false;
+    if (pool_earlier_may_leave(options->config, &options->pool->id))
+        log_event(data->log, LOG_WARN, "store", "leave-pool names the present pool",
+                  LOG_TEXT("what_to_do", "remove it, or a mistyped pool would replace this one"));
     // A process that takes over shares the store with the running one.
     if (options->lock > 0)
         return true;

@@ -23,7 +23,6 @@ struct data_store {
     struct net_wake *wake;
     enum store_health health; // as last logged
     bool is_marked;           // by DATA_STORE_UNSAVED_FILE
-    bool has_new_settings;    // a change of pool has rewritten CONFIG_SETUP_FILE
 };
 
 struct data_store_options {

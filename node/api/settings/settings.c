@@ -239,15 +239,21 @@ static bool prepare(struct settings_change *change, const char *path, const stru
     return is_written || settings_refuse(change, 503, NULL, "Nothing was changed: %s", error.text);
 }
 
+bool settings_write(struct settings_change *change, const char *path, const struct config *setup)
+{
+    struct error error;
+    return prepare(change, path, setup) &&
+           (private_file_commit(path, &error) ||
+            settings_refuse(change, 503, NULL, "Nothing was changed: %s", error.text));
+}
+
 // Puts back a proxy that the file has lost, so that no other change drops it.
 static bool read_setup(const struct settings_change *change, struct config *setup,
                        struct error *error)
 {
-    bool is_read = config_setup_read(change->path, setup, error);
-    // If the start could not remove this note, the next one would undo the change (pool_earlier.h).
-    config_setup_remove(setup, "leave-pool");
-    return is_read && (!config_proxy_is_from_copy(&change->before) ||
-                       config_setup_set(setup, "proxy", change->before.proxy, error));
+    return config_setup_read(change->path, setup, error) &&
+           (!config_proxy_is_from_copy(&change->before) ||
+            config_setup_set(setup, "proxy", change->before.proxy, error));
 }
 
 static bool read_files(struct settings_change *change)
@@ -357,15 +363,12 @@ static bool keep_way_back(struct settings_change *change)
         return true;
     struct config *old = memory_new(1, sizeof(*old));
     snprintf(path, sizeof(path), "%s/" CONFIG_SETUP_BEFORE, change->running.data);
-    bool is_read = read_setup(change, old, &error);
-    // The way back from another pool is open only to a pool that this file names.
-    if (is_read && strcmp(change->before.pool, change->fresh.pool) != 0)
-        is_read = config_setup_set(old, "pool", change->before.pool, &error);
-    bool is_kept = is_read && pool_earlier_write_settings(path, old, change->running.data, &error);
+    bool is_kept = read_setup(change, old, &error)
+                       ? settings_write(change, path, old)
+                       : settings_refuse(change, 409, NULL, "%s", error.text);
     explicit_bzero(old, sizeof(*old));
     free(old);
-    return is_kept || settings_refuse(change, is_read ? 503 : 409, NULL, "Nothing was changed: %s",
-                                      error.text);
+    return is_kept;
 }
 
 // A node that has found its daemon by itself has none in its settings. Once it may no longer mine

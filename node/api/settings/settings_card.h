@@ -42,6 +42,8 @@ const char *settings_trial_proxy(const struct settings_change *change);
 bool settings_has_changes(const struct settings_change *change);
 // Reads the certificate, which the dashboard's server needs when a change restarts it.
 bool settings_read_certificate(struct settings_change *change);
+// Saves a file in the form of CONFIG_SETUP_FILE at once.
+bool settings_write(struct settings_change *change, const char *path, const struct config *setup);
 
 // settings_daemon.c
 // Sets the daemon of change->pool from the members url, user and password.
@@ -58,6 +60,8 @@ bool settings_daemon_keep_aux(struct settings_change *change);
 bool settings_daemon_test(struct settings_change *change);
 // Reads the anchor of a new pool from the daemon that the node would use after the edits so far.
 bool settings_daemon_anchor(struct settings_change *change, struct pool *pool);
+// Removes the keys of the first or second coin's daemon, or copies them if `from` is not NULL.
+void settings_daemon_replace(struct config *setup, const struct config *from, bool is_aux);
 
 // settings_loans.c
 // Adds the maker of an invitation to the trusted lenders, if the member trust asks for that.

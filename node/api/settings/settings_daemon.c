@@ -64,10 +64,20 @@ void settings_daemon_login(const struct config_daemons *daemons, const struct ch
     snprintf(login->password, sizeof(login->password), "%s", daemons->password);
 }
 
+void settings_daemon_replace(struct config *setup, const struct config *from, bool is_aux)
+{
+    for (size_t i = 0; i < KEYS_COUNT; i++) {
+        if (from == NULL)
+            config_setup_remove(setup, keys[is_aux][i]);
+        else
+            config_copy_key(setup, from, keys[is_aux][i]);
+    }
+}
+
 static bool set_daemon(struct settings_change *change, bool is_aux, const char *url,
                        const char *cookie)
 {
-    config_setup_copy_daemon(&change->setup, NULL, is_aux);
+    settings_daemon_replace(&change->setup, NULL, is_aux);
     return settings_set(change, "url", keys[is_aux][KEY_URL], url) &&
            (cookie[0] == '\0' || settings_set(change, "url", keys[is_aux][KEY_COOKIE], cookie));
 }

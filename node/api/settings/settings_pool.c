@@ -23,6 +23,17 @@ struct pool_wish {
     struct config earlier;
 };
 
+static void write_value(const struct pool *pool, char out[INVITATION_TEXT_SIZE])
+{
+    struct invitation invitation = {.pool_size = 0};
+    struct buffer canonical;
+    buffer_init_fixed(&canonical, invitation.pool, sizeof(invitation.pool));
+    pool_write_canonical(pool, &canonical);
+    invitation.pool_size = canonical.size;
+    if (pool_is_built_in(pool) || !invitation_encode(&invitation, out))
+        snprintf(out, INVITATION_TEXT_SIZE, "%s", pool->name);
+}
+
 static bool find_earlier(const struct settings_change *change, const char *text, struct pool *pool)
 {
     char id[POOL_EARLIER_ID_SIZE];
@@ -152,11 +163,13 @@ static bool set_daemons(struct settings_change *change, struct pool_wish *wish)
     bool has_other_coin = change->pool.chain != change->left.chain;
     bool has_other_aux = change->pool.aux_chain != change->left.aux_chain;
     bool was_sought = change->before.daemon.urls.count == 0, is_set = true;
+    if (has_other_aux)
+        settings_daemon_replace(&change->setup, &wish->earlier, true);
     settings_member_plain(change, "url", wish->text);
     if (wish->text[0] != '\0')
         is_set = settings_daemon_edit_typed(change);
     else if (has_other_coin && wish->earlier.daemon.urls.count > 0)
-        config_setup_copy_daemon(&change->setup, &wish->earlier, false);
+        settings_daemon_replace(&change->setup, &wish->earlier, false);
     else if (has_other_coin)
         is_set = settings_daemon_edit_other_coin(change);
     else if (was_sought)
@@ -168,7 +181,7 @@ static bool set_pool(struct settings_change *change, struct pool_wish *wish)
 {
     char value[INVITATION_TEXT_SIZE];
     change->pool = wish->pool;
-    pool_value_write(&change->pool, value);
+    write_value(&change->pool, value);
     return settings_set(change, "pool", "pool", value) && set_joining(change, wish);
 }
 
@@ -180,7 +193,10 @@ static bool leave_pool(struct settings_change *change, struct pool_wish *wish)
         pool_earlier_path(change->running.data, &wish->pool.id, path) && wish->seeds.count == 0;
     if (!config_setup_read(path, &wish->earlier, &error))
         return settings_refuse(change, 409, "pool", "%s", error.text);
-    pool_earlier_take_keys(&change->setup, &wish->earlier, &change->left, &wish->pool);
+    const char *key;
+    for (size_t i = 0; (key = pool_earlier_key(i, wish->pool.chain != change->left.chain)) != NULL;
+         i++)
+        config_copy_key(&change->setup, &wish->earlier, key);
     change->needs_restart = true;
     return set_pool(change, wish) && set_daemons(change, wish);
 }
@@ -284,11 +300,21 @@ static bool test_keys(struct settings_change *change)
     return true;
 }
 
+// Keeps the settings of the pool that the node leaves, so that the operator can return to it.
 static bool keep_left(struct settings_change *change)
 {
+    char path[CONFIG_PATH_SIZE], value[INVITATION_TEXT_SIZE];
     struct error error;
-    return pool_earlier_keep_settings(change->running.data, &change->left, &error) ||
-           settings_refuse(change, 503, NULL, "Nothing was changed: %s", error.text);
+    struct config *left = memory_new(1, sizeof(*left));
+    bool is_read = config_setup_read(change->path, left, &error) ||
+                   settings_refuse(change, 409, NULL, "%s", error.text);
+    write_value(&change->left, value);
+    (void)config_setup_set(left, "pool", value, &error);
+    (void)pool_earlier_path(change->running.data, &change->left.id, path);
+    bool is_kept = is_read && settings_write(change, path, left);
+    explicit_bzero(left, sizeof(*left));
+    free(left);
+    return is_kept;
 }
 
 // The way to the first share stays short: seeds are asked only if the node depends on new ones.

@@ -7,10 +7,8 @@
 #include <strings.h>
 #include <unistd.h>
 #include "node/base/memory.h"
-#include "node/base/secret.h"
+#include "node/config/config_table.h"
 #include "node/io/pool/pool_value.h"
-#include "node/io/private_file.h"
-#include "sharechain/pool/pool_built_in.h"
 
 void pool_earlier_id(const struct hash256 *id, char out[POOL_EARLIER_ID_SIZE])
 {
@@ -32,12 +30,6 @@ static int compare_names(const void *a, const void *b)
     return strcmp(((const struct pool *)a)->name, ((const struct pool *)b)->name);
 }
 
-static void free_config(struct config *config)
-{
-    explicit_bzero(config, sizeof(*config));
-    free(config);
-}
-
 static bool read_file(const char *path, struct pool *pool)
 {
     struct error wrong;
@@ -45,7 +37,8 @@ static bool read_file(const char *path, struct pool *pool)
     struct config *setup = memory_new(1, sizeof(*setup));
     bool is_read =
         config_setup_read(path, setup, &error) && pool_value_read(setup->pool, pool, &wrong);
-    free_config(setup);
+    explicit_bzero(setup, sizeof(*setup));
+    free(setup);
     return is_read;
 }
 
@@ -72,14 +65,50 @@ void pool_earlier_list(const char *data, struct pool_earlier_list *list)
     qsort(list->pools, list->count, sizeof(list->pools[0]), compare_names);
 }
 
+const char *pool_earlier_key(size_t i, bool has_other_coin)
+{
+    static const char *const keys[] = {
+        "seed",         "secret",        "first-node",        "rendezvous",
+        "upstream-url", "upstream-user", "upstream-password", "upstream-share",
+        "coin-price",   "aux-coin-price"};
+    const size_t joining = 4; // the others are wrong only for another coin
+    return i < (has_other_coin ? sizeof(keys) / sizeof(keys[0]) : joining) ? keys[i] : NULL;
+}
+
 bool pool_earlier_may_leave(const struct config *config, const struct hash256 *id)
 {
     char name[POOL_EARLIER_ID_SIZE];
     pool_earlier_id(id, name);
-    // The note of an unfinished change does not confirm another one.
-    return (config_layer_of(config, "leave-pool") != CONFIG_LAYER_SETUP ||
-            config_layer_of(config, "pool") == CONFIG_LAYER_SETUP) &&
-           strncasecmp(config->leave_pool, name, strlen(name)) == 0;
+    return strncasecmp(config->leave_pool, name, strlen(name)) == 0;
+}
+
+static void note_if_set(const struct config *setup, const char *key, struct error *keys)
+{
+    const struct config_row *row = config_row_find(key);
+    if (config_layer_of(setup, key) == CONFIG_LAYER_SETUP && !config_row_is_empty(row, setup))
+        error_append(keys, "%s%s", error_is_set(keys) ? ", " : "", key);
+}
+
+// The keys that a browser has saved for the present pool, if a higher layer sets the next one.
+// `rendezvous` stays, or a node that must not announce itself would begin to.
+static struct error find_saved_keys(const struct config *config, bool has_other_coin)
+{
+    char path[CONFIG_PATH_SIZE];
+    struct error keys = {0}, ignored;
+    if (config_layer_of(config, "pool") == CONFIG_LAYER_SETUP)
+        return keys;
+    struct config *setup = memory_new(1, sizeof(*setup));
+    snprintf(path, sizeof(path), "%s/" CONFIG_SETUP_FILE, config->data);
+    (void)config_setup_read(path, setup, &ignored); // the start has read it before
+    note_if_set(setup, "pool", &keys);
+    const char *key;
+    for (size_t i = 0; (key = pool_earlier_key(i, has_other_coin)) != NULL; i++) {
+        if (strcmp(key, "rendezvous") != 0)
+            note_if_set(setup, key, &keys);
+    }
+    explicit_bzero(setup, sizeof(*setup));
+    free(setup);
+    return keys;
 }
 
 void pool_earlier_advise(const struct config *config, const struct hash256 *left,
@@ -87,169 +116,53 @@ void pool_earlier_advise(const struct config *config, const struct hash256 *left
 {
     char id[POOL_EARLIER_ID_SIZE];
     enum config_layer layer = config_layer_of(config, "pool");
+    const struct error saved = find_saved_keys(config, false);
     pool_earlier_id(left, id);
     error_append(text,
-                 "set %s%s, remove the old pool's seed, first-node and secret (keep a copy of it), "
-                 "and restart the node",
+                 "set %s%s, remove the old pool's seed, first-node and secret (keep a copy of the "
+                 "secret), ",
                  layer == CONFIG_LAYER_FLAG          ? "--leave-pool "
                  : layer == CONFIG_LAYER_ENVIRONMENT ? "SHOAL_LEAVE_POOL="
                                                      : "leave-pool = ",
                  id);
+    if (error_is_set(&saved))
+        error_append(text, "delete %s in the data directory's " CONFIG_SETUP_FILE ", ", saved.text);
+    error_append(text, "and restart the node");
 }
 
-bool pool_earlier_write_settings(const char *path, const struct config *setup, const char *data,
-                                 struct error *error)
+// Settings keeps the settings of the pool that it leaves, and the former CONFIG_SETUP_FILE until
+// the node has started. If that start fails, the node returns to the pool of those kept settings.
+static bool is_changed_in_settings(const struct config *config, const struct pool *left,
+                                   const struct pool *next)
 {
-    struct buffer text;
-    buffer_init(&text, SIZE_MAX);
-    config_setup_write(setup, data, &text);
-    bool is_written = private_file_write(path, text.data, text.size, error);
-    secret_clear(&text);
-    return is_written;
+    char path[CONFIG_PATH_SIZE], before[CONFIG_PATH_SIZE];
+    snprintf(before, sizeof(before), "%s/" CONFIG_SETUP_BEFORE, config->data);
+    return config_layer_of(config, "pool") <= CONFIG_LAYER_SETUP &&
+           (pool_earlier_path(config->data, &next->id, path) ||
+            (pool_earlier_path(config->data, &left->id, path) && access(before, F_OK) == 0));
 }
 
-static bool read_setup(const char *data, char path[CONFIG_PATH_SIZE], struct config *setup,
-                       struct error *error)
+bool pool_earlier_check_change(const struct config *config, const struct pool *left,
+                               const struct pool *next, struct error *error)
 {
-    snprintf(path, CONFIG_PATH_SIZE, "%s/" CONFIG_SETUP_FILE, data);
-    return config_setup_read(path, setup, error);
-}
-
-// Saves the pool as Settings does. If `given` is an invitation to it, the secret is saved, too.
-static void set_pool(struct config *setup, const struct pool *pool, const char *given)
-{
-    char value[INVITATION_TEXT_SIZE];
-    struct error ignored;
-    struct invitation invitation;
-    struct pool invited;
-    if (invitation_text_read_value(given, &invitation, &ignored) == INVITATION_OK &&
-        invitation.secret[0] != '\0' && pool_value_of_invitation(&invitation, &invited, &ignored) &&
-        hash_equal(&invited.id, &pool->id))
-        (void)config_setup_set(setup, "secret", invitation.secret, &ignored);
-    invitation_clear(&invitation);
-    pool_value_write(pool, value);
-    (void)config_setup_set(setup, "pool", value, &ignored);
-}
-
-bool pool_earlier_keep_settings(const char *data, const struct pool *left, struct error *error)
-{
-    char path[CONFIG_PATH_SIZE];
-    struct config *setup = memory_new(1, sizeof(*setup));
-    bool is_kept = read_setup(data, path, setup, error);
-    if (left->chain != NULL)
-        set_pool(setup, left, setup->pool);
-    else
-        config_setup_remove(setup, "pool");
-    (void)pool_earlier_path(data, &left->id, path);
-    is_kept = is_kept && pool_earlier_write_settings(path, setup, data, error);
-    free_config(setup);
-    return is_kept;
-}
-
-void pool_earlier_take_keys(struct config *setup, const struct config *earlier,
-                            const struct pool *left, const struct pool *next)
-{
-    static const char *const joining[] = {"seed", "secret", "first-node", "rendezvous"};
-    static const char *const of_coin[] = {"upstream-url",   "upstream-user", "upstream-password",
-                                          "upstream-share", "coin-price",    "aux-coin-price"};
-    for (size_t i = 0; i < sizeof(joining) / sizeof(joining[0]); i++)
-        config_copy_key(setup, earlier, joining[i]);
-    if (left == NULL || left->aux_chain != next->aux_chain)
-        config_setup_copy_daemon(setup, earlier, true);
-    if (left != NULL && left->chain == next->chain)
-        return;
-    for (size_t i = 0; i < sizeof(of_coin) / sizeof(of_coin[0]); i++)
-        config_copy_key(setup, earlier, of_coin[i]);
-}
-
-static void take_with_daemon(struct config *setup, const struct config *earlier,
-                             const struct pool *left, const struct pool *next)
-{
-    pool_earlier_take_keys(setup, earlier, left, next);
-    if (left == NULL || left->chain != next->chain)
-        config_setup_copy_daemon(setup, earlier, false);
-}
-
-// Other nodes would not accept the saved secret. Any other pool gets it, so that the successor of a
-// private pool is private, too.
-static bool joins_others(const struct config *config, const struct pool *next)
-{
-    struct error ignored;
-    struct invitation invitation;
-    bool is_founder =
-        config->is_first_node && config_layer_of(config, "first-node") > CONFIG_LAYER_SETUP;
-    bool has_others =
-        invitation_text_read_value(config->pool, &invitation, &ignored) == INVITATION_OK ||
-        pool_is_built_in(next) ||
-        (config->seed.count > 0 && config_layer_of(config, "seed") > CONFIG_LAYER_SETUP);
-    invitation_clear(&invitation);
-    return has_others && !is_founder;
-}
-
-bool pool_earlier_take_settings(const struct config *config, const struct hash256 *left_id,
-                                const struct pool *next, struct error *error)
-{
-    char path[CONFIG_PATH_SIZE], left_path[CONFIG_PATH_SIZE], next_path[CONFIG_PATH_SIZE], id[65];
-    struct pool left;
-    struct {
-        struct config setup, left, next;
-    } *files = memory_new(1, sizeof(*files));
-    (void)pool_earlier_path(config->data, left_id, left_path);
-    bool is_return = pool_earlier_path(config->data, &next->id, next_path);
-    bool is_taken = read_setup(config->data, path, &files->setup, error) &&
-                    config_setup_read(left_path, &files->left, error) &&
-                    config_setup_read(next_path, &files->next, error);
-    take_with_daemon(&files->setup, &files->left, NULL, NULL); // undoes an unfinished change
-    if (!is_return && !joins_others(config, next))
-        config_copy_key(&files->next, &files->left, "secret");
-    if (files->left.rendezvous == CONFIG_OFF) // the node must not begin to announce itself
-        config_copy_key(&files->next, &files->left, "rendezvous");
-    // If the pool that is left is unknown, a new one is assumed to mine the same coins.
-    const struct pool *coins = read_file(left_path, &left) ? &left : is_return ? NULL : next;
-    // A new pool that was written into the file by hand has its keys beside it.
-    if (is_return || config_layer_of(config, "pool") != CONFIG_LAYER_SETUP)
-        take_with_daemon(&files->setup, &files->next, coins, next);
-    hash_to_hex(left_id, id);
-    is_taken = is_taken && config_setup_set(&files->setup, "leave-pool", id, error) &&
-               pool_earlier_write_settings(path, &files->setup, config->data, error);
-    explicit_bzero(files, sizeof(*files));
-    free(files);
-    return is_taken;
-}
-
-bool pool_earlier_find_unfinished(const char *data, struct hash256 *left)
-{
-    char path[CONFIG_PATH_SIZE];
-    struct error ignored;
-    struct config *setup = memory_new(1, sizeof(*setup));
-    struct hash256 id;
-    bool is_found = read_setup(data, path, setup, &ignored) &&
-                    hash_from_hex(&id, setup->leave_pool) && pool_earlier_path(data, &id, path);
-    if (is_found)
-        *left = id;
-    free_config(setup);
-    return is_found;
-}
-
-void pool_earlier_finish(const struct config *config, const struct pool *pool)
-{
-    char path[CONFIG_PATH_SIZE];
-    struct error ignored;
-    struct config *file = memory_new(1, sizeof(*file));
-    bool is_finished = read_setup(config->data, path, file, &ignored);
-    if (is_finished && file->leave_pool[0] != '\0') {
-        config_setup_remove(file, "leave-pool");
-        if (file->pool[0] != '\0' && config_layer_of(config, "pool") != CONFIG_LAYER_SETUP)
-            set_pool(file, pool, config->pool);
-        is_finished = pool_earlier_write_settings(path, file, config->data, &ignored);
+    if (is_changed_in_settings(config, left, next))
+        return true;
+    if (!pool_earlier_may_leave(config, &left->id)) {
+        error_set(
+            error,
+            "pool: \"%.100s\" belongs to another pool (%s), not to the configured %s. Correct "
+            "the pool or the data directory. Or, to change the pool, ",
+            config->data, left->chain != NULL ? left->name : "name unknown", next->name);
+        pool_earlier_advise(config, &left->id, error);
+        return false;
     }
-    // The kept settings would pass for a change in Settings, but may have the only copy of a
-    // secret.
-    if (is_finished && pool_earlier_path(config->data, &pool->id, path) &&
-        config_setup_read(path, file, &ignored) &&
-        (file->secret[0] == '\0' || strcasecmp(file->secret, config->secret) == 0))
-        (void)unlink(path);
-    free_config(file);
+    const struct error saved = find_saved_keys(config, left->chain != next->chain);
+    return !error_is_set(&saved) ||
+           error_set(error,
+                     "pool: \"%.150s/" CONFIG_SETUP_FILE
+                     "\" still has settings of the old pool: %s. "
+                     "Keep a copy of that file, delete these lines, and start again",
+                     config->data, saved.text);
 }
 
 struct store_paths {

@@ -65,14 +65,3 @@ const char *pool_value_shown(const char *value)
     invitation_clear(&invitation);
     return is_invitation ? "INVITATION" : value;
 }
-
-void pool_value_write(const struct pool *pool, char out[INVITATION_TEXT_SIZE])
-{
-    struct invitation invitation = {.pool_size = 0};
-    struct buffer canonical;
-    buffer_init_fixed(&canonical, invitation.pool, sizeof(invitation.pool));
-    pool_write_canonical(pool, &canonical);
-    invitation.pool_size = canonical.size;
-    if (pool_is_built_in(pool) || !invitation_encode(&invitation, out))
-        snprintf(out, INVITATION_TEXT_SIZE, "%s", pool->name);
-}

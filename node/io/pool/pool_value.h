@@ -13,8 +13,6 @@
 bool pool_value_read(const char *value, struct pool *pool, struct error *error);
 bool pool_value_of_invitation(const struct invitation *invitation, struct pool *pool,
                               struct error *error);
-// The name of a built-in pool, or else an invitation with only the rules.
-void pool_value_write(const struct pool *pool, char out[INVITATION_TEXT_SIZE]);
 // The value for messages: the word INVITATION instead of one.
 const char *pool_value_shown(const char *value);
 

@@ -489,15 +489,6 @@ static const char *advised_line(struct world *world, const char *text)
     return world_text(world, "%.29s", line);
 }
 
-static bool has_saved(struct shoal *node, const char *text)
-{
-    char saved[4096] = "";
-    FILE *file = fopen(world_text(shoal_world(node), "%s/setup.conf", shoal_data(node)), "r");
-    assert_non_null(file);
-    assert_true(fread(saved, 1, sizeof(saved) - 1, file) > 0 && fclose(file) == 0);
-    return strstr(saved, text) != NULL;
-}
-
 static void edit_saved(struct shoal *node, const char *script)
 {
     run_shell(
@@ -514,27 +505,45 @@ WORLD_TEST(pool_of_a_file_changes_as_settings_and_the_start_advise)
     struct answer refusal =
         client_post(owner.admin, "settings/pool", world_text(world, "{'pool':'%s'}", second));
     assert_int_equal(refusal.status, 409);
+    assert_contains(refusal.text, "setup.conf");
     shoal_configure(node, "pool = %s\n%s", second, advised_line(world, refusal.text));
+    edit_saved(node, "/^first-node/d; /^secret/d");
     assert_false(shoal_upgrade(node));
-    assert_true(has_saved(node, SECRET));
     shoal_stop(node);
     shoal_start(node);
-    // With the old secret it would find no peer, and as a first node it would mine apart.
     world_until(world, node_peers(node) == 1, MINUTE);
-    assert_false(has_saved(node, "first-node"));
     scene_await_work(node);
     paid[1] = pay(&owner, "ana.rig", NULL);
 
     shoal_stop(node);
-    shoal_configure(node, "pool = %s.pool", shoal_data(node));
+    shoal_configure(node, "pool = %s.pool\nfirst-node = 1", shoal_data(node));
     assert_false(shoal_try_start(node));
     shoal_configure(node, "%s", advised_line(world, shoal_log(node)));
     shoal_start(node);
     assert_string_equal(pool_id(node), owner.first);
     assert_int_equal(node_height(node), 1);
-    assert_true(has_saved(node, SECRET));
     for (size_t i = 0; i < 2; i++)
         assert_int_equal(count_in(tax_file(node), paid[i]), 1);
+}
+
+// With the old secret it would find no peer, and as a first node it would mine apart.
+WORLD_TEST(each_saved_key_of_the_old_pool_stops_the_change)
+{
+    static const char *const lines[] = {"secret = " SECRET, "first-node = 1", "seed = 192.0.2.1",
+                                        "pool = regtest"};
+    struct scene scene = begin_with_file(world);
+    struct shoal *node = scene.node;
+    shoal_configure(node, "pool = %s\nleave-pool = %s", add_pool(world, scene.daemon, "second"),
+                    world_text(world, "%.16s", pool_id(node)));
+    shoal_stop(node);
+    edit_saved(node, "/^first-node/d; /^secret/d; $a rendezvous = 0\\ncoin-price = 5");
+    for (size_t i = 0; i < sizeof(lines) / sizeof(lines[0]); i++) {
+        edit_saved(node, world_text(world, "1i %s", lines[i]));
+        assert_false(shoal_try_start(node));
+        edit_saved(node, "1d");
+    }
+    assert_int_equal(shoal_logged(node, "pool changed"), 0);
+    shoal_start(node);
 }
 
 WORLD_TEST(reload_asks_for_a_restart_only_if_that_accepts_the_pool)
@@ -547,47 +556,24 @@ WORLD_TEST(reload_asks_for_a_restart_only_if_that_accepts_the_pool)
     assert_true(truth_at(shoal_ask(scene.node, "config/reload"), "changed.0.needs_restart"));
 }
 
-WORLD_TEST(failed_change_by_a_file_loses_no_saved_setting)
+WORLD_TEST(node_returns_after_a_start_that_fails_in_the_new_pool)
 {
-    // The first start fails before the new store has its pool, and the second one after that.
-    static const char *const mistakes[] = {"first-node = 1", "rendezvous = 0"};
-    struct scene scene = begin_with_file(world);
+    struct scene scene = scene_begin(world);
     struct shoal *node = scene.node;
-    const char *first = pool_id(node), *third = add_pool(world, scene.daemon, "third");
-    for (size_t i = 0; i < 2; i++) {
-        shoal_stop(node);
-        shoal_configure(node, "pool = regtest\nleave-pool = %.16s\n%s", first, mistakes[i]);
-        assert_false(shoal_try_start(node));
-        shoal_configure(node, "pool = %s\nleave-pool =\nfirst-node =", third);
-        assert_false(shoal_try_start(node));
-        // This leave-pool would admit the next mistake.
-        shoal_configure(node, "pool = %s.pool\nleave-pool = %.16s", shoal_data(node), first);
-        assert_false(shoal_try_start(node));
-        shoal_configure(node, "leave-pool =");
-        shoal_start(node);
-        scene_await_work(node);
-        assert_true(has_saved(node, SECRET));
-        assert_true(has_saved(node, coin_daemon_url(scene.daemon)));
-    }
-}
-
-WORLD_TEST(restore_of_an_earlier_pool_has_the_settings_of_its_backup)
-{
-    struct scene scene = begin_with_file(world);
-    struct shoal *node = scene.node;
-    const char *folder = world_folder(world), *first = pool_id(node);
-    shoal_run(node, "backup %s/first", folder);
+    const char *first = pool_id(node);
+    add_pool(world, scene.daemon, "second");
+    rig_submit(scene.rig, SHARE_LINK);
     shoal_stop(node);
-    edit_saved(node, "/^secret/d");
-    shoal_configure(node, "pool = %s\nleave-pool = %s", add_pool(world, scene.daemon, "second"),
-                    world_text(world, "%.16s", first));
+    shoal_configure(node,
+                    "pool = %s/second.pool\nleave-pool = %.16s\nfirst-node =", world_folder(world),
+                    first);
+    assert_false(shoal_try_start(node)); // it has no seed
+    shoal_configure(node, "pool = %s.pool\nfirst-node = 1", shoal_data(node));
+    assert_false(shoal_try_start(node));
+    shoal_configure(node, "%s", advised_line(world, shoal_log(node)));
     shoal_start(node);
-    shoal_stop(node);
-    shoal_run(node, "restore %s/first --replace", folder);
-    assert_false(has_saved(node, "leave-pool"));
-    shoal_configure(node, "pool = %s.pool\nleave-pool =", shoal_data(node));
-    shoal_start(node);
-    assert_true(has_saved(node, SECRET));
+    assert_string_equal(pool_id(node), first);
+    assert_int_equal(node_height(node), 1);
 }
 
 WORLD_TEST(wrong_pool_is_refused_also_after_changes_in_settings)
@@ -610,15 +596,12 @@ WORLD_TEST(wrong_pool_is_refused_also_after_changes_in_settings)
     shoal_configure(node, "pool =\nleave-pool =");
     edit_saved(node, "s/^pool = .*/pool = regtest/; /^first-node/d");
     assert_false(shoal_try_start(node));
-    edit_saved(node, world_text(world, "s|^pool = .*|pool = %s/second.pool|; $a first-node = 1",
-                                world_folder(world)));
-    assert_false(shoal_try_start(node));
     assert_int_equal(shoal_logged(node, "pool changed"), 2);
 }
 
-WORLD_TEST(interrupted_change_can_be_undone_or_repeated)
+WORLD_TEST(interrupted_change_by_flags_can_be_undone_or_repeated)
 {
-    struct scene scene = begin_with_file(world);
+    struct scene scene = scene_begin(world);
     struct shoal *node = scene.node;
     const char *first = pool_id(node), *second = add_pool(world, scene.daemon, "second");
     const char *obstacle = world_text(world, "%s/chain/carried", shoal_data(node));
@@ -631,119 +614,60 @@ WORLD_TEST(interrupted_change_can_be_undone_or_repeated)
         assert_int_equal(rmdir(obstacle), 0);
         shoal_set_flags(node, repeats ? flags : "");
         shoal_start(node);
-        assert_int_equal(has_saved(node, SECRET), !repeats);
+        assert_int_equal(strcmp(pool_id(node), first) != 0, repeats);
     }
-    world_until(world, node_peers(node) == 1, MINUTE);
-    const char *back = world_text(world, "--leave-pool %.16s", pool_id(node));
-    shoal_stop(node);
-    shoal_set_flags(node, back);
-    shoal_start(node);
-    assert_true(has_saved(node, SECRET));
 }
 
-// Pool and secret are in setup.conf.
-static struct scene begin_with_setup(struct world *world)
+WORLD_TEST(leave_pool_that_names_the_present_pool_is_a_warning)
 {
-    struct scene scene = scene_prepare(world);
-    scene_use_setup(&scene);
-    edit_saved(scene.node, "1i secret = " SECRET);
-    scene_start(&scene);
-    return scene;
-}
-
-WORLD_TEST(return_by_an_edit_of_the_saved_pool_needs_leave_pool_and_has_the_secret)
-{
-    struct scene scene = begin_with_setup(world);
-    struct shoal *node = scene.node;
-    const char *first = pool_id(node);
-    const char *second = add_pool(world, scene.daemon, "second");
-    shoal_stop(node);
-    shoal_set_flags(node, world_text(world, "--pool %s --leave-pool %.16s", second, first));
-    shoal_start(node);
-    const char *left = pool_id(node);
-    shoal_stop(node);
-    shoal_set_flags(node, "");
-    edit_saved(node, world_text(world, "/^pool/d; 1i pool = %s.pool", shoal_data(node)));
-    assert_false(shoal_try_start(node));
-    edit_saved(node, world_text(world, "1i leave-pool = %.16s", left));
-    shoal_start(node);
-    assert_string_equal(pool_id(node), first);
-    assert_true(has_saved(node, SECRET));
-    assert_false(has_saved(node, "leave-pool"));
+    struct scene scene = scene_begin(world);
+    assert_int_equal(shoal_logged(scene.node, "leave-pool"), 0);
+    shoal_configure(scene.node, "leave-pool = %s", pool_id(scene.node));
+    shoal_stop(scene.node);
+    shoal_start(scene.node);
+    assert_int_equal(shoal_logged(scene.node, "leave-pool"), 1);
 }
 
 WORLD_TEST(new_pool_in_the_saved_file_has_the_keys_beside_it)
 {
-    struct scene scene = begin_with_setup(world);
-    add_pool(world, scene.daemon, "second");
-    edit_saved(scene.node,
-               world_text(world, "s|^pool.*|pool = %s/second.pool|; 1i leave-pool = %.16s",
-                          world_folder(world), pool_id(scene.node)));
-    shoal_stop(scene.node);
-    shoal_start(scene.node);
-    assert_true(has_saved(scene.node, "first-node"));
-}
-
-WORLD_TEST(saved_pool_follows_a_change_by_variables_with_the_invited_secret)
-{
     struct owner owner = begin(scene_prepare(world));
     struct shoal *node = owner.scene.node;
-    const char *second = add_pool_with(world, owner.scene.daemon, "second", "secret = " SECRET);
+    add_pool(world, owner.scene.daemon, "second");
+    edit_saved(node, world_text(world, "s|^pool.*|pool = %s/second.pool|; 1i leave-pool = %s",
+                                world_folder(world), owner.first));
     shoal_stop(node);
-    assert_true(setenv("SHOAL_POOL", second, 1) == 0 &&
-                setenv("SHOAL_LEAVE_POOL", owner.first, 1) == 0);
+    shoal_start(node);
+    scene_await_work(node); // as the first node
+    assert_int_equal(shoal_logged(node, "pool changed"), 1);
+}
+
+WORLD_TEST(variables_lead_into_a_private_pool)
+{
+    struct scene scene = scene_begin(world);
+    struct shoal *node = scene.node;
+    const char *second = add_pool_with(world, scene.daemon, "second", "secret = " SECRET);
+    const char *first = pool_id(node);
+    shoal_stop(node);
+    shoal_configure(node, "first-node =");
+    assert_true(setenv("SHOAL_POOL", second, 1) == 0 && setenv("SHOAL_LEAVE_POOL", first, 1) == 0);
     bool has_started = shoal_try_start(node);
     assert_true(unsetenv("SHOAL_POOL") == 0 && unsetenv("SHOAL_LEAVE_POOL") == 0 && has_started);
     world_until(world, node_peers(node) == 1, MINUTE);
-    shoal_stop(node);
-    shoal_start(node);
-    world_until(world, node_peers(node) == 1, MINUTE);
 }
 
-WORLD_TEST(kept_settings_with_another_secret_are_not_deleted)
-{
-    struct scene scene = scene_begin(world);
-    const char *kept =
-        world_text(world, "%s/pool-%.16s.conf", shoal_data(scene.node), pool_id(scene.node));
-    shoal_stop(scene.node);
-    run_shell(world_text(world, "echo 'secret = " SECRET "' > '%s'", kept));
-    shoal_start(scene.node);
-    assert_int_equal(access(kept, F_OK), 0);
-}
-
-WORLD_TEST(founder_keeps_its_secret_and_stays_out_of_the_rendezvous)
-{
-    struct scene scene = begin_with_file(world);
-    struct shoal *node = scene.node;
-    const char *first = pool_id(node);
-    add_pool(world, scene.daemon, "second");
-    shoal_stop(node);
-    edit_saved(node, "1i rendezvous = 0");
-    shoal_configure(node, "pool = %s/second.pool\nleave-pool = %.16s", world_folder(world), first);
-    assert_false(shoal_try_start(node)); // it is not yet the first node of this pool
-    assert_true(has_saved(node, SECRET));
-    // The replicas of a site are seeds for each other.
-    shoal_configure(node, "first-node = 1\nseed = %s", host_ip(shoal_host(node)));
-    shoal_start(node);
-    assert_true(has_saved(node, SECRET));
-    assert_true(has_saved(node, "rendezvous = \"0\""));
-}
-
-WORLD_TEST(saved_full_node_stays_with_the_pool_of_its_coin)
+WORLD_TEST(saved_price_stops_a_change_to_another_coin)
 {
     struct scene scene = begin_with_file(world);
     struct shoal *node = scene.node;
     struct coin_daemon *scrypt = coin_daemon_new(world, "scrypt", "devchain-scrypt");
-    const char *pools[] = {add_pool(world, scrypt, "second"),
-                           world_text(world, "%s.pool", shoal_data(node))};
-    for (size_t i = 0; i < 2; i++) {
-        shoal_configure(node, "pool = %s\nleave-pool = %.16s\ndaemon =%s", pools[i], pool_id(node),
-                        i == 0 ? coin_daemon_url(scrypt) : "");
-        shoal_stop(node);
-        shoal_start(node);
-        scene_await_work(node);
-        assert_int_equal(has_saved(node, coin_daemon_url(scene.daemon)), i == 1);
-    }
+    shoal_configure(node, "pool = %s\nleave-pool = %s\ndaemon = %s",
+                    add_pool(world, scrypt, "second"), pool_id(node), coin_daemon_url(scrypt));
+    shoal_stop(node);
+    edit_saved(node, "/^first-node/d; /^secret/d; $a coin-price = 5");
+    assert_false(shoal_try_start(node));
+    edit_saved(node, "/^coin-price/d");
+    shoal_start(node);
+    scene_await_work(node);
 }
 
 WORLD_TEST(card_that_only_first_node_locks_opens_without_leave_pool)
@@ -758,16 +682,6 @@ WORLD_TEST(card_that_only_first_node_locks_opens_without_leave_pool)
     assert_null(strstr(refusal.text, owner.first));
     shoal_configure(node, "first-node =");
     change(&owner, second, owner.scene.daemon);
-}
-
-// The note remains if the disk is full at the end of the start.
-WORLD_TEST(saved_change_ends_the_note_of_an_unfinished_one)
-{
-    struct owner owner = begin(scene_prepare(world));
-    edit_saved(owner.scene.node, world_text(world, "1i leave-pool = %064d", 0));
-    assert_true(truth_at(client_post(owner.admin, "settings/prices", "{'currency':'EUR'}").json,
-                         "is_saved"));
-    assert_false(has_saved(owner.scene.node, "leave-pool"));
 }
 
 WORLD_TEST(failed_start_after_a_change_in_settings_returns_to_the_pool)

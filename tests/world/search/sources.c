@@ -307,7 +307,7 @@ static void update_loan(struct sources *sources, const struct stage *stage, cons
         bool is_reached = !stage->plan->sites[peer->number].has_router || !takes_any(stage, site);
         struct lender_bar *bar = &own->bars[peer->number];
         bool is_late = block != NULL && is_spoiled_late(stage, lent, block, coin);
-        // borrowing.md, "Found blocks": a block that a cut has kept from its lender bars that, too.
+        // borrowing.md, "Found blocks": a lender is also barred if a cut kept the block from it.
         bool is_cut = block != NULL &&
                       (block->at_ms < site->cut_until_ms || block->at_ms < peer->cut_until_ms);
         if (block != NULL && (is_bad || is_late || is_cut))
