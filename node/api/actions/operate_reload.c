@@ -32,8 +32,8 @@ struct reload_files {
     const char *const *argv;
     char config_file[CONFIG_TEXT_SIZE]; // of the running configuration
     struct config fresh;
-    struct pool pool; // of `fresh`
-    bool has_pool;
+    struct pool running_pool;
+    struct error pool_problem; // the next start would refuse the pool of `fresh`
     struct certificate_files certificate;
     struct reload_keys keys;
     struct api_problem problem;
@@ -68,11 +68,15 @@ static void read_files(void *data, struct net_call *call)
 {
     struct reload_files *files = data;
     struct reload_keys *keys = &files->keys;
+    struct pool pool;
     struct error ignored;
     (void)call;
     if (!read_config(files))
         return;
-    files->has_pool = pool_value_read(files->fresh.pool, &files->pool, &ignored);
+    if (pool_value_read(files->fresh.pool, &pool, &ignored) &&
+        !hash_equal(&pool.id, &files->running_pool.id))
+        (void)pool_earlier_check_change(&files->fresh, &files->running_pool, &pool,
+                                        &files->pool_problem);
     certificate_files_read(&files->certificate, &files->fresh);
     keys->result = v2_keys_read(keys->data, NULL, &keys->fresh, &keys->error);
 }
@@ -92,6 +96,7 @@ void operate_read_config(struct operation *operation)
     struct reload_files *files = memory_new(1, sizeof(*files));
     files->argc = operate->argc;
     files->argv = operate->argv;
+    files->running_pool = *operate->core->pool;
     snprintf(files->config_file, sizeof(files->config_file), "%s", operate->config->config_file);
     snprintf(files->keys.data, sizeof(files->keys.data), "%s", operate->config->data);
     operation->task.files = files;
@@ -129,10 +134,10 @@ struct reload {
     struct node_operate *operate;
     const struct config *fresh;
     const struct certificate_files *certificate;
+    const char *pool_problem;
     struct config *before;
     bool has_news[PARTS_COUNT];
     struct error problems[PARTS_COUNT]; // empty: applied
-    struct error pool_problem;          // the next start would refuse the pool
     struct error certificate_problem;
     const char *v2_file; // has changed or was refused; NULL: none
     struct error v2_problem;
@@ -228,7 +233,7 @@ static void report_key(void *context, const char *key)
     const struct reload *reload = report->reload;
     enum config_reload part = config_row_find(key)->reload;
     const char *problem =
-        strcmp(key, "pool") == 0 ? reload->pool_problem.text : reload->problems[part].text;
+        strcmp(key, "pool") == 0 ? reload->pool_problem : reload->problems[part].text;
     bool needs_restart = part == CONFIG_RESTART && problem[0] == '\0';
     const char *event = needs_restart        ? "changed, needs a restart"
                         : problem[0] != '\0' ? "not changed"
@@ -348,26 +353,17 @@ static const struct column reload_columns[] = {
 };
 static const struct schema reload_schema = SCHEMA(reload, reload_columns);
 
-static void check_pool(struct reload *reload, const struct reload_files *files)
-{
-    const struct hash256 *running = &reload->operate->core->pool->id;
-    if (!files->has_pool || hash_equal(&files->pool.id, running) ||
-        pool_earlier_may_leave(&files->fresh, running))
-        return;
-    error_set(&reload->pool_problem, "this is another pool; to change to it, ");
-    pool_earlier_advise(&files->fresh, running, &reload->pool_problem);
-}
-
 static void apply(struct operation *operation, struct sink *answer)
 {
     struct node_operate *operate = operation->operate;
     const struct reload_files *files = operation->task.files;
-    struct reload reload = {
-        .operate = operate, .fresh = &files->fresh, .certificate = &files->certificate};
+    struct reload reload = {.operate = operate,
+                            .fresh = &files->fresh,
+                            .certificate = &files->certificate,
+                            .pool_problem = files->pool_problem.text};
     reload.before = memory_new(1, sizeof(*reload.before));
     change(&reload);
     config_copy_key(operate->config, &files->fresh, "proxy"); // only its source can differ
-    check_pool(&reload, files);
     renew_certificate(&reload);
     renew_v2_keys(&reload, &files->keys);
     SINK_PUT(answer, &reload);

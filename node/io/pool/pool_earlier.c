@@ -116,7 +116,6 @@ void pool_earlier_advise(const struct config *config, const struct hash256 *left
 {
     char id[POOL_EARLIER_ID_SIZE];
     enum config_layer layer = config_layer_of(config, "pool");
-    const struct error saved = find_saved_keys(config, false);
     pool_earlier_id(left, id);
     error_append(text,
                  "set %s%s, remove the old pool's seed, first-node and secret (keep a copy of the "
@@ -125,8 +124,10 @@ void pool_earlier_advise(const struct config *config, const struct hash256 *left
                  : layer == CONFIG_LAYER_ENVIRONMENT ? "SHOAL_LEAVE_POOL="
                                                      : "leave-pool = ",
                  id);
-    if (error_is_set(&saved))
-        error_append(text, "delete %s in the data directory's " CONFIG_SETUP_FILE ", ", saved.text);
+    if (layer != CONFIG_LAYER_SETUP)
+        error_append(text,
+                     "leave none of these and no pool in the data directory's " CONFIG_SETUP_FILE
+                     ", ");
     error_append(text, "and restart the node");
 }
 
@@ -158,11 +159,13 @@ bool pool_earlier_check_change(const struct config *config, const struct pool *l
     }
     const struct error saved = find_saved_keys(config, left->chain != next->chain);
     return !error_is_set(&saved) ||
-           error_set(error,
-                     "pool: \"%.150s/" CONFIG_SETUP_FILE
-                     "\" still has settings of the old pool: %s. "
-                     "Keep a copy of that file, delete these lines, and start again",
-                     config->data, saved.text);
+           error_set(
+               error,
+               "pool: \"%.150s/" CONFIG_SETUP_FILE
+               "\" has settings that may be of the old pool: %s. Keep a copy of that file, and "
+               "delete these lines. Move any that belong to the new pool to the flags, variables "
+               "or file that name it",
+               config->data, saved.text);
 }
 
 struct store_paths {

@@ -32,7 +32,8 @@ bool pool_earlier_has_store(const char *data, const struct hash256 *id);
 const char *pool_earlier_key(size_t i, bool has_other_coin);
 // True if `leave-pool` names this pool.
 bool pool_earlier_may_leave(const struct config *config, const struct hash256 *id);
-// Appends the steps that change the pool outside Settings, where `config` has its pool.
+// Appends the steps that change the pool outside Settings, where `config` has its pool. It does not
+// use the disk.
 void pool_earlier_advise(const struct config *config, const struct hash256 *left,
                          struct error *text);
 // False if the store of `left` must not make room for the configured pool, `next`.

@@ -553,6 +553,8 @@ WORLD_TEST(reload_asks_for_a_restart_only_if_that_accepts_the_pool)
     struct json_value key = value_at(shoal_ask(scene.node, "config/reload"), "changed.0");
     assert_false(truth_at(key, "needs_restart"));
     shoal_configure(scene.node, "%s", advised_line(world, text_at(key, "problem")));
+    assert_false(truth_at(shoal_ask(scene.node, "config/reload"), "changed.0.needs_restart"));
+    edit_saved(scene.node, "/^first-node/d; /^secret/d");
     assert_true(truth_at(shoal_ask(scene.node, "config/reload"), "changed.0.needs_restart"));
 }
 
