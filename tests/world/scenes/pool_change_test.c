@@ -529,7 +529,7 @@ WORLD_TEST(pool_of_a_file_changes_as_settings_and_the_start_advise)
 // With the old secret it would find no peer, and as a first node it would mine apart.
 WORLD_TEST(each_saved_key_of_the_old_pool_stops_the_change)
 {
-    static const char *const lines[] = {"secret = " SECRET, "first-node = 1", "seed = 192.0.2.1",
+    static const char *const lines[] = {("secret = " SECRET), "first-node = 1", "seed = 192.0.2.1",
                                         "pool = regtest"};
     struct scene scene = begin_with_file(world);
     struct shoal *node = scene.node;
