@@ -7,6 +7,7 @@
 
 #define STILL_MS 600000
 
+// The linker sets these names. NOLINTBEGIN(bugprone-reserved-identifier)
 struct ledger_block *__wrap_ledger_find(const struct ledger *ledger, enum coin coin,
                                         const struct hash256 *id);
 const struct refused_branches *__wrap_backend_refused_branches(struct backend *backend);
@@ -26,6 +27,7 @@ const struct refused_branches *__wrap_backend_refused_branches(struct backend *b
     (void)backend;
     return &none;
 }
+// NOLINTEND(bugprone-reserved-identifier)
 
 struct chain_lag *lag_model_new(void)
 {
