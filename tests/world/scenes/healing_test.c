@@ -100,7 +100,7 @@ WORLD_TEST(reboot_of_the_router_heals_with_the_same_or_a_new_address)
     }
 }
 
-// Only Ben can call. They have met before Ann knew her address, so he has never called her there.
+// Only Ben can dial. The nodes met before Ann had its address, so Ben has never dialled that.
 WORLD_TEST(reachable_node_is_called_soon_after_a_long_outage)
 {
     const struct homes homes = meet(world, PORT_BY_HAND);
