@@ -14,7 +14,8 @@ export class RpcError extends Error {
 function post(to, body) {
     return new Promise((done, reject) => {
         const headers = { 'content-type': 'application/json' };
-        const call = request({ ...to, method: 'POST', path: '/', headers },
+        // A daemon with a fast clock would close a kept connection just as it is used again.
+        const call = request({ ...to, method: 'POST', path: '/', headers, agent: false },
             (answer) => {
                 let text = '';
                 answer.setEncoding('utf8');
