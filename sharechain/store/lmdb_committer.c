@@ -41,6 +41,7 @@
 #include "node/base/thread.h"
 #include "sharechain/store/lmdb_damage.h"
 #include "sharechain/store/lmdb_lock.h"
+#include "sharechain/store/lmdb_read_ahead.h"
 #include "sharechain/store/lmdb_snapshot.h"
 #include "sharechain/store/sorted_map.h"
 
@@ -589,8 +590,10 @@ static bool open_data(struct lmdb_committer *committer, bool is_shared, struct e
 {
     bool exists = faccessat(committer->lock.directory, DATA_NAME, F_OK, 0) == 0;
     int result = exists ? open_snapshot(committer) : create_data(committer);
-    if (result == 0)
+    if (result == 0) {
+        lmdb_read_ahead(committer->snapshot.pages.fd);
         result = check_whole_file(committer);
+    }
     if (result == 0 && !is_supported(committer, error))
         return false;
     if (result == 0 && !is_shared && committer->damage != DAMAGE_PAGES)
