@@ -82,6 +82,8 @@ static const struct record_row kinds[RECORD_KINDS_COUNT] = {
     [RECORD_FORGOTTEN] = CARRIED(STORE_META, "forgotten", CARRY_ADD),
     [RECORD_EFFICIENCY] = KIND(STORE_META, "efficiency"),
     [RECORD_CREDIT_WATCH] = KIND(STORE_META, "own-credit"),
+    [RECORD_DAMAGE] = KIND(STORE_META, STORE_DAMAGE_KEY),
+    [RECORD_REPAIRED] = CARRIED(STORE_META, "repaired", CARRY_REPLACE),
 };
 
 enum record_carry record_carry(enum record_kind kind)

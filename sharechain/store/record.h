@@ -72,6 +72,8 @@ enum record_kind {
     RECORD_FORGOTTEN,       // books/payments/forgotten.c
     RECORD_EFFICIENCY,      // books/efficiency.c
     RECORD_CREDIT_WATCH,    // mining/own_credit.c
+    RECORD_DAMAGE,          // sharechain/store/store.h
+    RECORD_REPAIRED,        // io/data_store.c
     RECORD_KINDS_COUNT
 };
 

@@ -106,6 +106,7 @@ struct store_notice {
     uint64_t file_bytes; // the size of the file afterwards
     char lost[288];      // what a repair has lost, such as "shares: 3, found blocks: 1"
     bool may_lack_own;   // the loss includes tables that no peer can supply
+    uint8_t lost_tables; // as in the key of STORE_DAMAGE_KEY
 };
 
 // Key and value are borrowed for the call. Return false to stop the walk.
@@ -182,9 +183,15 @@ uint64_t store_entry_size(const struct store_entry *entry);
 
 // Version of the layout of tables and values. STORE_META contains it as a u32 under this key. It
 // can be read, not put. The first commit raises an older one.
-#define STORE_SCHEMA     3
+#define STORE_SCHEMA     4
 #define STORE_SCHEMA_KEY "schema"
 bool store_is_schema_record(enum store_table table, const void *key, size_t key_size);
+
+// The store puts an empty record in STORE_META with each repair, no later than the damage leaves
+// the file, and into each copy that lacks damaged records. Its key is this text and one byte, with
+// the bit 1 << table for each table that may have lost records. The node removes it when it has
+// acted on the loss, so neither a crash nor a repair by another program hides that.
+#define STORE_DAMAGE_KEY "damage"
 
 // The next four functions are for this folder and for tests. Other code uses record.h.
 //
