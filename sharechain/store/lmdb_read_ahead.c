@@ -5,12 +5,26 @@
 #include "node/base/memory.h"
 
 #define PIECE_BYTES (1 << 20)
+// A disk may try an unreadable sector for half a minute.
+#define ERRORS_MAX 3
 
+// Further pages would only displace the first ones from the cache.
+static off_t useful_bytes(int fd)
+{
+    off_t size = lseek(fd, 0, SEEK_END);
+    off_t cache = (off_t)sysconf(_SC_PHYS_PAGES) / 4 * 3 * sysconf(_SC_PAGESIZE);
+    return cache > 0 && cache < size ? cache : size;
+}
+
+// A short read has ended before an unreadable page, or is the last one.
 void lmdb_read_ahead(int fd)
 {
     void *piece = memory_new(PIECE_BYTES, 1);
-    off_t size = lseek(fd, 0, SEEK_END);
-    for (off_t at = 0; at < size && pread(fd, piece, PIECE_BYTES, at) != 0;)
-        at += PIECE_BYTES;
+    off_t end = useful_bytes(fd);
+    int errors = 0;
+    for (off_t at = 0; at < end && errors < ERRORS_MAX; at += PIECE_BYTES) {
+        if (lseek(fd, at, SEEK_SET) != at || read(fd, piece, PIECE_BYTES) != PIECE_BYTES)
+            errors++;
+    }
     free(piece);
 }

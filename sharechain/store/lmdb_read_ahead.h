@@ -3,7 +3,9 @@
 #ifndef SHOAL_SHARECHAIN_STORE_LMDB_READ_AHEAD_H
 #define SHOAL_SHARECHAIN_STORE_LMDB_READ_AHEAD_H
 
-// It ignores errors, because the reads that follow meet them again.
+// Reads each byte once at most, and no more than the machine's memory can cache. It gives up after
+// a few errors and reports none, because the reads that follow meet them again. It moves the
+// offset of the descriptor.
 void lmdb_read_ahead(int fd);
 
 #endif

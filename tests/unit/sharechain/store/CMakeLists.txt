@@ -20,3 +20,5 @@ set_source_files_properties(view_test.c copy_test.c PROPERTIES COMPILE_OPTIONS -
 shoal_test(store_record_test SOURCES record_test.c LINKS shoal_store)
 shoal_test(store_library_test SOURCES library_test.c LINKS shoal_store PkgConfig::LMDB)
 target_link_options(store_library_test PRIVATE -Wl,--wrap=mdb_txn_begin)
+shoal_test(store_read_ahead_test SOURCES read_ahead_test.c LINKS store_sample)
+target_link_options(store_read_ahead_test PRIVATE -Wl,--wrap=read,--wrap=sysconf)
