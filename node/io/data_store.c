@@ -59,7 +59,7 @@ void data_store_log_notices(struct data_store *data)
         log_event(data->log, LOG_ERROR, "store", "damaged file repaired",
                   LOG_TEXT("lost", notice.lost),
                   LOG_TEXT("what_to_do",
-                           notice.may_lack_own
+                           (notice.lost_tables & STORE_OWN_TABLES) != 0
                                ? "check the disk; the node fetches the share-chain from its peers; "
                                  "if payments, found blocks or histories are missing, only a "
                                  "backup has them"

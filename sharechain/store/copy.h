@@ -7,6 +7,7 @@
 //
 // Puts from before the copy that are still not committed at its end, as on a full disk, follow from
 // memory. So a copy has all puts up to some number, at least that of its beginning, and no others.
+// A copy that lacks damaged records ends with the mark of that loss (STORE_DAMAGE_KEY).
 #ifndef SHOAL_SHARECHAIN_STORE_COPY_H
 #define SHOAL_SHARECHAIN_STORE_COPY_H
 

@@ -171,3 +171,10 @@ struct lmdb_item lmdb_item_of(const struct store_entry *entry)
     return (struct lmdb_item){entry->bytes, entry->key_size, store_entry_value(entry),
                               entry->value_size};
 }
+
+struct lmdb_item lmdb_mark_of(uint8_t tables, uint8_t key[sizeof STORE_DAMAGE_KEY])
+{
+    memcpy(key, STORE_DAMAGE_KEY, sizeof STORE_DAMAGE_KEY);
+    key[sizeof STORE_DAMAGE_KEY - 1] = tables;
+    return (struct lmdb_item){.key = key, .key_size = sizeof STORE_DAMAGE_KEY};
+}

@@ -41,5 +41,7 @@ enum lmdb_record lmdb_checksum_check(enum store_table table, bool is_sealed,
 
 // Borrows key and value of the entry.
 struct lmdb_item lmdb_item_of(const struct store_entry *entry);
+// The mark of a loss in these tables (STORE_DAMAGE_KEY). It borrows `key`, which it fills.
+struct lmdb_item lmdb_mark_of(uint8_t tables, uint8_t key[sizeof STORE_DAMAGE_KEY]);
 
 #endif

@@ -24,6 +24,7 @@
 //   a crash at any moment, the name store.mdb therefore refers to a complete store.
 // - The directory is synced before the first commit to a file, so that a crash cannot bring back an
 //   earlier file that lacks this commit.
+// - A chore writes the mark of a loss (STORE_DAMAGE_KEY) no later than it removes the damage.
 // - A call makes at most one commit to the file that the readers use, and then publishes it.
 //   lmdb_view.h explains why the readers depend on this.
 #include "sharechain/store/lmdb_committer.h"
@@ -70,6 +71,7 @@ struct pass {
     uint8_t key[STORE_KEY_SIZE_MAX];
     size_t key_size;
     struct lmdb_loss loss; // the damaged records so far
+    uint8_t marked;        // the tables of its latest mark
 };
 
 // The latest notice of each kind that was not passed on yet.
@@ -91,7 +93,7 @@ struct lmdb_committer {
     struct lmdb_env env;     // closed while another process owns the file, and after an error
     struct lmdb_env new_env; // open while store.new is being filled
     enum damage damage;
-    uint64_t found[STORE_TABLES_COUNT]; // damaged records that a check has counted, until reported
+    struct lmdb_loss found; // damaged records that a check has counted, until reported
     struct pass pass;
     uint64_t paused_until_us;
     bool is_name_synced; // false at the start too: the process before may have replaced the file
@@ -187,6 +189,7 @@ static void publish(struct lmdb_committer *committer, const struct store_entry *
 {
     const struct lmdb_snapshot *snapshot = &committer->snapshot;
     lmdb_view_publish(committer->view, snapshot, first, last);
+    committer->snapshot.lost_tables = 0;
     if (committer->damage != DAMAGE_PAGES)
         committer->rescue_bytes = 0;
     else if (snapshot->error == 0)
@@ -205,13 +208,25 @@ static void report_loss(struct lmdb_committer *committer, struct lmdb_loss *loss
 {
     bool was_damaged = was_rescued;
     for (size_t i = 0; i < STORE_TABLES_COUNT; i++) {
-        if (loss->records[i] < committer->found[i])
-            loss->records[i] = committer->found[i];
-        committer->found[i] = 0;
+        if (loss->records[i] < committer->found.records[i])
+            loss->records[i] = committer->found.records[i];
+        committer->found.records[i] = 0;
         was_damaged = was_damaged || loss->records[i] > 0;
     }
     if (was_damaged)
         lmdb_damage_describe(loss, add_notice(committer, STORE_REPAIRED));
+}
+
+static uint8_t lost_tables(const struct lmdb_committer *committer, const struct lmdb_loss *loss)
+{
+    return lmdb_damage_tables(loss) | lmdb_damage_tables(&committer->found);
+}
+
+static void add_mark(struct lmdb_batch *batch, uint8_t tables)
+{
+    uint8_t key[sizeof STORE_DAMAGE_KEY];
+    const struct lmdb_item mark = lmdb_mark_of(tables, key);
+    lmdb_batch_add(batch, STORE_META, &mark, false);
 }
 
 // Ends any pass, and removes store.new, whichever process has left it.
@@ -300,6 +315,21 @@ static int write_checked(struct lmdb_committer *committer, const struct store_en
     return 0;
 }
 
+static int finish_rescue(struct lmdb_committer *committer, struct lmdb_loss *loss)
+{
+    struct lmdb_batch batch = {.first = NULL};
+    uint8_t tables = lost_tables(committer, loss);
+    add_mark(&batch, tables);
+    int result = lmdb_batch_write(&batch, &committer->new_env);
+    if (result == 0)
+        result = adopt_new_file(committer);
+    if (result != 0)
+        return result;
+    committer->snapshot.lost_tables = tables;
+    report_loss(committer, loss, true);
+    return 0;
+}
+
 // If the rescue fails, the damaged file stays in use, and reads of its intact pages succeed.
 static int rescue(struct lmdb_committer *committer)
 {
@@ -314,10 +344,8 @@ static int rescue(struct lmdb_committer *committer)
     if (result == 0)
         result = lmdb_damage_rescue(&committer->snapshot, &committer->new_env, &loss);
     if (result == 0)
-        result = adopt_new_file(committer);
-    if (result == 0)
-        report_loss(committer, &loss, true);
-    else
+        result = finish_rescue(committer, &loss);
+    if (result != 0)
         result = find_real_reason(committer->new_path, result);
     discard_chore(committer);
     return result;
@@ -421,8 +449,8 @@ static int check_whole_file(struct lmdb_committer *committer)
         return 0;
     }
     for (size_t i = 0; i < STORE_TABLES_COUNT; i++) {
-        if (damage.records[i] > committer->found[i])
-            committer->found[i] = damage.records[i];
+        if (damage.records[i] > committer->found.records[i])
+            committer->found.records[i] = damage.records[i];
         if (damage.records[i] > 0)
             committer->damage = DAMAGE_RECORDS;
     }
@@ -524,6 +552,11 @@ static int continue_pass(struct lmdb_committer *committer)
     struct pass_step step = {.pass = pass, .is_sealed = committer->snapshot.is_sealed};
     if (result == 0)
         result = read_step(&committer->snapshot, &step);
+    uint8_t tables = lost_tables(committer, &pass->loss);
+    if (result == 0 && tables != pass->marked) {
+        add_mark(&step.batch, tables);
+        pass->marked = tables;
+    }
     if (result == 0 && step.batch.first != NULL)
         result = pass->kind == PASS_COMPACTION
                      ? lmdb_batch_write(&step.batch, &committer->new_env)
@@ -531,6 +564,7 @@ static int continue_pass(struct lmdb_committer *committer)
     lmdb_batch_clear(&step.batch);
     if (result == 0 && pass->table == STORE_TABLES_COUNT)
         result = finish_pass(committer, was_sealed);
+    committer->snapshot.lost_tables |= tables;
     return result;
 }
 

@@ -28,6 +28,7 @@ struct store_copy {
     uint64_t awaited;    // the newest put at the beginning
     unsigned waits_left; // parts that may still wait for its commit; 0 once reading has begun
     uint64_t damaged;
+    uint8_t lost_tables; // as in store_notice
 };
 
 struct store_copy *store_copy_begin(struct store *store)
@@ -71,6 +72,8 @@ static bool add_entries(struct store_copy *copy, struct buffer *out)
     buffer_init(&range->entries, SIZE_MAX);
     bool is_read = lmdb_view_read(copy->view, range);
     copy->damaged += range->damaged;
+    if (range->damaged > 0)
+        copy->lost_tables |= (uint8_t)(1u << range->table);
     struct reader entries = reader_init(range->entries.data, range->entries.size);
     while (is_read && lmdb_range_next(&entries, &item)) {
         if (!store_is_schema_record(range->table, item.key, item.key_size))
@@ -111,6 +114,17 @@ static void add_logged(struct store_copy *copy, struct buffer *out)
     copy->log_used += left - log.left;
 }
 
+// A repair during the copy may remove damage before the copy reaches it, and put its own mark among
+// keys that the copy has passed.
+static void add_mark(const struct store_copy *copy, struct buffer *out)
+{
+    uint8_t key[sizeof STORE_DAMAGE_KEY];
+    uint8_t tables = copy->lost_tables | lmdb_view_lost_tables(copy->view);
+    const struct lmdb_item mark = lmdb_mark_of(tables, key);
+    if (tables != 0)
+        lmdb_change_encode(STORE_META, false, &mark, out);
+}
+
 // The log is taken after the reads, so it has every commit that they may have seen. The copy is
 // complete when all tables are read and a log that was taken after that, with the last waiting put,
 // is used up. Waiting puts come after the tables, whose older values would overwrite them.
@@ -141,6 +155,8 @@ enum store_copy_part store_copy_next(struct store_copy *copy, struct buffer *out
     if (copy->log.size > 0)
         add_logged(copy, out);
     bool has_all = has_tables && log == LMDB_LOG_ALL && copy->log_used == copy->log.size;
+    if (has_all)
+        add_mark(copy, out);
     return has_all ? STORE_COPY_LAST : STORE_COPY_MORE;
 }
 

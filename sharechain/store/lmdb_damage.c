@@ -236,6 +236,14 @@ int lmdb_damage_rescue(const struct lmdb_snapshot *snapshot, struct lmdb_env *ne
     return scan.has_rescued || snapshot->has_schema ? 0 : LMDB_DAMAGED;
 }
 
+uint8_t lmdb_damage_tables(const struct lmdb_loss *loss)
+{
+    unsigned tables = 0;
+    for (enum store_table table = 0; table < STORE_TABLES_COUNT; table++)
+        tables |= loss->may_include_commit || loss->records[table] > 0 ? 1u << table : 0;
+    return (uint8_t)tables;
+}
+
 void lmdb_damage_describe(const struct lmdb_loss *loss, struct store_notice *notice)
 {
     static const char *const names[STORE_TABLES_COUNT] = {
@@ -264,6 +272,5 @@ void lmdb_damage_describe(const struct lmdb_loss *loss, struct store_notice *not
     }
     if (text.size == 0)
         write_text(&text, "no known record");
-    notice->may_lack_own = loss->may_include_commit || lost[STORE_META] > 0 ||
-                           lost[STORE_BLOCKS] > 0 || lost[STORE_WORKERS] > 0;
+    notice->lost_tables = lmdb_damage_tables(loss);
 }

@@ -64,6 +64,8 @@ struct lmdb_snapshot {
     bool has_schema;
     uint32_t schema;
     bool is_sealed; // see lmdb_checksum.h; it stays true if damage removes the seal
+    // As in store_notice, for the repairs since the previous snapshot was published.
+    uint8_t lost_tables;
 };
 
 // The name of a table in the file.

@@ -276,7 +276,8 @@ int lmdb_snapshot_renew(struct lmdb_snapshot *snapshot)
     *snapshot = (struct lmdb_snapshot){.pages.fd = snapshot->pages.fd,
                                        .file_size = (uint64_t)file.st_size,
                                        .commit = snapshot->commit,
-                                       .is_sealed = snapshot->is_sealed};
+                                       .is_sealed = snapshot->is_sealed,
+                                       .lost_tables = snapshot->lost_tables};
     if (result == 0)
         result = choose_meta(snapshot);
     if (result == 0)

@@ -28,6 +28,7 @@ enum log_state {
 struct lmdb_view {
     atomic_bool has_damaged_page, has_damaged_record;
     _Atomic uint64_t progress_us;
+    _Atomic uint8_t lost_tables; // since the log began
 
     pthread_mutex_t turn_mutex; // held by the thread that gets `mutex` next
     pthread_mutex_t mutex;      // held during a read that may wait; protects the next two
@@ -159,6 +160,7 @@ void lmdb_view_publish(struct lmdb_view *view, const struct lmdb_snapshot *snaps
     if (view->for_threads.snapshot.pages.fd != snapshot->pages.fd)
         view->has_damaged_page = false;
     replace(&view->for_threads, snapshot, newest);
+    view->lost_tables |= snapshot->lost_tables;
     if (first != NULL) {
         log_entries(view, first, last);
         pthread_cond_broadcast(&view->has_committed);
@@ -281,6 +283,7 @@ bool lmdb_view_begin_log(struct lmdb_view *view, size_t size_max, const struct s
     bool is_free = view->log_state == LOG_NONE;
     if (is_free) {
         buffer_init(&view->log, size_max);
+        view->lost_tables = 0;
         view->log_state = LOG_COMPLETE;
         view->waiting_until = first == NULL ? 0 : last->sequence;
         // The writer thread publishes a commit before it counts its puts as done.
@@ -331,6 +334,11 @@ enum lmdb_log lmdb_view_take_log(struct lmdb_view *view, size_t fill_size, struc
     enum lmdb_log log = take_log(view, fill_size, out);
     pthread_mutex_unlock(&view->log_mutex);
     return log;
+}
+
+uint8_t lmdb_view_lost_tables(const struct lmdb_view *view)
+{
+    return view->lost_tables;
 }
 
 void lmdb_view_close_log(struct lmdb_view *view)

@@ -77,6 +77,8 @@ enum lmdb_log {
 // Moves the log to the end of out, and adds the next waiting puts while out has less than
 // fill_size.
 enum lmdb_log lmdb_view_take_log(struct lmdb_view *view, size_t fill_size, struct buffer *out);
+// As in store_notice, for the repairs since the log began. The log does not have their marks.
+uint8_t lmdb_view_lost_tables(const struct lmdb_view *view);
 // Returns the waiting puts to a store that closes, and is about to free them.
 void lmdb_view_close_log(struct lmdb_view *view);
 void lmdb_view_end_log(struct lmdb_view *view);

@@ -105,9 +105,18 @@ struct store_notice {
     enum store_notice_kind kind;
     uint64_t file_bytes; // the size of the file afterwards
     char lost[288];      // what a repair has lost, such as "shares: 3, found blocks: 1"
-    bool may_lack_own;   // the loss includes tables that no peer can supply
     uint8_t lost_tables; // as in the key of STORE_DAMAGE_KEY
+    char kept[32];       // the name of the old file in the store's directory; empty: it is not kept
 };
+
+// The bits of lost_tables for the tables that no peer can supply.
+#define STORE_OWN_TABLES (1u << STORE_META | 1u << STORE_BLOCKS | 1u << STORE_WORKERS)
+
+// A repair that leaves out unreadable pages keeps the old file under this name, because the error
+// may pass. Only the operator removes that file. While it exists, further repairs use the second
+// name, each in place of the one before.
+#define STORE_KEPT_NAME       "store.unreadable"
+#define STORE_KEPT_LATER_NAME STORE_KEPT_NAME ".2"
 
 // Key and value are borrowed for the call. Return false to stop the walk.
 typedef bool store_visitor(void *context, const void *key, size_t key_size, const void *value,
@@ -191,7 +200,11 @@ bool store_is_schema_record(enum store_table table, const void *key, size_t key_
 // the file, and into each copy that lacks damaged records. Its key is this text and one byte, with
 // the bit 1 << table for each table that may have lost records. The node removes it when it has
 // acted on the loss, so neither a crash nor a repair by another program hides that.
+//
+// Such a *mark* is no put: a recent removal of the same key hides it from reads until the next
+// start. A running node therefore acts on the notice.
 #define STORE_DAMAGE_KEY "damage"
+_Static_assert(STORE_TABLES_COUNT <= 8, "a mark has one byte for the tables");
 
 // The next four functions are for this folder and for tests. Other code uses record.h.
 //

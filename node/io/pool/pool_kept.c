@@ -90,7 +90,6 @@ static void remove_folder(const char *path)
 static void open_store(struct pool_kept *kept, const char *data)
 {
     char path[PATH_SIZE], folder[PATH_SIZE], place[PATH_SIZE];
-    struct store_notice notice;
     snprintf(path, sizeof(path), "%s/chain/%s", data, kept->name);
     snprintf(folder, sizeof(folder), "%s/chain/reading", data);
     snprintf(place, sizeof(place), "%s/chain/reading/store.mdb", data);
@@ -108,8 +107,22 @@ static void open_store(struct pool_kept *kept, const char *data)
     if (file >= 0)
         close(file);
     remove_folder(folder);
-    while (kept->store != NULL && store_next_notice(kept->store, &notice))
-        kept->has_lost |= notice.may_lack_own;
+}
+
+static bool note_loss(void *context, struct bytes_view key, struct bytes_view value)
+{
+    struct pool_kept *kept = context;
+    (void)value;
+    kept->has_lost |= key.size == 1 && (key.data[0] & STORE_OWN_TABLES) != 0;
+    return true;
+}
+
+// A mark is from the repair at this opening, or from one on which no node has acted.
+static enum found read_losses(struct pool_kept *kept)
+{
+    return record_each(
+        kept->store,
+        &(struct record_walk){.kind = RECORD_DAMAGE, .visitor = note_loss, .context = kept});
 }
 
 static enum found read_rules(struct store *store, struct pool *pool)
@@ -152,7 +165,7 @@ void pool_kept_open(struct pool_kept *kept, const char *data, const struct pool 
 {
     open_store(kept, data);
     enum found rules = kept->store == NULL ? FOUND_NO : read_rules(kept->store, &kept->pool);
-    if (rules == FOUND_LATER) {
+    if (rules == FOUND_LATER || (kept->store != NULL && read_losses(kept) == FOUND_LATER)) {
         error_set(&kept->error, "a read has failed");
         (void)store_close(kept->store);
         kept->store = NULL;

@@ -480,6 +480,20 @@ static void stores_that_a_damaged_store_has_taken_in_do_not_count_as_taken(void 
                      FOUND_NO);
 }
 
+static void repair_on_which_no_node_has_acted_is_a_gap(void **state)
+{
+    struct fixture *fixture = *state;
+    char path[64];
+    struct error error;
+    keep_small_store(fixture);
+    snprintf(path, sizeof(path), "%s/chain", fixture->data.path);
+    run_shell("cd %s && LC_ALL=C sed s/intact/broken/g " KEPT_ID ".mdb >store.mdb", path);
+    assert_true(store_close(store_lmdb_open(&(struct store_lmdb_options){.path = path}, &error)));
+    run_shell("cd %s && mv store.mdb " KEPT_ID ".mdb", path);
+    assert_true(start(fixture, fixture->used.store, false));
+    assert_true(has_gap(fixture, fixture->used.store, GAP_DAMAGED));
+}
+
 int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
@@ -498,6 +512,7 @@ int main(void)
         TEST(stores_that_an_earlier_store_has_taken_in_count_as_taken),
         TEST(store_of_an_unknown_pool_without_payments_is_no_gap_and_no_news),
         TEST(stores_that_a_damaged_store_has_taken_in_do_not_count_as_taken),
+        TEST(repair_on_which_no_node_has_acted_is_a_gap),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -14,6 +14,7 @@
 #include <sys/statvfs.h>
 #include <sys/wait.h>
 #include <unistd.h>
+#include "sharechain/store/copy.h"
 #include "sharechain/store/lmdb_committer.h"
 #include "tests/support/raw_store.h"
 #include "tests/unit/sharechain/store/sample.h"
@@ -501,6 +502,92 @@ static void compaction_leaves_out_a_damaged_record_and_reports_it(void **state)
     lmdb_committer_close(file);
     sample_open(sample);
     assert_int_equal(sample_count(sample->store, 0, 100), 99);
+    assert_int_equal(sample_marks(sample->store), 1 << STORE_SHARES);
+}
+
+static void crash_at_any_sync_of_a_repair_leaves_the_damage_or_its_mark(void **state)
+{
+    struct sample *sample = *state;
+    sample_open(sample);
+    sample_put(sample->store, 0, OLD_END);
+    sample_close(sample);
+    flip_record(sample, 48 + STORE_BLOCKS);
+    struct buffer file = sample_read_file(sample);
+    for (int is_rescue = 0; is_rescue <= 1; is_rescue++) {
+        file.data[16] ^= (uint8_t)is_rescue; // LMDB's magic number
+        bool has_crashed = true;
+        for (long nth = 1; has_crashed; nth++) {
+            sample_write_file(sample, file.data, file.size);
+            has_crashed = crashes_at(sample, nth);
+            sample_open(sample);
+            assert_in_range(sample_marks(sample->store), 1, UINT8_MAX);
+            assert_true((sample_marks(sample->store) & 1 << STORE_BLOCKS) != 0);
+            sample_close(sample);
+        }
+    }
+    buffer_clear(&file);
+}
+
+static void rescue_without_a_loss_leaves_a_mark_that_survives_the_next_repair(void **state)
+{
+    struct sample *sample = *state;
+    struct buffer value = {.size = 0};
+    sample_open(sample);
+    sample_put(sample->store, 0, 100);
+    sample_close(sample);
+    for (int tables = 0; tables <= 1 << STORE_SHARES; tables += 1 << STORE_SHARES) {
+        if (tables != 0)
+            flip_record(sample, 48 + STORE_SHARES);
+        struct buffer file = sample_read_file(sample);
+        size_t page = (size_t)sysconf(_SC_PAGESIZE);
+        file.data[sample_find(&file, 48 + STORE_BODIES) / page * page + 3] ^= 1; // its number
+        sample_write_file(sample, file.data, file.size);
+        buffer_clear(&file);
+        sample_open(sample);
+        assert_int_equal(sample_marks(sample->store), tables);
+        assert_true(
+            raw_get(sample->store, STORE_META, STORE_DAMAGE_KEY, sizeof STORE_DAMAGE_KEY, &value));
+        sample_close(sample);
+    }
+}
+
+// Applies the next part, and returns whether more follow.
+static bool copy_part(struct store_copy *copy, struct store *target)
+{
+    struct buffer part;
+    buffer_init(&part, SIZE_MAX);
+    enum store_copy_part state = store_copy_next(copy, &part);
+    assert_true(state == STORE_COPY_MORE || state == STORE_COPY_LAST);
+    assert_true(store_copy_apply(target, part.data, part.size));
+    buffer_clear(&part);
+    return state == STORE_COPY_MORE;
+}
+
+static void copy_has_a_mark_whether_it_or_a_sweep_meets_the_damage_first(void **state)
+{
+    struct sample *sample = *state;
+    for (int is_swept = 0; is_swept <= 1; is_swept++) {
+        unlink(sample->path);
+        sample_open(sample);
+        sample_put(sample->store, 0, OLD_END);
+        sample_close(sample);
+        struct lmdb_committer *file = open_file(sample);
+        struct store *target = store_memory_new();
+        flip_record(sample, 800 + STORE_OLD_LINKS);
+        struct store_copy *copy = store_copy_of_view(lmdb_committer_view(file), 0, NULL, NULL);
+        assert_true(copy_part(copy, target));
+        if (is_swept)
+            read_table(file, STORE_OLD_LINKS);
+        while (lmdb_committer_has_chore(file))
+            lmdb_committer_do_chore(file);
+        while (copy_part(copy, target))
+            continue;
+        assert_int_equal(store_copy_damaged(copy), !is_swept);
+        assert_int_equal(sample_marks(target), 1 << STORE_OLD_LINKS);
+        store_copy_end(copy);
+        store_close(target);
+        lmdb_committer_close(file);
+    }
 }
 
 static void compaction_whose_file_is_gone_leaves_the_old_one_in_use(void **state)
@@ -542,6 +629,9 @@ int main(void)
         WITH_SAMPLE(large_file_is_compacted_only_if_a_third_is_free),
         WITH_SAMPLE(sweep_continues_where_it_was_after_a_failed_commit),
         WITH_SAMPLE(compaction_leaves_out_a_damaged_record_and_reports_it),
+        WITH_SAMPLE(crash_at_any_sync_of_a_repair_leaves_the_damage_or_its_mark),
+        WITH_SAMPLE(rescue_without_a_loss_leaves_a_mark_that_survives_the_next_repair),
+        WITH_SAMPLE(copy_has_a_mark_whether_it_or_a_sweep_meets_the_damage_first),
         WITH_SAMPLE(compaction_whose_file_is_gone_leaves_the_old_one_in_use),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

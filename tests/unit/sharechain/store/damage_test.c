@@ -137,16 +137,17 @@ static void damaged_record_is_absent_and_reported_once(void **state)
     static const struct {
         uint32_t record;
         const char *lost;
-        bool may_lack_own;
-    } cases[] = {{SHARE, "shares: 1", false},
-                 {SHARE + 2, "found blocks: 1", true},
-                 {SHARE + 3, "miners' work and histories: 1", true}};
+    } cases[] = {{SHARE, "shares: 1"},
+                 {SHARE + 2, "found blocks: 1"},
+                 {SHARE + 3, "miners' work and histories: 1"}};
     for (size_t i = 0; i < 3; i++) {
         write_flipped(sample, &file, 8 * sample_find(&file, cases[i].record));
         sample_open(sample);
         struct store_notice notice = sample_await_notice(sample, STORE_REPAIRED);
         assert_string_equal(notice.lost, cases[i].lost);
-        assert_int_equal(notice.may_lack_own, cases[i].may_lack_own);
+        assert_int_equal(notice.lost_tables, 1u << cases[i].record % STORE_TABLES_COUNT);
+        assert_int_equal(sample_marks(sample->store), notice.lost_tables);
+        assert_string_equal(notice.kept, "");
         assert_false(sample_has(sample->store, cases[i].record));
         check_afterwards(sample, COUNT - 1);
     }

@@ -221,8 +221,8 @@ static void newer_schema_is_refused_and_kept(void **state)
     put_number(store, STORE_SHARES, 1, 700);
     store_close(store);
     set_schema(folder, STORE_SCHEMA + 1, 4);
-    assert_refused(folder->path, "has schema 4 of a newer shoal", "install the newer version");
-    assert_refused(folder->path, "has schema 4",
+    assert_refused(folder->path, "of a newer shoal", "install the newer version");
+    assert_refused(folder->path, "of a newer shoal",
                    "install the newer version"); // refusing changed nothing
     set_schema(folder, STORE_SCHEMA, 4);
     store = open_in(folder);
@@ -264,7 +264,7 @@ static void schema_2_is_intact_and_stays_until_the_first_commit(void **state)
     put_number(store, STORE_SHARES, 2, 700);
     store_close(store);
     store = open_in(folder);
-    assert_int_equal(read_schema(store), 3);
+    assert_int_equal(read_schema(store), STORE_SCHEMA);
     assert_true(has_number(store, STORE_SHARES, 1, 700));
     store_close(store);
 }

@@ -71,7 +71,8 @@ static bool has_warned(struct sample *sample)
     struct store_notice notice;
     if (!store_next_notice(sample->store, &notice) || strstr(notice.lost, "last commit") == NULL)
         return false;
-    assert_true(notice.may_lack_own);
+    assert_int_equal(notice.lost_tables, UINT8_MAX);
+    assert_int_equal(sample_marks(sample->store), UINT8_MAX);
     assert_non_null(strstr(notice.lost, "own records"));
     assert_non_null(strstr(notice.lost, "may be intact"));
     return true;

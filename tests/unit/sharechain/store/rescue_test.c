@@ -422,7 +422,8 @@ static void loss_of_any_table_that_peers_cannot_supply_is_named_as_such(void **s
         struct lmdb_loss loss = {.may_include_commit = false};
         loss.records[table] = 1;
         lmdb_damage_describe(&loss, &notice);
-        assert_int_equal(notice.may_lack_own,
+        assert_int_equal(notice.lost_tables, 1u << table);
+        assert_int_equal((notice.lost_tables & STORE_OWN_TABLES) != 0,
                          table == STORE_META || table == STORE_BLOCKS || table == STORE_WORKERS);
     }
     lmdb_damage_describe(&(struct lmdb_loss){.records = {[STORE_SHARES] = 3, [STORE_BLOCKS] = 1}},

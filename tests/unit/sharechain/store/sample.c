@@ -8,6 +8,7 @@
 #include <lmdb.h>
 #include <string.h>
 #include <unistd.h>
+#include "sharechain/store/record.h"
 #include "tests/support/raw_store.h"
 #include "tests/support/seeded.h"
 
@@ -168,7 +169,7 @@ static bool count_record(void *context, const void *key, size_t key_size, const 
     struct count *count = context;
     struct record record;
     struct reader reader = reader_init(key, key_size);
-    if (key_size != sizeof record.key) // the schema
+    if (key_size != sizeof record.key) // the schema, or a mark
         return true;
     uint64_t n = read_u64_be(&reader);
     make_record((uint32_t)n, &record);
@@ -207,6 +208,24 @@ bool sample_has(struct store *store, uint32_t n)
     enum found found = sample_get(store, n);
     assert_int_not_equal(found, FOUND_LATER);
     return found == FOUND_YES;
+}
+
+static bool add_mark(void *context, struct bytes_view key, struct bytes_view value)
+{
+    int *tables = context;
+    assert_int_equal(key.size, 1);
+    assert_int_equal(value.size, 0);
+    *tables = (*tables < 0 ? 0 : *tables) | key.data[0];
+    return true;
+}
+
+int sample_marks(struct store *store)
+{
+    int tables = -1;
+    const struct record_walk walk = {
+        .kind = RECORD_DAMAGE, .visitor = add_mark, .context = &tables};
+    assert_int_not_equal(record_each(store, &walk), FOUND_LATER);
+    return tables;
 }
 
 struct buffer sample_read_file(const struct sample *sample)

@@ -40,6 +40,8 @@ uint32_t sample_count(struct store *store, uint32_t first, uint32_t end);
 enum found sample_get(struct store *store, uint32_t n);
 // The same; the test fails if the read does.
 bool sample_has(struct store *store, uint32_t n);
+// The tables of all marks of a loss together; -1 if the store has no mark.
+int sample_marks(struct store *store);
 
 // The whole data file. The caller clears the buffer.
 struct buffer sample_read_file(const struct sample *sample);

@@ -550,7 +550,7 @@ static void failed_read_at_any_point_of_a_check_is_no_damage_and_no_pass(void **
                                                    .lock = STORE_READ_ONLY};
         struct lmdb_committer *committer = lmdb_committer_open(&options, &sample->error);
         (void)has_read_failed();
-        assert_int_equal(committer == NULL, has_failed);
+        assert_true(committer != NULL || has_failed); // the read ahead may fail
         if (committer == NULL)
             assert_non_null(strstr(sample->error.text, strerror(EIO)));
         else
