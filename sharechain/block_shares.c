@@ -78,10 +78,3 @@ bool sharechain_next_block_share(const struct sharechain *chain, enum coin coin,
     }
     return false;
 }
-
-bool sharechain_has_payee(const struct sharechain *chain, enum coin coin,
-                          const struct script *script)
-{
-    uint32_t index;
-    return script_find(chain, script, coin == COIN_AUX, &index);
-}

@@ -314,9 +314,6 @@ MUST_USE enum found sharechain_share_tag(const struct sharechain *chain, const s
 // 0, and again after the chain was replaced. An auxiliary target is what the share says it is.
 bool sharechain_next_block_share(const struct sharechain *chain, enum coin coin, uint64_t *cursor,
                                  struct hash256 *id);
-// True if a share or a credit that is present names this script for the coin.
-bool sharechain_has_payee(const struct sharechain *chain, enum coin coin,
-                          const struct script *script);
 
 struct sharechain_counts {
     size_t headers, shares, links, scripts;

@@ -331,11 +331,8 @@ void mining_turn_ended(struct mining *mining, struct now now)
     follow_tip(mining, now);
     waste_turn_ended(&mining->waste, now);
     follow_books(mining, now);
-    const bool is_synced = mining->chain_watch.is_synced;
-    const bool is_alone = work_is_alone(&mining->work) && swarm_is_alone(mining->swarm);
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
-        ledger_set_alone(mining->books->ledger, coin, !is_synced);
-        blocks_turn_ended(&mining->coins[coin].blocks, is_synced || is_alone, now);
+        blocks_turn_ended(&mining->coins[coin].blocks, now);
         blocks_find_losses(
             &mining->coins[coin].blocks,
             coin == COIN_AUX ? mining->merged.block_template : mining->work.block_template, now);

@@ -8,7 +8,8 @@
 
 #define VERSION 1
 
-static_assert(PAID_MARKS_MAX > LEDGER_OWN_MAX + LEDGER_SOLO_MAX, "each block can have a mark");
+static_assert(PAID_MARKS_MAX > LEDGER_OWN_MAX + 2 * LEDGER_SCANNED_MAX,
+              "each block can have a mark");
 
 void paid_marks_begin(struct paid_marks *marks, int64_t height)
 {

@@ -16,7 +16,7 @@
 #include "node/coin/chain_params.h"
 #include "sharechain/store/record.h"
 
-#define PAID_MARKS_MAX 2560 // more than the ledger keeps in memory
+#define PAID_MARKS_MAX 3072 // more than the ledger keeps in memory
 
 struct paid_mark {
     int64_t height;

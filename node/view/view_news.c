@@ -232,7 +232,7 @@ static int64_t deep_height(const struct view *view, enum coin coin, int64_t next
 int64_t view_each_new_payment(const struct view *view, enum coin coin, int64_t above,
                               const struct view_news_reader *reader)
 {
-    // Known payments do not wait for the scan, which may wait for the pool's shares.
+    // Known payments do not wait for the scan, which may be far behind.
     int64_t checked = ledger_checked_height(view->books->ledger, coin);
     int64_t deep = deep_height(view, coin, ledger_tip_height(view->books->ledger, coin) + 1);
     if (!ledger_has_tip(view->books->ledger, coin))

@@ -19,7 +19,7 @@ static enum found filter_unknown(void *context, const struct script *script, str
     struct report_paid_payee payee = {.payee = {search->walk.coin, script}};
     (void)next;
     enum found found = report_find_miner(search->sources, &payee);
-    return found == FOUND_YES && payee.is_known_here ? FOUND_NO : found;
+    return found == FOUND_LATER ? found : payee.is_known_here ? FOUND_NO : FOUND_YES;
 }
 
 static MUST_USE enum found find_unknown(const struct report_sources *sources, int64_t since_s,
@@ -53,8 +53,9 @@ static void add_note(struct payment_csv *file, const struct zone *zone, int64_t 
     calendar_write_time(since_s, zone_offset(zone, since_s), since);
     calendar_write_time(until_s, zone_offset(zone, until_s), until);
     payment_csv_add_note(file,
-                         "The node was restored from a backup, or stopped on a full disk. If an "
-                         "address first mined here in the lost time and has not logged in again, "
+                         "The node was restored from a backup, stopped on a full disk, or has "
+                         "repaired its store. If it has forgotten an "
+                         "address that has not logged in again, "
                          "this file lacks its payments from %s to %s. The file of that address has "
                          "them.",
                          since, until);
@@ -64,8 +65,15 @@ void report_note_forgotten(const struct report_sources *sources, struct report_c
                            const struct report_period *period, struct payment_csv *file)
 {
     struct gaps times;
-    int64_t first_s, last_s, now_s = wall_seconds(view_now(sources->view).wall);
+    struct payment_csv_note note;
+    int64_t first_s, last_s, unpaired_s, now_s = wall_seconds(view_now(sources->view).wall);
     report_period_bounds(period, &first_s, &last_s);
+    report_found(call, payments_read_unpaired(sources->store, &unpaired_s));
+    for (enum coin coin = COIN_OWN; coin < COINS_RECORDED_MAX; coin++) {
+        if (report_coins_has(sources, coin) && report_coins_is_aux(sources, coin) &&
+            report_write_unpaired(report_coin_label(sources, coin), period, unpaired_s, &note))
+            payment_csv_add_note(file, "%s", note.text);
+    }
     report_found(call, forgotten_read(sources->store, &times));
     for (size_t i = 0; i < times.count && call->status == 200; i++) {
         int64_t since_s = times.items[i].since_s > first_s ? times.items[i].since_s : first_s;

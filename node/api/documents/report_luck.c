@@ -152,7 +152,7 @@ static int64_t last_block_time(const struct report_sources *sources, bool *is_un
     for (size_t i = blocks.count; i > 0; i--) {
         const struct ledger_block *block = blocks.items[i - 1];
         *is_unconfirmed = view_maturity(sources->view, block).is_unconfirmed;
-        if (!block->is_solo && (block_is_paying(block) || *is_unconfirmed))
+        if (block_has_share(block) && (block_is_paying(block) || *is_unconfirmed))
             return block->time;
     }
     *is_unconfirmed = false;

@@ -38,6 +38,20 @@ void report_payments_each_gap(const struct report_sources *sources,
         report_each_gap(sources, payments->paid.other, &payments->period, seen, context);
 }
 
+bool report_write_unpaired(const char *coin, const struct report_period *period, int64_t until_s,
+                           struct payment_csv_note *note)
+{
+    char day[CALENDAR_TEXT_SIZE];
+    int64_t last_day = zone_day(&period->zone, until_s);
+    calendar_write_day(last_day, CALENDAR_DAY, day);
+    snprintf(note->text, sizeof(note->text),
+             "Payments of %s until %s may be missing if a miner had another address for them: an "
+             "earlier release did not record that, or a repair has lost it. Request them by that "
+             "address.",
+             coin, day);
+    return until_s != 0 && period->first_day <= last_day;
+}
+
 void report_payments_each_note(const struct report_sources *sources,
                                const struct report_payments *payments, report_note_seen *seen,
                                void *context)
@@ -55,20 +69,14 @@ void report_payments_each_note(const struct report_sources *sources,
     if (!has_aux_side(payments))
         return;
     const char *coin = report_coin_label(sources, payments->paid.other);
-    int64_t unpaired_day = zone_day(&payments->period.zone, payments->paid.unpaired_until_s);
     if (payments->paid.count == 1 || payments->paid.has_more) {
         snprintf(note.text, sizeof(note.text),
                  "Payments of %s may be missing because the records have %s for this miner. "
                  "Request them by the address that received them.",
                  coin, payments->paid.has_more ? "too many such addresses" : "no such address");
         seen(context, &note);
-    } else if (payments->paid.unpaired_until_s != 0 && payments->period.first_day <= unpaired_day) {
-        char day[CALENDAR_TEXT_SIZE];
-        calendar_write_day(unpaired_day, CALENDAR_DAY, day);
-        snprintf(note.text, sizeof(note.text),
-                 "Payments of %s until %s may be missing if this miner had another address for "
-                 "them: an earlier release did not record that. Request them by that address.",
-                 coin, day);
+    } else if (report_write_unpaired(coin, &payments->period, payments->paid.unpaired_until_s,
+                                     &note)) {
         seen(context, &note);
     }
     for (size_t i = 1; i < payments->paid.count; i++) {

@@ -35,14 +35,14 @@ struct file_page {
     size_t guests_count, guests_capacity;
 };
 
-// False if the script has no address, and so no rows.
-static bool add_rows(const struct report_sources *sources, struct view_payee payee,
+// A script without an address has no rows.
+static void add_rows(const struct report_sources *sources, struct view_payee payee,
                      const struct payment *payments, size_t count, struct payment_csv *file)
 {
     struct payment_csv_row row;
     snprintf(row.coin, sizeof(row.coin), "%s", report_coin_label(sources, payee.coin));
     if (!address_encode(report_chain_params(sources, payee.coin), payee.script, row.address))
-        return false;
+        return;
     for (size_t i = 0; i < count; i++) {
         const struct view_payment paid =
             view_recorded_payment(sources->view, payee.coin, payee.script, &payments[i]);
@@ -54,7 +54,6 @@ static bool add_rows(const struct report_sources *sources, struct view_payee pay
         row.is_mature = view_is_mature(paid.maturity);
         payment_csv_add(file, &row);
     }
-    return true;
 }
 
 static void add_gap(void *file, const struct report_gap *gap)
@@ -173,16 +172,14 @@ static enum found filter_payouts(void *context, const struct script *script, str
     return script_equal(next, script) ? FOUND_YES : FOUND_NO;
 }
 
-// An address of which the records name no miner may be that of a miner of this node.
+// An address of which the records name no miner is usually one of another shoal pool.
 static enum found filter_by_pairs(void *context, const struct script *script, struct script *next)
 {
     const struct own_miners *miners = context;
     struct report_paid_payee payee = {.payee = {miners->coin, script}};
     (void)next;
     enum found found = report_find_miner(miners->sources, &payee);
-    return found == FOUND_LATER                       ? found
-           : found == FOUND_NO || payee.is_known_here ? FOUND_YES
-                                                      : FOUND_NO;
+    return found == FOUND_YES && !payee.is_known_here ? FOUND_NO : found;
 }
 
 static payment_walk_filter *choose_filter(struct own_miners *miners, enum coin coin)
@@ -214,19 +211,13 @@ static void add_miners(const struct report_sources *sources, struct report_call 
     for (size_t i = 0; i < page.runs_count && call->status == 200; i++) {
         const struct payment_run *run = &page.runs[i];
         struct report_paid_payee payee = {.payee = {walk->coin, &run->script}};
-        bool is_unknown =
-            walk->filter != NULL && !report_found(call, report_find_miner(sources, &payee));
+        if (walk->filter != NULL)
+            report_found(call, report_find_miner(sources, &payee));
         bool is_guest = payee.is_known_here && !payee.is_own;
         if (is_guest)
             add_guest(sources, payee.payee, out);
-        if (is_guest && out->omits_guests)
-            continue;
-        if (add_rows(sources, payee.payee, &page.payments.items[run->first], run->count, file) &&
-            is_unknown)
-            payment_csv_add_note(file,
-                                 "The records do not tell whose address %s is. Its miner may mine "
-                                 "at another node.",
-                                 file->rows[file->rows_count - 1].address);
+        if (!is_guest || !out->omits_guests)
+            add_rows(sources, payee.payee, &page.payments.items[run->first], run->count, file);
     }
     payment_page_clear(&page);
 }
@@ -250,7 +241,8 @@ static struct payment_csv_note scope_of(const struct report_sources *sources,
     report_this_node(sources, call, node);
     if (has_all)
         snprintf(scope.text, sizeof(scope.text),
-                 "This file covers all miners of the pool and all solo miners of shoal as recorded "
+                 "This file covers all miners of shoal pools and all solo miners of shoal as "
+                 "recorded "
                  "by %s. It can include addresses that are not yours.",
                  node);
     else
@@ -356,8 +348,8 @@ static void put_page(const struct report_sources *sources, struct report_call *c
 
 static const struct api_parameter page_parameters[] = {
     {"miners", API_WORD, .words = "here all own",
-     .meaning = "here: those that have ever mined at this node, with the auxiliary addresses of "
-                "unknown miners. all: also those at other nodes, and all solo miners of shoal. "
+     .meaning = "here: those that have ever mined at this node. all: also those at other nodes "
+                "and in other shoal pools, and all solo miners of shoal. "
                 "own: as here, without guests."},
     {PARAMETER_ADDRESS("Instead of `miners`: the address whose file is wanted.")},
     {PARAMETER_COIN},

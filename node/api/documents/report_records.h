@@ -66,6 +66,9 @@ void report_each_gap(const struct report_sources *sources, enum coin coin,
                      const struct report_period *period, report_gap_seen *seen, void *context);
 // A report_gap_seen that puts the gap into a sink.
 void report_put_gap(void *sink, const struct report_gap *gap);
+// Writes the note on the mark of payments_mark_unpaired. False if it does not concern the period.
+bool report_write_unpaired(const char *coin, const struct report_period *period, int64_t until_s,
+                           struct payment_csv_note *note);
 // Adds a note for each time in which the file of this node's miners may lack a forgotten address.
 void report_note_forgotten(const struct report_sources *sources, struct report_call *call,
                            const struct report_period *period, struct payment_csv *file);

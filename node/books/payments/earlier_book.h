@@ -1,5 +1,5 @@
 // Facts about earlier pools that documents need without waiting for the disk. They are loaded with
-// the ledger, and do not change while the node runs.
+// the ledger. Only a repair changes them while the node runs: it adds gaps.
 #ifndef SHOAL_NODE_BOOKS_PAYMENTS_EARLIER_BOOK_H
 #define SHOAL_NODE_BOOKS_PAYMENTS_EARLIER_BOOK_H
 

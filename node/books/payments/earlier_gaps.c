@@ -96,8 +96,14 @@ static bool read_left(struct pool_merge *merge, enum coin coin, struct gaps_reco
         return false;
     if (miners == FOUND_YES && read_until_s < record->as_of_s + window_s)
         gaps_add(&record->gaps,
-                 &(struct gap){GAP_LEFT_POOL, read_until_s, record->as_of_s + window_s, 0});
+                 &(struct gap){GAP_LEFT_POOL, read_until_s, record->as_of_s + window_s});
     return true;
+}
+
+static bool hand_to_ledger(struct store *store, enum coin coin, const struct gap *gap)
+{
+    return coin < COINS_COUNT && (gap->cause == GAP_DAMAGED || gap->cause == GAP_NO_SHARES) &&
+           ledger_save_gap(store, coin, gap);
 }
 
 // An earlier release skips a record with a cause that it does not know, so GAP_NO_SOLO has its own.
@@ -106,8 +112,10 @@ static void put_left(struct pool_merge *merge, const struct gaps_record *all)
     struct gaps_record left = *all, solo = *all;
     left.gaps.count = solo.gaps.count = 0;
     solo.key[KEY_SIZE - 1] = GAP_NO_SOLO;
-    for (const struct gap *gap = all->gaps.items; gap < all->gaps.items + all->gaps.count; gap++)
-        gaps_add(gap->cause == GAP_NO_SOLO ? &solo.gaps : &left.gaps, gap);
+    for (const struct gap *gap = all->gaps.items; gap < all->gaps.items + all->gaps.count; gap++) {
+        if (!hand_to_ledger(merge->to, all->key[0], gap))
+            gaps_add(gap->cause == GAP_NO_SOLO ? &solo.gaps : &left.gaps, gap);
+    }
     put_if_later(merge, &left);
     put_if_later(merge, &solo);
 }
@@ -127,6 +135,14 @@ void earlier_gaps_merge(struct pool_merge *merge, const uint8_t id[POOL_KEPT_ID_
     }
 }
 
+static void put_gap(struct store *store, struct gaps_record record, const struct gap *gap)
+{
+    uint8_t bytes[VALUE_SIZE_MAX];
+    gaps_add(&record.gaps, gap);
+    record_put(store, RECORD_EARLIER_GAPS, (struct bytes_view){record.key, KEY_SIZE},
+               encode(&record, bytes));
+}
+
 // The gap of a store whose pool is unknown is stated for the coins of the current one.
 void earlier_gaps_add(struct store *store, const struct pool *pool, const struct pool_kept *kept,
                       enum gap_cause cause, int64_t now_s)
@@ -137,14 +153,26 @@ void earlier_gaps_add(struct store *store, const struct pool *pool, const struct
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
         const struct chain_params *chain =
             pool_coins_chain(kept->has_pool ? &kept->pool : pool, coin);
-        uint8_t bytes[VALUE_SIZE_MAX];
         if (chain == NULL)
             continue;
         struct gaps_record record = record_of(pool_coins_number(pool, chain), kept->id, cause);
-        gaps_add(&record.gaps, &gap);
-        record_put(store, RECORD_EARLIER_GAPS, (struct bytes_view){record.key, KEY_SIZE},
-                   encode(&record, bytes));
+        if (!kept->has_pool || !hand_to_ledger(store, record.key[0], &gap))
+            put_gap(store, record, &gap);
     }
+}
+
+bool earlier_gaps_open(struct store *store, const uint8_t id[POOL_KEPT_ID_SIZE], int64_t now_s)
+{
+    for (unsigned coin = 0; coin < COINS_RECORDED_MAX; coin++) {
+        const struct gaps_record record = record_of(coin, id, GAP_NOT_TAKEN);
+        enum found found =
+            record_any(store, RECORD_EARLIER_GAPS, (struct bytes_view){record.key, KEY_SIZE - 1});
+        if (found == FOUND_LATER)
+            return false;
+        if (found == FOUND_YES)
+            put_gap(store, record, &(struct gap){GAP_NOT_TAKEN, 0, now_s});
+    }
+    return true;
 }
 
 bool earlier_gaps_close(struct store *store, const uint8_t id[POOL_KEPT_ID_SIZE])
@@ -189,7 +217,6 @@ enum found earlier_gaps_load(struct store *store, const struct pool *pool, enum 
                              struct gaps *gaps)
 {
     struct gaps_loading loading = {record_of(coin, pool->id.bytes, GAP_LEFT_POOL), gaps};
-    gaps->count = 0;
     return record_each(store, &(struct record_walk){.kind = RECORD_EARLIER_GAPS,
                                                     .prefix = {loading.own.key, 1},
                                                     .visitor = load_record,

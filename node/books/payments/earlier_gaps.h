@@ -1,5 +1,5 @@
-// The gaps in the payments of earlier pools. They are kept apart from those of the current pool,
-// because its ledger cannot recognise the blocks of another pool, and must not close them.
+// The gaps in the payments of earlier pools. Those that a repair or an unknown block has left in a
+// coin of the current pool go to its ledger, which reads their blocks again. The others stay apart.
 #ifndef SHOAL_NODE_BOOKS_PAYMENTS_EARLIER_GAPS_H
 #define SHOAL_NODE_BOOKS_PAYMENTS_EARLIER_GAPS_H
 
@@ -17,7 +17,10 @@ void earlier_gaps_add(struct store *store, const struct pool *pool, const struct
                       enum gap_cause cause, int64_t now_s);
 // Removes the gaps of GAP_NOT_TAKEN of a pool. False if the store cannot be read.
 bool earlier_gaps_close(struct store *store, const uint8_t id[POOL_KEPT_ID_SIZE]);
-// Reads the gaps of all earlier pools in one coin. They may end in the future.
+// Saves GAP_NOT_TAKEN for each coin in which the store has records of a pool. False if it cannot be
+// read.
+bool earlier_gaps_open(struct store *store, const uint8_t id[POOL_KEPT_ID_SIZE], int64_t now_s);
+// Adds the gaps of all earlier pools in one coin. They may end in the future.
 MUST_USE enum found earlier_gaps_load(struct store *store, const struct pool *pool, enum coin coin,
                                       struct gaps *gaps);
 

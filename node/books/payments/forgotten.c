@@ -2,19 +2,25 @@
 // io/data_store.c notices the loss but not its time, and leaves a record with an empty key.
 #include "node/books/payments/forgotten.h"
 
-bool forgotten_date(struct store *store, int64_t since_s, int64_t until_s)
+void forgotten_add(struct store *store, int64_t since_s, int64_t until_s)
 {
     uint8_t bytes[2 * sizeof(uint32_t)];
-    struct buffer key, value;
+    struct buffer key;
+    buffer_init_fixed(&key, bytes, sizeof(bytes));
+    write_u32_be(&key, (uint32_t)since_s);
+    write_u32_be(&key, (uint32_t)until_s);
+    record_put(store, RECORD_FORGOTTEN, (struct bytes_view){key.data, key.size}, RECORD_NO_KEY);
+}
+
+bool forgotten_date(struct store *store, int64_t since_s, int64_t until_s)
+{
+    struct buffer value;
     buffer_init(&value, SIZE_MAX);
     enum found undated = record_get(store, RECORD_FORGOTTEN, RECORD_NO_KEY, &value);
     buffer_clear(&value);
     if (undated != FOUND_YES)
         return undated == FOUND_NO;
-    buffer_init_fixed(&key, bytes, sizeof(bytes));
-    write_u32_be(&key, (uint32_t)since_s);
-    write_u32_be(&key, (uint32_t)until_s);
-    record_put(store, RECORD_FORGOTTEN, (struct bytes_view){key.data, key.size}, RECORD_NO_KEY);
+    forgotten_add(store, since_s, until_s);
     record_remove(store, RECORD_FORGOTTEN, RECORD_NO_KEY);
     return true;
 }

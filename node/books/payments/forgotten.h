@@ -1,12 +1,13 @@
-// The times in which blocks may have paid miners that the node has forgotten, by a restore or a
-// stop on a full disk. The ledger records these payments, but only a new login shows that an
-// address is one of this node.
+// The times in which blocks may have paid miners that the node has forgotten, by a restore, a
+// repair or a stop on a full disk. The ledger records these payments, but only a new login shows
+// that an address is one of this node.
 #ifndef SHOAL_NODE_BOOKS_PAYMENTS_FORGOTTEN_H
 #define SHOAL_NODE_BOOKS_PAYMENTS_FORGOTTEN_H
 
 #include "node/books/payments/gaps.h"
 #include "sharechain/store/record.h"
 
+void forgotten_add(struct store *store, int64_t since_s, int64_t until_s);
 // Saves this time if the store has just lost records in that way. False if it cannot be read.
 bool forgotten_date(struct store *store, int64_t since_s, int64_t until_s);
 // Reads all such times. They may end in the future, and their causes mean nothing.

@@ -9,10 +9,13 @@ static const struct {
 } causes[GAP_CAUSES_COUNT] = {
     [GAP_JOINED_LATER] = {"joined_later", "the node began to check the coin's blocks later"},
     [GAP_NO_BLOCKS] = {"no_blocks", "the full node does not supply the blocks of that time"},
-    [GAP_NO_SHARES] = {"no_shares", "the node lacks the shares of that time"},
+    [GAP_NO_SHARES] = {"no_shares",
+                       "an earlier release has left out a block whose shares the node lacked"},
     [GAP_NO_DAEMON] = {"no_daemon", "the node has not read these blocks from a full node yet"},
     [GAP_LEFT_POOL] = {"left_pool", "the node had left a pool that could still pay for its work"},
-    [GAP_DAMAGED] = {"damaged", "the store of an earlier pool is damaged"},
+    [GAP_DAMAGED] =
+        {"damaged",
+         "the disk has damaged records of that time, and the node has not read their blocks again"},
     [GAP_NOT_TAKEN] = {"not_taken", "the node could not take in the payments of an earlier pool; "
                                     "its log has the reason"},
     [GAP_NO_SOLO] = {"no_solo", "an earlier release did not search the chain for solo blocks. This "
@@ -30,22 +33,20 @@ const char *gap_cause_text(enum gap_cause cause)
     return causes[cause].text;
 }
 
-static void remove_at(struct gaps *gaps, size_t i)
+void gaps_remove(struct gaps *gaps, size_t index)
 {
     gaps->count--;
-    memmove(&gaps->items[i], &gaps->items[i + 1], (gaps->count - i) * sizeof(gaps->items[0]));
+    memmove(&gaps->items[index], &gaps->items[index + 1],
+            (gaps->count - index) * sizeof(gaps->items[0]));
 }
 
-// The joined gap keeps the cause of the first one. If it covers several blocks, it loses its
-// height, so that the payment of one of them does not close it.
+// The joined gap keeps the cause of the first one.
 static void join_with_next(struct gaps *gaps, size_t i)
 {
     struct gap *gap = &gaps->items[i];
     if (gap[1].until_s > gap->until_s)
         gap->until_s = gap[1].until_s;
-    if (gap[1].height != gap->height)
-        gap->height = 0;
-    remove_at(gaps, i + 1);
+    gaps_remove(gaps, i + 1);
 }
 
 // The time between a gap and the next one.
@@ -62,8 +63,7 @@ void gaps_add(struct gaps *gaps, const struct gap *gap)
         items[at] = items[at - 1];
     items[at] = *gap;
     for (size_t i = gaps->count - 1; i > 0; i--) {
-        if (items[i - 1].cause == items[i].cause && items[i - 1].height == items[i].height &&
-            distance_s(&items[i - 1]) <= 0)
+        if (items[i - 1].cause == items[i].cause && distance_s(&items[i - 1]) <= 0)
             join_with_next(gaps, i - 1);
     }
     if (gaps->count <= GAPS_MAX)
@@ -76,17 +76,6 @@ void gaps_add(struct gaps *gaps, const struct gap *gap)
     join_with_next(gaps, closest);
 }
 
-bool gaps_remove(struct gaps *gaps, int64_t height)
-{
-    for (size_t i = 0; i < gaps->count && height > 0; i++) {
-        if (gaps->items[i].height == height) {
-            remove_at(gaps, i);
-            return true;
-        }
-    }
-    return false;
-}
-
 void gaps_fields(struct codec *codec, struct gaps *gaps)
 {
     codec_version(codec, VERSION);
@@ -96,6 +85,6 @@ void gaps_fields(struct codec *codec, struct gaps *gaps)
         gap->cause = codec_enum(codec, "cause", gap->cause, GAP_CAUSES_COUNT);
         codec_i64(codec, "since", &gap->since_s);
         codec_i64(codec, "until", &gap->until_s);
-        codec_i64(codec, "height", &gap->height);
+        codec_i64(codec, "height", &(int64_t){0}); // only earlier releases use it
     }
 }

@@ -12,11 +12,11 @@
 enum gap_cause {
     GAP_JOINED_LATER, // the pool is older than the first block that the node has read
     GAP_NO_BLOCKS,    // the daemon does not supply the blocks of that time
-    GAP_NO_SHARES,    // the node was away, and cannot tell whether a block is the pool's
+    GAP_NO_SHARES,    // an earlier release has left out a block whose miners it did not know
     GAP_NO_DAEMON,    // no daemon of the coin is set, or its chain has not been read yet
     // Of earlier pools (earlier_gaps.h)
     GAP_LEFT_POOL, // the pool may have paid for work that was still in its window
-    GAP_DAMAGED,   // its store has lost records
+    GAP_DAMAGED,   // its store has lost records; also after a repair of the store in use
     GAP_NOT_TAKEN, // its store could not be read, or did not fit on the disk
     // Of earlier releases (ledger_solo.c)
     GAP_NO_SOLO, // their scan has skipped solo blocks
@@ -26,7 +26,6 @@ enum gap_cause {
 struct gap {
     enum gap_cause cause;
     int64_t since_s, until_s; // Unix times, both included
-    int64_t height;           // of the only block in question; 0: there may be several
 };
 
 struct gaps {
@@ -43,8 +42,7 @@ const char *gap_cause_text(enum gap_cause cause);
 
 // Extends a gap of the same cause that it overlaps or touches.
 void gaps_add(struct gaps *gaps, const struct gap *gap);
-// Removes the gap of the one block at this height. False if there is none.
-bool gaps_remove(struct gaps *gaps, int64_t height);
+void gaps_remove(struct gaps *gaps, size_t index);
 
 void gaps_fields(struct codec *codec, struct gaps *gaps);
 

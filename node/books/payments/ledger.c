@@ -112,8 +112,7 @@ void coin_book_recheck(struct coin_book *book, struct ledger_block *block)
 // ahead.
 static bool date_forgotten(const struct ledger *ledger)
 {
-    int64_t newest_s = ledger_last_time(ledger) - DISORDER_S;
-    return forgotten_date(ledger->store, newest_s - DISORDER_S,
+    return forgotten_date(ledger->store, ledger_newest_time(ledger) - DISORDER_S,
                           ledger->started_s +
                               earlier_gaps_window_s(sharechain_pool(ledger->chain)));
 }
@@ -148,8 +147,6 @@ void ledger_free(struct ledger *ledger)
         struct coin_book *book = &ledger->books[coin];
         while (book->blocks.count > 0)
             remove_block(book, book->blocks.count - 1);
-        for (size_t i = 0; i < CANDIDATES_MAX; i++)
-            free(book->candidates[i].outputs);
         free(book->blocks.items);
         free(book->found.items);
         map_free(book->by_id);
@@ -213,13 +210,13 @@ void ledger_restore_loss(struct ledger *ledger, const struct ledger_block *read)
     block->payout_script = read->payout_script;
 }
 
-int64_t ledger_last_time(const struct ledger *ledger)
+int64_t ledger_newest_time(const struct ledger *ledger)
 {
     struct header header;
     struct link_view link;
     header_decode(header_chain_best(sharechain_headers(ledger->chain))->bytes, &header);
     sharechain_tip(ledger->chain, &link);
-    return (header.time > link.time ? header.time : link.time) + DISORDER_S;
+    return header.time > link.time ? header.time : link.time;
 }
 
 const struct header_node *ledger_find_header(const struct ledger *ledger,
@@ -239,17 +236,12 @@ static bool adopt_payments(struct ledger *ledger, struct ledger_block *block)
     enum found paid = payments_find(ledger->store, block, &block->time);
     if (paid != FOUND_YES)
         return paid == FOUND_NO;
+    block->upkeep.may_lack_records = true;
     if (block->state == BLOCK_PENDING)
         block->state = BLOCK_IN_CHAIN;
     if (block->upkeep.is_stored)
         ledger_store_block(ledger, block);
     return true;
-}
-
-static bool is_waiting_for_disk(const struct ledger_block *block)
-{
-    return block->upkeep.payments == PAYMENTS_LATE ||
-           block->upkeep.payments == PAYMENTS_LATE_LOOKUP;
 }
 
 // A block that waits for the disk stays as it is, because its retry compares the payments anyway.
@@ -263,26 +255,15 @@ static void doubt_payments(struct ledger_block *block)
 // False if a read is late.
 static bool write_payments(struct ledger *ledger, struct ledger_block *block)
 {
-    struct coin_book *book = &ledger->books[block->coin];
     if (!block_is_paying(block) || block_is_disputed(block))
         return payments_set(ledger->store, block, false);
-    if (block->outputs == NULL) {
-        // The scan supplies the outputs when it reaches the block. If it had passed the block
-        // before the share arrived, they stay unknown, and the records must say so.
-        if (block->link_height != 0 && block->height <= book->scan.height)
-            ledger_add_gap(ledger, block->coin,
-                           &(struct gap){GAP_NO_SHARES, block->time, block->time, block->height});
+    if (block->outputs == NULL) // the scan supplies them, or states a gap
         return true;
-    }
     // The outputs are stored first: only they lead to the payments if the block is orphaned after
     // a restart. The one output of a solo block is part of its find, or ledger_adopt stores it.
-    if (!block->is_solo && !block->upkeep.is_stored)
+    if (block->upkeep.is_stored ? block->upkeep.may_lack_records : !block->is_solo)
         ledger_store_block(ledger, block);
-    if (!ledger_want_txid(ledger, block) || !payments_set(ledger->store, block, true))
-        return false;
-    if (gaps_remove(&book->gaps, block->height))
-        ledger_store_progress(ledger, book, PROGRESS_GAPS);
-    return true;
+    return ledger_want_txid(ledger, block) && payments_set(ledger->store, block, true);
 }
 
 static enum payments_state update_payments(struct ledger *ledger, struct ledger_block *block,
@@ -293,17 +274,18 @@ static enum payments_state update_payments(struct ledger *ledger, struct ledger_
         return PAYMENTS_LATE_LOOKUP;
     if (block->state == BLOCK_PENDING)
         return PAYMENTS_UNCHECKED;
-    if (payments == PAYMENTS_CURRENT || write_payments(ledger, block))
-        return PAYMENTS_CURRENT;
-    return PAYMENTS_LATE;
+    if (payments != PAYMENTS_CURRENT && !write_payments(ledger, block))
+        return PAYMENTS_LATE;
+    block->upkeep.may_lack_records = false;
+    return PAYMENTS_CURRENT;
 }
 
 void ledger_pay_out(struct ledger *ledger, struct ledger_block *block, bool may_be_paid)
 {
     struct coin_book *book = &ledger->books[block->coin];
-    bool has_waited = is_waiting_for_disk(block);
+    bool has_waited = block_waits_for_disk(block);
     block->upkeep.payments = update_payments(ledger, block, may_be_paid);
-    if (is_waiting_for_disk(block))
+    if (block_waits_for_disk(block))
         book->waits_for_disk = true;
     else if (has_waited)
         coin_book_recheck(book, block); // the wait may have kept it from becoming final
@@ -334,7 +316,7 @@ void ledger_set_disputed(struct ledger *ledger, struct ledger_block *block, bool
 static bool retry_late_payments(struct ledger *ledger, struct coin_book *book)
 {
     for (size_t i = 0; book->waits_for_disk && i < book->blocks.count; i++) {
-        if (is_waiting_for_disk(book->blocks.items[i])) {
+        if (block_waits_for_disk(book->blocks.items[i])) {
             ledger_pay_out(ledger, book->blocks.items[i], false);
             return true;
         }
@@ -569,7 +551,7 @@ static void check(struct ledger *ledger, struct ledger_block *block,
                  block_is_disputed(block) || ledger_has_cause_to_dispute(ledger, block));
     book->disputes.is_current = false;
     ledger_pay_out(ledger, block, false);
-    bool may_be_final = !is_waiting_for_disk(block) && !block_is_disputed(block);
+    bool may_be_final = !block_waits_for_disk(block) && !block_is_disputed(block);
     if (may_be_final && next == BLOCK_MATURE)
         block->state = BLOCK_MATURE;
     upkeep->is_settled = may_be_final && is_deep && !block_is_paying(block);
@@ -608,7 +590,7 @@ void ledger_receive(struct ledger *ledger, enum coin coin, const struct ledger_a
 static bool is_final(const struct ledger_block *block)
 {
     return (block->state == BLOCK_MATURE || block->upkeep.is_settled) &&
-           !is_waiting_for_disk(block);
+           !block_waits_for_disk(block);
 }
 
 // Removes the record of a final block. Its payments stay in the store, and so does its find.
@@ -635,14 +617,15 @@ static bool is_lesser_loss(const struct ledger_block *block, const struct ledger
     return block->time < other->time;
 }
 
-// True if it has removed the record of a solo block.
-static bool trim_solo(struct ledger *ledger, struct coin_book *book)
+// Solo blocks and blocks without a share have places of their own, so that they displace neither
+// each other nor those of the pool. True if it has removed a record.
+static bool trim_scanned(struct ledger *ledger, struct coin_book *book)
 {
-    size_t count = 0;
+    size_t solo = 0, others = 0;
     for (size_t i = book->blocks.count; i > 0; i--) {
         const struct ledger_block *block = book->blocks.items[i - 1];
-        if (block->is_solo && block->upkeep.is_stored && ++count > LEDGER_SOLO_MAX &&
-            is_final(block)) {
+        if (block->upkeep.is_stored && !block_has_share(block) &&
+            ++*(block->is_solo ? &solo : &others) > LEDGER_SCANNED_MAX && is_final(block)) {
             forget_outputs(ledger, book, i - 1);
             return true;
         }
@@ -659,7 +642,7 @@ bool ledger_trim(struct ledger *ledger, struct coin_book *book)
         return false;
     for (size_t i = 0; i < book->blocks.count; i++) {
         const struct block_upkeep *upkeep = &items[i]->upkeep;
-        if (upkeep->is_stored && !items[i]->is_solo && stored++ == 0)
+        if (upkeep->is_stored && block_has_share(items[i]) && stored++ == 0)
             lowest = i;
         if (upkeep->is_stored || block_is_found_here(items[i]))
             continue;
@@ -682,7 +665,7 @@ bool ledger_trim(struct ledger *ledger, struct coin_book *book)
         ledger_unstore_loss(ledger, items[least]);
         remove_block(book, least);
     } else {
-        book->wants_trim = trim_solo(ledger, book);
+        book->wants_trim = trim_scanned(ledger, book);
     }
     return book->wants_trim;
 }
@@ -722,10 +705,6 @@ bool ledger_follow(struct ledger *ledger)
         // The cursor belongs to a share-chain that has been replaced.
         if (replacements != ledger->replacements)
             book->next_share = 0;
-        // A new link can bring the first shares of the miners that a candidate pays.
-        if (!hash_equal(&tip.id, &ledger->link))
-            book->candidates_due = book->candidates_ring.count;
-        has_more |= ledger_review_candidate(ledger, book);
         has_more |= retry_late_payments(ledger, book);
         has_more |= ledger_trim(ledger, book);
         has_more |= ledger_follow_shares(ledger, book);
@@ -753,12 +732,6 @@ int64_t ledger_complete_height(const struct ledger *ledger, enum coin coin)
 {
     const struct coin_book *book = &ledger->books[coin];
     int64_t checked = ledger_checked_height(ledger, coin);
-    if (book->awaits_shares) // nothing more can be found, perhaps for months
-        return checked;
-    // After an outage, peers may still bring the shares of the blocks that the scan has passed. The
-    // scan reads only once the node has synced or is alone, so its first block ends that doubt.
-    if (unread_has_open_outage(&book->unread))
-        return -1;
     return book->scan.height < checked ? book->scan.height : checked;
 }
 
@@ -802,7 +775,7 @@ size_t ledger_count_found(const struct ledger *ledger, enum coin coin, bool is_s
 // A find that was carried over from an earlier pool counts only if this pool has its share, too.
 bool ledger_is_pool_block(const struct ledger_block *block)
 {
-    return block->upkeep.is_stored && !block->is_solo && block->payout_script.size > 0 &&
+    return block->upkeep.is_stored && block_has_share(block) &&
            (!block->find.is_carried || block->link_height != 0);
 }
 

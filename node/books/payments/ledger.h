@@ -1,4 +1,4 @@
-// The ledger: the blocks of the pool and the solo blocks on both chains, and their payments.
+// The ledger: the blocks that shoal has made on both chains, and their payments.
 //
 // A block comes from a miner of this node (a *find*), from a share (ledger_shares.c) or from the
 // scan of the daemon's chain (ledger_scan.c), in any order and any number of times. At each new
@@ -27,13 +27,13 @@
 // Invariants:
 //
 //   - Unless they are late, a block has payments exactly if it is IN_CHAIN or MATURE, is not
-//     disputed, and its outputs are known. Disputes, unknown outputs and unread blocks are stated
+//     disputed, and its outputs are known. Disputes and unread blocks are stated
 //     as gaps (gaps.h). Late payments are not, because they follow as soon as the disk answers.
 //   - Saved payments keep their time and amount.
 //   - A block becomes final only after its payments agree with its state.
 //   - The newest 2000 stored blocks (auxiliary: 500) and all finds stay. An older block loses its
 //     outputs once it is final. Its payments then stay for good, whatever the chain does.
-//     Solo blocks from the scan have a limit of their own, so they displace none of the pool.
+//     Solo blocks and blocks without a share have limits of their own, and displace no others.
 //   - Of the lost blocks of other nodes that never were in the chain, 500 stay, faults before
 //   races.
 //
@@ -73,6 +73,8 @@
 //                     with their shares.
 //                     At the first tip, every block is checked, so a reorganisation during the
 //                     outage, or one whose check the stop has cut short, is handled as above.
+//   a repair          The payments of the blocks in memory are written again. All older blocks are
+//                     read again, and are a gap until then (ledger_repair.c).
 //   a crash           Finds and their fates are committed at once, the rest within 30 s. Lost work
 //                     is repeated: the scan resumes at its saved position, and the check at the
 //                     first tip completes payments that were saved or removed in part. Those of
@@ -87,9 +89,9 @@
 #include "node/io/daemon/watch.h"
 #include "sharechain/sharechain.h"
 
-#define LEDGER_OWN_MAX  2000 // blocks of the pool whose outputs stay in memory
-#define LEDGER_AUX_MAX  500
-#define LEDGER_SOLO_MAX 500 // of each coin, besides those found here
+#define LEDGER_OWN_MAX     2000 // blocks of the pool whose outputs stay in memory
+#define LEDGER_AUX_MAX     500
+#define LEDGER_SCANNED_MAX 500 // solo blocks of each coin, and as many others without a share
 
 struct ledger;
 
@@ -124,6 +126,10 @@ void ledger_add_gap(struct ledger *ledger, enum coin coin, const struct gap *gap
 // headers, repeats late payments, and removes an old block. Call it at every turn of the event
 // loop; it is cheap if there is nothing new. True if the next call should follow soon.
 bool ledger_follow(struct ledger *ledger);
+// Call when a repair has lost records of STORE_META (ledger_repair.c). False if a read is late.
+bool ledger_renew(struct ledger *ledger, int64_t now_s);
+// True until ledger_follow has written the payments of all blocks in memory.
+bool ledger_has_late_payments(const struct ledger *ledger);
 
 // The state of blocks
 
@@ -174,7 +180,7 @@ bool ledger_loss_is_settled(const struct ledger *ledger, const struct ledger_blo
 
 // The daemon's chain, block by block
 
-// The height of the next block to read. False if there is none, or shares have to be read first.
+// The height of the next block to read. False if there is none.
 bool ledger_scan_height(const struct ledger *ledger, enum coin coin, int64_t *height);
 // Takes the beginning of that block; NULL: the daemon does not supply it. Returns true if this
 // begins a gap. After a late read of the store, the same block is the next one again.
@@ -193,13 +199,10 @@ bool ledger_backlog_height(const struct ledger *ledger, enum coin coin, int64_t 
 void ledger_backlog_block(struct ledger *ledger, enum coin coin, const uint8_t *bytes, size_t size);
 // Makes the ledger request the blocks again that no daemon has supplied.
 void ledger_retry(struct ledger *ledger, enum coin coin);
-// True if no daemon works, or if more than its newest block is unread, or one awaits shares.
+// True if no daemon works, or if more than its newest block is unread.
 bool ledger_scan_is_behind(const struct ledger *ledger, enum coin coin);
 // Sets whether that has lasted so long that the unread blocks count as a gap.
 void ledger_set_stalled(struct ledger *ledger, enum coin coin, bool is_stalled);
-// A node that is alone lacks the pool's shares, and may mine solo for months. Its scan goes on, but
-// only up to the first block that may be the pool's.
-void ledger_set_alone(struct ledger *ledger, enum coin coin, bool is_alone);
 
 // Reading. The functions that take a ledger read only its memory.
 
@@ -251,6 +254,8 @@ int64_t ledger_tip_height(const struct ledger *ledger, enum coin coin);
 int64_t ledger_checked_height(const struct ledger *ledger, enum coin coin);
 // The same, but only as far as the ledger has all blocks that it can find.
 int64_t ledger_complete_height(const struct ledger *ledger, enum coin coin);
+// The time of the best header or of the newest link, whichever is later.
+int64_t ledger_newest_time(const struct ledger *ledger);
 // Blocks of both coins are numbered as they arrive in this process. The last number is -1 while
 // shares with blocks of this coin are unread.
 int64_t ledger_arrival(const struct ledger_block *block);
@@ -265,6 +270,8 @@ MUST_USE enum found ledger_read_gaps(struct store *store, enum coin coin, int64_
 // Sets *until_s to the time of the last block that such a store has read, if it has read any. False
 // if the store cannot be read.
 bool ledger_read_scanned(struct store *store, enum coin coin, int64_t *until_s);
+// Adds a gap to such a store, whose ledger will read its blocks. False if it cannot be read.
+bool ledger_save_gap(struct store *store, enum coin coin, const struct gap *gap);
 const struct earlier_book *ledger_earlier(const struct ledger *ledger);
 
 // The average number of hashes for a block with these bits; 0 if they are invalid.

@@ -1,4 +1,4 @@
-// The record of a block of either coin: one of the pool, or a solo block.
+// The record of a block of either coin: one of a shoal pool, or a solo block.
 #ifndef SHOAL_NODE_BOOKS_PAYMENTS_LEDGER_BLOCK_H
 #define SHOAL_NODE_BOOKS_PAYMENTS_LEDGER_BLOCK_H
 
@@ -57,10 +57,11 @@ enum header_evidence {
 struct block_upkeep {
     enum payments_state payments;
     enum header_evidence headers;
-    bool is_stored;   // the store has a record of the block with its outputs
-    bool is_settled;  // it is not in the chain, and too deep to return
-    bool is_doubted;  // it is mature, but needs a check even if a higher one is mature, too
-    uint64_t arrival; // order in which the blocks were added
+    bool is_stored;        // the store has a record of the block with its outputs
+    bool is_settled;       // it is not in the chain, and too deep to return
+    bool is_doubted;       // it is mature, but needs a check even if a higher one is mature, too
+    bool may_lack_records; // a repair may have lost any of them, so all are written again
+    uint64_t arrival;      // order in which the blocks were added
     // The serial numbers of the daemon's tips at the open question and at the last answered one.
     uint64_t asked, checked; // 0: none
     // For ledger_is_unseen
@@ -163,6 +164,12 @@ static inline bool block_is_found_here(const struct ledger_block *block)
     return block->find.number != 0;
 }
 
+// False for a solo block, and for one that only the scan has seen: that may be of any shoal pool.
+static inline bool block_has_share(const struct ledger_block *block)
+{
+    return !block->is_solo && block->payout_script.size > 0;
+}
+
 // The header has the time of the job, which can be half a minute older.
 static inline int64_t block_found_at(const struct ledger_block *block)
 {
@@ -174,10 +181,10 @@ static inline bool block_is_lost(const struct ledger_block *block)
     return block->loss.verdict >= LOSS_UNKNOWN;
 }
 
-// The loss of a solo block that only the scan has seen concerns neither this node nor the pool.
+// The loss of a block that only the scan has seen concerns neither this node nor the pool.
 static inline bool block_is_listed_as_lost(const struct ledger_block *block)
 {
-    return block_is_lost(block) && (!block->is_solo || block_is_found_here(block) ||
+    return block_is_lost(block) && (block_has_share(block) || block_is_found_here(block) ||
                                     (block->loss.signs & SIGN_HANDED) != 0);
 }
 

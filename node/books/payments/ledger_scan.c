@@ -2,13 +2,14 @@
 //
 // The scan finds the blocks of the pool whose share never reaches this node: no link credited it
 // while the node was away or cut off, or peers have pruned it. It also finds solo blocks.
-// ledger_recognise.c judges each block; reading one twice is harmless. Every height up to the
-// scan's position is one of these:
+// ledger_recognise.c adds each block; reading one twice is harmless. Every height up to the scan's
+// position is one of these:
 //
 //   read        The scan follows the tip, one block after another.
 //   unread      The scan has passed it, because no daemon supplied it, or to reach the newest
 //               blocks first when it was more than a day behind. It is part of a range (unread.h),
-//               which is read later and is a gap until then.
+//               which is read later and is a gap until then. So is a block whose payments a repair
+//               may have lost, or that an earlier release has left out.
 //   never read  It was more than a week old at the node's first start. That gap stays.
 //
 // The scan keeps a *mark*, four bytes of the id, for each of its last 256 blocks. If the next block
@@ -122,8 +123,8 @@ void ledger_scan_plan(struct ledger *ledger, struct coin_book *book)
 {
     int64_t lowest = ledger_lowest_height(ledger, book->coin);
     int64_t highest = ledger_height_above(ledger, book->coin, book->tip.height, SCAN_LEVELS);
-    // A first tip that proves far too high is replaced, or all new blocks would count as older than
-    // this start.
+    // A first tip that proves far too high is replaced, or no dispute would end
+    // (ledger_disputes.c).
     if (book->serial == 1 || book->start_height > highest)
         book->start_height = book->tip.height;
     // A scan that is as far ahead has followed a daemon of another chain, or one that reported a
@@ -144,44 +145,48 @@ void ledger_scan_plan(struct ledger *ledger, struct coin_book *book)
     }
     if (book->scan.height < height_before_tip(ledger, book, BEHIND_MAX_S))
         pass(ledger, book, height_before_tip(ledger, book, NEWEST_S), GAP_NO_DAEMON);
+    ledger_scan_reopen(ledger, book);
 }
 
-// Adds an unread range of which only the times are known. until_s: 0 if it has no end yet.
-static void add_by_times(struct ledger *ledger, struct coin_book *book, int64_t since_s,
-                         int64_t until_s)
+// Adds an unread range of which only the times are known. An end of 0 means that it has none yet.
+static void add_by_times(struct ledger *ledger, struct coin_book *book, const struct gap *gap)
 {
-    // A gap from the pool's beginning includes the time that a first start does not read.
-    int64_t week_s = (until_s == 0 ? ledger_last_time(ledger) : until_s) - FIRST_BACK_S;
-    bool is_first = since_s <= sharechain_pool(ledger->chain)->genesis_time && since_s < week_s;
-    unread_add(&book->unread,
-               &(struct unread_range){.low = ledger_lowest_height(ledger, book->coin) + 1,
-                                      .high = book->scan.height,
-                                      .since_s = since_s,
-                                      .until_s = until_s,
-                                      .cause = GAP_NO_BLOCKS,
-                                      .is_first = is_first,
-                                      .stop_s = is_first ? week_s : since_s});
+    int64_t genesis_s = sharechain_pool(ledger->chain)->genesis_time;
+    // Refused blocks from the pool's beginning on include those that a first start does not read.
+    int64_t week_s = (gap->until_s == 0 ? ledger_last_time(ledger) : gap->until_s) - FIRST_BACK_S;
+    bool is_first =
+        gap->cause == GAP_NO_BLOCKS && gap->since_s <= genesis_s && gap->since_s < week_s;
+    // The gap of an earlier pool can be older than this one.
+    int64_t low = gap->since_s < genesis_s ? 1 : ledger_lowest_height(ledger, book->coin) + 1;
+    if (low <= book->scan.height)
+        unread_add(&book->unread,
+                   &(struct unread_range){.low = low,
+                                          .high = book->scan.height,
+                                          .since_s = gap->since_s,
+                                          .until_s = gap->until_s,
+                                          .cause = gap->cause,
+                                          .is_first = is_first,
+                                          .stop_s = is_first ? week_s : gap->since_s});
 }
 
-void ledger_scan_migrate(struct ledger *ledger, struct coin_book *book)
+void ledger_scan_reopen(struct ledger *ledger, struct coin_book *book)
 {
     struct scan *scan = &book->scan;
     struct gaps *gaps = &book->gaps;
     bool is_open = scan->has_skipped && scan->cause == GAP_NO_BLOCKS;
-    size_t kept = 0;
-    if (scan->height <= ledger_lowest_height(ledger, book->coin))
-        return;
-    for (size_t i = 0; i < gaps->count; i++) {
-        if (gaps->items[i].cause == GAP_NO_BLOCKS)
-            add_by_times(ledger, book, gaps->items[i].since_s, gaps->items[i].until_s);
-        else
-            gaps->items[kept++] = gaps->items[i];
-    }
-    if (kept == gaps->count && !is_open)
+    size_t count = gaps->count;
+    if (scan->height < 0)
         return;
     if (is_open)
-        add_by_times(ledger, book, scan->until_s, 0);
-    gaps->count = kept;
+        add_by_times(ledger, book, &(struct gap){GAP_NO_BLOCKS, scan->until_s, 0});
+    for (size_t i = count; i > 0; i--) {
+        if (gaps->items[i - 1].cause == GAP_JOINED_LATER)
+            continue;
+        add_by_times(ledger, book, &gaps->items[i - 1]);
+        gaps_remove(gaps, i - 1);
+    }
+    if (gaps->count == count && !is_open)
+        return;
     scan->has_skipped &= !is_open;
     ledger_store_progress(ledger, book, PROGRESS_UNREAD);
     ledger_store_progress(ledger, book, PROGRESS_GAPS);
@@ -192,8 +197,7 @@ bool ledger_scan_height(const struct ledger *ledger, enum coin coin, int64_t *he
 {
     const struct coin_book *book = &ledger->books[coin];
     *height = book->scan.height + 1;
-    return book->has_tip && book->has_read_shares && !book->awaits_shares &&
-           *height <= book->tip.height;
+    return book->has_tip && *height <= book->tip.height;
 }
 
 // A mark is never 0, which stands for an unknown block.
@@ -246,8 +250,7 @@ static void read_next(struct ledger *ledger, struct coin_book *book, struct byte
     if (unread_end(&book->unread, header.time))
         ledger_store_progress(ledger, book, PROGRESS_UNREAD);
     if (scan->has_skipped && header.time > scan->until_s)
-        ledger_add_gap(ledger, book->coin,
-                       &(struct gap){scan->cause, scan->until_s, header.time, 0});
+        ledger_add_gap(ledger, book->coin, &(struct gap){scan->cause, scan->until_s, header.time});
     scan->has_skipped = false;
     // A block of the ledger may be on a dead tip, long after blocks that the daemon lacks.
     header_id(block.data, &id);
@@ -268,8 +271,7 @@ bool ledger_scan_block(struct ledger *ledger, enum coin coin, const uint8_t *byt
 bool ledger_unread_height(struct ledger *ledger, enum coin coin, int64_t *height)
 {
     struct coin_book *book = &ledger->books[coin];
-    return unread_next(&book->unread, book->tip.height, height) != NULL && book->has_tip &&
-           book->has_read_shares && !book->awaits_shares;
+    return unread_next(&book->unread, book->tip.height, height) != NULL && book->has_tip;
 }
 
 // Removes the range if it has no more blocks to read. `header` is that of the block just read, the
@@ -294,7 +296,7 @@ static void end_if_read(struct ledger *ledger, struct coin_book *book, struct un
         return;
     if (range->is_first && header->time > range->since_s)
         ledger_add_gap(ledger, book->coin,
-                       &(struct gap){GAP_JOINED_LATER, range->since_s, header->time, 0});
+                       &(struct gap){GAP_JOINED_LATER, range->since_s, header->time});
     unread_remove(&book->unread, range);
 }
 
@@ -336,36 +338,15 @@ void ledger_retry(struct ledger *ledger, enum coin coin)
     ledger_retry_txids(&ledger->books[coin]);
 }
 
-// True if all blocks that the scan has yet to read came after the start, and are recorded already:
-// a lone node finds blocks before it may scan. The tip may always wait.
-static bool has_recorded_the_rest(const struct coin_book *book)
-{
-    int64_t next = book->scan.height + 1;
-    if (next <= book->start_height)
-        return false;
-    for (size_t i = coin_book_index(book, next); i < book->blocks.count; i++) {
-        if (book->blocks.items[i]->height == next && block_is_paying(book->blocks.items[i]))
-            next++;
-    }
-    return next >= book->tip.height;
-}
-
 bool ledger_scan_is_behind(const struct ledger *ledger, enum coin coin)
 {
     const struct coin_book *book = &ledger->books[coin];
-    return !book->has_tip || book->awaits_shares ||
-           (book->scan.height < book->tip.height - 1 && !has_recorded_the_rest(book));
+    return !book->has_tip || book->scan.height < book->tip.height - 1;
 }
 
 void ledger_set_stalled(struct ledger *ledger, enum coin coin, bool is_stalled)
 {
     ledger->books[coin].is_stalled = is_stalled;
-}
-
-void ledger_set_alone(struct ledger *ledger, enum coin coin, bool is_alone)
-{
-    ledger->books[coin].is_alone = is_alone;
-    ledger->books[coin].awaits_shares &= is_alone;
 }
 
 void ledger_add_gap(struct ledger *ledger, enum coin coin, const struct gap *gap)
@@ -382,7 +363,7 @@ static void collect_gaps(const struct coin_book *book, bool is_behind, int64_t n
     const struct solo_backlog *backlog = &book->backlog;
     *gaps = book->gaps;
     if (backlog->height > 0 && backlog->until_s >= backlog->since_s)
-        gaps_add(gaps, &(struct gap){GAP_NO_SOLO, backlog->since_s, backlog->until_s, 0});
+        gaps_add(gaps, &(struct gap){GAP_NO_SOLO, backlog->since_s, backlog->until_s});
     unread_add_gaps(&book->unread, now_s, gaps);
     int64_t fork_s = book->disputes.since_s;
     bool has_fork = fork_s != 0 && fork_s < scan->until_s;

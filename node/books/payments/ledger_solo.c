@@ -1,10 +1,6 @@
 // Records the solo blocks of the daemon's chain. They have no share, so the chain is their only
 // source if the find is lost, as after a restore, or was made at another node.
 //
-// A block is recorded whichever address it pays: the node may learn of its miner only later, when
-// the daemon has pruned the block. Files and notifications select their miners, as they do for the
-// pool's payments. A stranger needs a block in the coin's chain for each record.
-//
 // Earlier releases skipped these blocks. The *backlog* is the part of the chain that they have
 // scanned. It is read once more, the newest block first, and is a gap until then. A block that no
 // daemon supplies stops that until the next ledger_retry.

@@ -9,11 +9,10 @@
 #include "node/books/payments/tip_trail.h"
 #include "node/books/payments/unread.h"
 
-#define SCAN_LEVELS    256 // the deepest reorganisation after which blocks are read again
-#define SCAN_MARKS     256
-#define CANDIDATES_MAX 32
-#define SUSPECTS_MAX   256
-#define REPORTS_MAX    32
+#define SCAN_LEVELS  256 // the deepest reorganisation after which blocks are read again
+#define SCAN_MARKS   256
+#define SUSPECTS_MAX 256
+#define REPORTS_MAX  32
 
 struct block_array {
     struct ledger_block **items;
@@ -104,16 +103,7 @@ struct coin_book {
     struct coinbase_search search;
     struct txid_work txids;
     bool is_stalled;
-    bool is_alone;      // see ledger_set_alone
-    bool awaits_shares; // the scan has met a block that it cannot judge alone
-    // Blocks up to either of these were found before this start. Both come from the chains, because
-    // the node's clock may be wrong.
     int64_t start_height; // of the first tip
-    uint32_t start_time;  // of the newest link when the first block was read
-    // The newest blocks with the tag of shoal that pay unknown miners; outputs NULL: a free slot.
-    struct ledger_block candidates[CANDIDATES_MAX];
-    struct ring candidates_ring;
-    size_t candidates_due; // those below this index are compared with the pool's miners again
     struct gaps gaps;
 };
 
@@ -139,6 +129,12 @@ struct ledger {
     struct ring suspects_ring;
 };
 
+static inline bool block_waits_for_disk(const struct ledger_block *block)
+{
+    return block->upkeep.payments == PAYMENTS_LATE ||
+           block->upkeep.payments == PAYMENTS_LATE_LOOKUP;
+}
+
 // ledger.c
 // The index of the first block at this height or above.
 size_t coin_book_index(const struct coin_book *book, int64_t height);
@@ -149,7 +145,10 @@ void ledger_restore_block(struct ledger *ledger, const struct ledger_block *read
 void ledger_restore_find(struct ledger *ledger, const struct ledger_block *read);
 void ledger_restore_loss(struct ledger *ledger, const struct ledger_block *read);
 // A time after everything that the node has seen so far, by the chains and not by its clock.
-int64_t ledger_last_time(const struct ledger *ledger);
+static inline int64_t ledger_last_time(const struct ledger *ledger)
+{
+    return ledger_newest_time(ledger) + DISORDER_S;
+}
 // Adds a block of the daemon's chain. It is stored before the daemon confirms it, because the scan
 // does not read it again after a restart.
 void ledger_adopt(struct ledger *ledger, const struct ledger_block *facts);
@@ -205,16 +204,14 @@ int64_t ledger_lowest_height(const struct ledger *ledger, enum coin coin);
 void ledger_scan_expect(struct ledger *ledger, struct coin_book *book);
 // Chooses the next block to read, at each new tip.
 void ledger_scan_plan(struct ledger *ledger, struct coin_book *book);
-// Turns the gaps of refused blocks that earlier releases saved into unread ranges.
-void ledger_scan_migrate(struct ledger *ledger, struct coin_book *book);
+// Turns the saved gaps that the daemon's blocks can close into unread ranges, once the scan has
+// begun.
+void ledger_scan_reopen(struct ledger *ledger, struct coin_book *book);
 
 // ledger_recognise.c
-// Adds a block of the daemon's chain if it is the pool's or a solo block. False if a read is late,
-// or if the block has to wait for the shares.
+// Adds a block of the daemon's chain if it has a tag of shoal. False if a read is late.
 bool ledger_recognise(struct ledger *ledger, struct coin_book *book, int64_t height,
                       struct bytes_view block);
-// Adds the next due candidate if its miners have become known. True if more are due.
-bool ledger_review_candidate(struct ledger *ledger, struct coin_book *book);
 
 // ledger_solo.c
 // Adds a block of the daemon's chain if it is a solo block.

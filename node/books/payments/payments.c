@@ -113,7 +113,7 @@ bool payments_set(struct store *store, const struct ledger_block *block, bool is
                           : find_output(store, block, block->outputs_count - 1, &time);
     if (last == FOUND_LATER)
         return false;
-    if (first == last && (first == FOUND_YES) == is_in_chain)
+    if (first == last && (first == FOUND_YES) == is_in_chain && !block->upkeep.may_lack_records)
         return true;
     if (is_in_chain)
         coinbases_save(store, block);

@@ -12,8 +12,9 @@
 #include "sharechain/store/record.h"
 
 // Saves the payments of a block that is on the daemon's chain, or removes those of one that is not.
-// Saved ones keep their time, and a change that a crash has interrupted is completed. False if a
-// read is late; nothing has changed then.
+// Saved ones keep their time, and a change that a crash has interrupted is completed. Other
+// missing ones are noticed only with may_lack_records. False if a read is late; nothing has changed
+// then.
 bool payments_set(struct store *store, const struct ledger_block *block, bool is_in_chain);
 // Finds the saved payments of the block, and sets *time to theirs.
 MUST_USE enum found payments_find(struct store *store, const struct ledger_block *block,
@@ -79,8 +80,8 @@ MUST_USE enum found payments_read_payouts(struct store *store, const struct scri
                                           const struct script *after,
                                           struct payments_scripts *page);
 
-// Earlier releases saved no pairs. Saves a mark that the auxiliary payments up to this time may
-// lack theirs, so that documents can say so:
+// Earlier releases saved no pairs, and a repair can lose some. Saves a mark that the auxiliary
+// payments up to this time may lack theirs, so that documents can say so:
 //   RECORD_UNPAIRED   -> version || time
 void payments_mark_unpaired(struct store *store, int64_t until_s);
 // Sets *until_s to that time, or to 0 without the mark. It takes one read.

@@ -10,12 +10,27 @@ void unread_remove(struct unread *unread, struct unread_range *range)
     memmove(range, range + 1, (size_t)(end - range) * sizeof(*range));
 }
 
+static int64_t earlier(int64_t a_s, int64_t b_s)
+{
+    return a_s < b_s ? a_s : b_s;
+}
+
+static int64_t stop_of(const struct unread_range *range)
+{
+    return range->stop_s != 0 ? range->stop_s : range->since_s;
+}
+
 // The joined range includes the blocks in between. They are read a second time, which is harmless.
 static void join(struct unread_range *older, const struct unread_range *newer)
 {
     older->low = newer->low < older->low ? newer->low : older->low;
     older->high = newer->high > older->high ? newer->high : older->high;
-    older->until_s = newer->until_s;
+    if (older->stop_s != 0 || newer->stop_s != 0)
+        older->stop_s = earlier(stop_of(older), stop_of(newer));
+    older->since_s = earlier(older->since_s, newer->since_s);
+    // Ranges that are known by their times can overlap others.
+    if (older->stop_s == 0 || newer->until_s == 0 || newer->until_s > older->until_s)
+        older->until_s = newer->until_s;
     older->cause = newer->cause;
     older->refusals = newer->refusals;
     older->is_seeking = false;
@@ -43,7 +58,16 @@ bool unread_add(struct unread *unread, const struct unread_range *range)
         join(last, range);
         return is_new;
     }
-    unread->items[unread->count++] = *range;
+    // A failing disk brings one repair after another, and their blocks are read only once.
+    struct unread_range *first = unread->items;
+    if (last != NULL && first->stop_s != 0 && range->stop_s != 0 && first->cause == range->cause &&
+        first->since_s == range->since_s) {
+        join(first, range);
+        return false;
+    }
+    size_t at = range->stop_s != 0 ? 0 : unread->count;
+    memmove(&unread->items[at + 1], &unread->items[at], (unread->count++ - at) * sizeof(*range));
+    unread->items[at] = *range;
     keep_within_limit(unread);
     return true;
 }
@@ -85,8 +109,8 @@ struct unread_range *unread_next(struct unread *unread, int64_t tip_height, int6
 
 bool unread_refuse(struct unread_range *range)
 {
-    bool is_new = range->cause != GAP_NO_BLOCKS;
-    range->cause = GAP_NO_BLOCKS;
+    bool is_new = range->cause == GAP_NO_DAEMON;
+    range->cause = is_new ? GAP_NO_BLOCKS : range->cause;
     // A pruned daemon lacks the old blocks, so the search goes on above this one.
     if (range->is_seeking)
         range->below = next_height(range);
@@ -123,7 +147,7 @@ bool unread_take(struct unread *unread, struct unread_range *range, int64_t time
                                    .high = range->high,
                                    .since_s = time_s,
                                    .until_s = range->until_s,
-                                   .cause = GAP_NO_BLOCKS,
+                                   .cause = range->cause,
                                    .refusals = range->refusals};
     // The refused blocks above this one need a range of their own. Without room for that, the whole
     // range waits for the next retry.
@@ -138,7 +162,7 @@ bool unread_take(struct unread *unread, struct unread_range *range, int64_t time
     }
     range->high = height - 1;
     range->until_s = is_exact || time_s < range->until_s ? time_s : range->until_s;
-    range->cause = GAP_NO_DAEMON;
+    range->cause = range->cause == GAP_NO_BLOCKS ? GAP_NO_DAEMON : range->cause;
     range->refusals = 0;
     return true;
 }
@@ -171,7 +195,7 @@ void unread_add_gaps(const struct unread *unread, int64_t now_s, struct gaps *ga
         if (range->is_first && range->until_s != 0 && until_s <= range->since_s)
             continue;
         gaps_add(gaps, &(struct gap){range->cause, range->since_s,
-                                     until_s > range->since_s ? until_s : range->since_s, 0});
+                                     until_s > range->since_s ? until_s : range->since_s});
     }
 }
 

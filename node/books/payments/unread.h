@@ -16,11 +16,11 @@ struct unread_range {
     int64_t low, high;    // heights, both included
     int64_t since_s;      // time of the block below
     int64_t until_s;      // time of the block above; 0: the scan has not read one yet
-    enum gap_cause cause; // GAP_NO_BLOCKS or GAP_NO_DAEMON
+    enum gap_cause cause; // GAP_NO_BLOCKS and GAP_NO_DAEMON follow the daemons; any other stays
     uint32_t mark;        // the scan's mark of the block below; 0: unknown
     bool is_first;        // the blocks below are never read, and since_s is the pool's beginning
-    // Earlier releases saved only the times of a gap. The heights are then mere bounds, and the
-    // blocks from stop_s to until_s are unread. 0: the heights are exact.
+    // Of a saved gap, only the times are known. The heights are then mere bounds, and the blocks
+    // from stop_s to until_s are unread. 0: the heights are exact.
     int64_t stop_s;
 
     // Not stored
@@ -34,8 +34,9 @@ struct unread {
     size_t count;
 };
 
-// Adds a range above all others, or extends the newest one if it touches that. True if this begins
-// a gap: the range is new, or its cause has changed.
+// Adds a range above all others, or extends the newest one if it touches that. One that is known
+// only by its times goes below all others instead. True if this begins a gap: the range is new, or
+// its cause has changed.
 bool unread_add(struct unread *unread, const struct unread_range *range);
 // The scan has read a block with this time. True if that ends a range.
 bool unread_end(struct unread *unread, int64_t time_s);

@@ -255,11 +255,11 @@ void blocks_close(struct node_blocks *blocks)
     net_timer_free(blocks->timer);
 }
 
-void blocks_turn_ended(struct node_blocks *blocks, bool may_scan, struct now now)
+void blocks_turn_ended(struct node_blocks *blocks, struct now now)
 {
     if (blocks->has_due && blocks->daemons->backend != NULL)
         offer_due(blocks);
-    chain_reader_turn_ended(&blocks->reader, may_scan, now);
+    chain_reader_turn_ended(&blocks->reader, now);
     const struct ledger *ledger = blocks->books->ledger;
     if (ledger_has_tip(ledger, blocks->coin))
         blocks_handed_follow(&blocks->handed, ledger_tip_height(ledger, blocks->coin), now);

@@ -61,8 +61,8 @@ void blocks_relay_aux(struct swarm *swarm, const struct hash256 *share,
 // Call when the daemons or the books have been opened. Once both are, it submits the kept blocks
 // that no daemon has accepted.
 void blocks_resume(struct node_blocks *blocks);
-// Call at the end of each turn of the loop. may_scan: the node has synced, or is alone.
-void blocks_turn_ended(struct node_blocks *blocks, bool may_scan, struct now now);
+// Call at the end of each turn of the loop.
+void blocks_turn_ended(struct node_blocks *blocks, struct now now);
 // Call after it. in_work: the coin's template that miners work on; NULL: none.
 void blocks_find_losses(struct node_blocks *blocks, const struct block_template *in_work,
                         struct now now);

@@ -167,11 +167,9 @@ static struct mono_time seek_txid(struct chain_reader *reader, struct now now)
 }
 
 // Chooses the next block to read. False if there is none.
-static bool choose_block(struct chain_reader *reader, bool may_scan)
+static bool choose_block(struct chain_reader *reader)
 {
-    // The scan recognises the pool's blocks by its miners, and so waits for the share-chain.
-    // Transaction ids and solo blocks need no shares.
-    enum block_need need = may_scan ? NEED_SCAN : NEED_TXID;
+    enum block_need need = NEED_SCAN;
     int64_t height;
     for (; !next_height(reader, need, &height); need++) {
         if (need == NEED_BACKLOG)
@@ -193,11 +191,11 @@ static bool choose_block(struct chain_reader *reader, bool may_scan)
 }
 
 // Returns when the next block is due; MONO_NEVER: there is none.
-static struct mono_time plan_scan(struct chain_reader *reader, bool may_scan)
+static struct mono_time plan_scan(struct chain_reader *reader)
 {
     // While the store is silent, the ledger could not take the block, and would request it again
     // and again.
-    if (store_is_silent(reader->core->store) || !choose_block(reader, may_scan))
+    if (store_is_silent(reader->core->store) || !choose_block(reader))
         return MONO_NEVER;
     struct mono_time newest_at = mono_after(reader->tip_at, NEWEST_AFTER_MS);
     bool is_early =
@@ -206,11 +204,11 @@ static struct mono_time plan_scan(struct chain_reader *reader, bool may_scan)
 }
 
 // Sends the next request, the ledger's questions first. Returns when to call again.
-static struct mono_time request(struct chain_reader *reader, bool may_scan, struct now now)
+static struct mono_time request(struct chain_reader *reader, struct now now)
 {
     const struct watch_events events = {reader, chain_reader_answered, on_block_arrived};
     struct watch_question questions[WATCH_QUESTIONS_MAX];
-    struct mono_time scan_at = plan_scan(reader, may_scan);
+    struct mono_time scan_at = plan_scan(reader);
     bool is_scan_due = mono_is_due(scan_at, now);
     size_t count =
         ledger_questions(reader->books->ledger, reader->coin, questions, WATCH_QUESTIONS_MAX - 1);
@@ -235,7 +233,7 @@ static struct mono_time request(struct chain_reader *reader, bool may_scan, stru
     return reader->ask_at;
 }
 
-void chain_reader_turn_ended(struct chain_reader *reader, bool may_scan, struct now now)
+void chain_reader_turn_ended(struct chain_reader *reader, struct now now)
 {
     if (reader->coin == COIN_AUX && reader->core->pool->aux_chain == NULL)
         return;
@@ -245,6 +243,6 @@ void chain_reader_turn_ended(struct chain_reader *reader, bool may_scan, struct 
     retry_if_due(reader, now);
     struct mono_time seek_at = seek_txid(reader, now);
     struct mono_time ask_at =
-        mono_is_due(reader->ask_at, now) ? request(reader, may_scan, now) : reader->ask_at;
+        mono_is_due(reader->ask_at, now) ? request(reader, now) : reader->ask_at;
     net_timer_start(reader->timer, mono_min(seek_at, ask_at));
 }

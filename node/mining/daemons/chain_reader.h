@@ -60,8 +60,8 @@ void chain_reader_close(struct chain_reader *reader);
 void chain_reader_restart(struct chain_reader *reader);
 // The name of the coin's chain, for the log.
 const char *chain_reader_name(const struct chain_reader *reader);
-// Call at the end of each turn of the loop. may_scan: the node has synced, or is alone.
-void chain_reader_turn_ended(struct chain_reader *reader, bool may_scan, struct now now);
+// Call at the end of each turn of the loop.
+void chain_reader_turn_ended(struct chain_reader *reader, struct now now);
 // An event of the daemons; the context is the struct chain_reader.
 void chain_reader_answered(void *context, const struct watch_question *question,
                            const struct hash256 *id);

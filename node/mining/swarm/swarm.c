@@ -555,11 +555,6 @@ void swarm_turn_ended(struct swarm *swarm, struct now now)
                                            chain_port_next_deadline(swarm->port)));
 }
 
-bool swarm_is_alone(const struct swarm *swarm)
-{
-    return swarm->is_alone;
-}
-
 void swarm_view(struct swarm *swarm, struct swarm_view *view)
 {
     *view = (struct swarm_view){

@@ -152,8 +152,6 @@ struct loan_stats swarm_loans(const struct swarm *swarm, enum coin coin);
 bool swarm_offer_block(struct swarm *swarm, struct bytes_view block, bool is_solo);
 void swarm_withdraw_block(struct swarm *swarm, const struct hash256 *id);
 
-// True after NETWORK_ALONE_MS without a peer.
-bool swarm_is_alone(const struct swarm *swarm);
 // True once the node has had no peer for so many blocks that no other chain can credit its new
 // shares (protocol section 7, rule 5). Never in a built-in pool.
 bool swarm_is_cut_off(const struct swarm *swarm);

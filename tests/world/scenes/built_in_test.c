@@ -227,7 +227,7 @@ static bool has_gap(const struct scene *scene)
     return json_exists(json_first(value_at(payments, "gaps")));
 }
 
-WORLD_TEST(only_unread_blocks_of_others_are_a_gap_of_a_new_lone_node)
+WORLD_TEST(new_lone_node_reads_the_chain_at_once_and_has_no_gap)
 {
     coin_daemon_set_history(world, 0);
     struct scene scene = prepare(world, "regtest");
@@ -240,8 +240,6 @@ WORLD_TEST(only_unread_blocks_of_others_are_a_gap_of_a_new_lone_node)
     }
     coin_daemon_mine(scene.daemon, 2);
     world_advance(world, 5 * SECOND);
-    assert_true(has_gap(&scene));
-    world_advance(world, 3 * MINUTE);
     assert_false(has_gap(&scene));
 }
 

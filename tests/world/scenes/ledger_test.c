@@ -1,6 +1,7 @@
 // The recorded payments of every node equal what the chains of both coins have paid.
 #include <string.h>
 #include "tests/world/actors/inbox.h"
+#include "tests/world/command.h"
 #include "tests/world/scenes/cluster.h"
 
 #define NODES         3
@@ -227,7 +228,7 @@ WORLD_TEST(blocks_of_a_detached_share_are_recorded_also_by_a_node_that_was_away)
         assert_int_equal(integer_at(payments_of(away, chain, members[0]), "total"), 1);
 }
 
-WORLD_TEST(block_of_an_unknown_miner_is_a_gap_until_that_miner_has_a_share)
+WORLD_TEST(block_of_an_unknown_miner_is_recorded_without_a_gap)
 {
     struct sites sites = begin(world, 2);
     struct site finder = sites.at[0];
@@ -240,11 +241,7 @@ WORLD_TEST(block_of_an_unknown_miner_is_a_gap_until_that_miner_has_a_share)
     world_advance(world, MINUTE);
     shoal_start(away->node);
     world_advance(world, MINUTE);
-    assert_false(has_payments(away, AUX, "zed"));
-    assert_string_equal(text_at(payments_of(away, AUX, "zed"), "gaps.0.cause"), "no_shares");
-
-    rig_submit(finder.member, SHARE_LINK);
-    world_until(world, has_payments(away, AUX, "zed"), SECOND);
+    assert_true(has_payments(away, AUX, "zed"));
     assert_int_equal(count_at(payments_of(away, AUX, "zed"), "gaps"), 0);
 }
 
@@ -261,7 +258,7 @@ WORLD_TEST(solo_block_is_answered_when_its_record_is_on_disk)
     shoal_hold_disk(scene.node, false);
 }
 
-WORLD_TEST(blocks_of_another_shoal_pool_are_not_recorded)
+WORLD_TEST(blocks_of_another_shoal_pool_pay_but_are_not_those_of_this_pool)
 {
     struct sites sites = begin(world, 1);
     const struct site *site = &sites.at[0];
@@ -273,10 +270,22 @@ WORLD_TEST(blocks_of_another_shoal_pool_are_not_recorded)
     scene_await_work(other);
     rig_submit(rig_start(other, "zed"), SHARE_BLOCK);
     world_advance(world, MINUTE);
+    const char *own_file = shoal_run(site->node, "payouts --csv");
+    const char *whole_file = shoal_run(site->node, "payouts --csv --all");
     for (int chain = OWN; chain < CHAINS; chain++) {
-        assert_false(has_payments(site, chain, "zed"));
-        assert_int_equal(integer_at(payments_of(site, chain, "zed"), "total"), 0);
+        const char *id = coin_daemon_tip(site->daemons[chain]).id;
+        assert_true(has_payments(site, chain, "zed"));
+        assert_true(strstr(own_file, id) == NULL && strstr(whole_file, id) != NULL);
+        assert_true(truth_at(block_page(site, id), "is_from_chain"));
     }
+    assert_int_equal(count_at(shoal_ask(site->node, "payouts_history"), "blocks"), 0);
+    assert_true(json_is_null(value_at(shoal_ask(site->node, "luck"), "round.last_block_at")));
+    for (int chain = OWN; chain < CHAINS; chain++)
+        coin_daemon_reorganise(site->daemons[chain], 1);
+    world_advance(world, 5 * MINUTE);
+    for (int chain = OWN; chain < CHAINS; chain++)
+        assert_int_equal(integer_at(payments_of(site, chain, "zed"), "total"), 0);
+    assert_int_equal(count_at(shoal_ask(site->node, "blocks"), "lost"), 0);
 }
 
 // The property test. In each round some troubles begin, things happen, and the troubles end.

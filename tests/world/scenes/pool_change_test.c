@@ -327,15 +327,16 @@ static void damage_first_payment(const char *path)
     assert_true(fwrite(bytes, 1, size, file) == size && fclose(file) == 0);
 }
 
-WORLD_TEST(damaged_store_gives_its_intact_payments_and_a_gap)
+WORLD_TEST(damaged_store_gives_its_intact_payments_and_a_gap_while_no_daemon_has_the_rest)
 {
     struct scene scene = scene_begin(world);
     shoal_stop(scene.node);
     damage_first_payment(give_kept_store(scene.node));
+    coin_daemon_prune(scene.daemon, coin_daemon_height(scene.daemon) + 1);
     shoal_start(scene.node);
     assert_int_equal(shoal_logged(scene.node, "store of an earlier pool is damaged"), 1);
     assert_int_equal(count_kept(scene.node), KEPT_COUNT - 1);
-    assert_contains(tax_file(scene.node), "the store of an earlier pool is damaged");
+    assert_contains(tax_file(scene.node), "the disk has damaged records");
 }
 
 WORLD_TEST(unreadable_store_is_a_gap_until_it_is_replaced)

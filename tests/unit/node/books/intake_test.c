@@ -14,6 +14,7 @@
 #include "node/books/intake.h"
 #include "node/books/miners/work_list.h"
 #include "node/books/payments/earlier_gaps.h"
+#include "node/books/payments/ledger.h"
 #include "node/io/pool/pool_file.h"
 #include "tests/support/hanging_store.h"
 #include "tests/support/test_folder.h"
@@ -182,6 +183,7 @@ static void assert_same_records(struct store *left, struct store *right)
 static bool has_gap(const struct fixture *fixture, struct store *store, enum gap_cause cause)
 {
     struct gaps gaps;
+    assert_int_not_equal(ledger_read_gaps(store, COIN_OWN, 0, &gaps), FOUND_LATER);
     assert_int_not_equal(earlier_gaps_load(store, &fixture->pool, COIN_OWN, &gaps), FOUND_LATER);
     for (size_t i = 0; i < gaps.count; i++) {
         if (gaps.items[i].cause == cause)

@@ -137,11 +137,12 @@ static size_t count_notes(const struct payment_csv *file, const char *part)
     return count;
 }
 
-static void file_of_all_miners_states_a_gap_and_an_unknown_miner_once(void **state)
+static void file_states_a_gap_once_and_only_that_of_all_miners_has_unknown_ones(void **state)
 {
     struct node_fixture *fixture = *state;
     pay(fixture, COIN_OWN, maker_script(1), 5, 1);
     pay(fixture, COIN_AUX, maker_aux_script(7), 2100, 1);
+    payments_mark_unpaired(fixture->node.store, BEGIN_S);
     ledger_add_gap(fixture->node.books.ledger, COIN_AUX,
                    &(struct gap){GAP_NO_BLOCKS, .since_s = BEGIN_S, .until_s = BEGIN_S + 9});
     for (size_t is_all = 0; is_all <= 1; is_all++) {
@@ -150,9 +151,9 @@ static void file_of_all_miners_states_a_gap_and_an_unknown_miner_once(void **sta
                  is_all ? "all" : "here");
         while (read_page(fixture, &reading))
             continue;
-        assert_int_equal(reading.file.rows_count, 2100 + 5 * is_all);
+        assert_int_equal(reading.file.rows_count, 2105 * is_all);
         assert_int_equal(count_notes(&reading.file, "from 2023-11-14 22:13:20 to"), 1);
-        assert_int_equal(count_notes(&reading.file, "do not tell whose address"), 1 - is_all);
+        assert_int_equal(count_notes(&reading.file, "another address"), 1 - is_all);
         payment_csv_clear(&reading.file);
     }
 }
@@ -185,7 +186,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         TEST(pages_of_an_address_add_up_to_its_file),
         TEST(address_that_is_named_between_two_pages_repeats_no_row),
-        TEST(file_of_all_miners_states_a_gap_and_an_unknown_miner_once),
+        TEST(file_states_a_gap_once_and_only_that_of_all_miners_has_unknown_ones),
         TEST(wrong_cursor_and_coin_without_an_address_are_explained),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

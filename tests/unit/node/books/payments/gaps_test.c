@@ -1,4 +1,4 @@
-// Which gaps are joined, and which one a payment closes.
+// Which gaps are joined.
 #include "node/books/payments/gaps.h"
 #include <setjmp.h>
 #include <stdarg.h>
@@ -8,43 +8,37 @@
 #include <string.h>
 #include <cmocka.h>
 
-static void add(struct gaps *gaps, enum gap_cause cause, int64_t since_s, int64_t until_s,
-                int64_t height)
+static void add(struct gaps *gaps, enum gap_cause cause, int64_t since_s, int64_t until_s)
 {
-    gaps_add(gaps, &(struct gap){cause, since_s, until_s, height});
+    gaps_add(gaps, &(struct gap){cause, since_s, until_s});
 }
 
-static void gaps_join_only_if_they_touch_and_have_the_same_cause_and_block(void **state)
+static void gaps_join_only_if_they_touch_and_have_the_same_cause(void **state)
 {
     (void)state;
     struct gaps gaps = {.count = 0};
-    add(&gaps, GAP_NO_SHARES, 10, 20, 0);
-    add(&gaps, GAP_NO_SHARES, 20, 30, 0);
-    add(&gaps, GAP_NO_SHARES, 12, 15, 0);
+    add(&gaps, GAP_NO_SHARES, 10, 20);
+    add(&gaps, GAP_NO_SHARES, 20, 30);
+    add(&gaps, GAP_NO_SHARES, 12, 15);
     assert_true(gaps.count == 1 && gaps.items[0].since_s == 10 && gaps.items[0].until_s == 30);
-    add(&gaps, GAP_NO_SHARES, 31, 40, 0);
-    add(&gaps, GAP_NO_SHARES, 35, 35, 7);
-    add(&gaps, GAP_NO_SHARES, 35, 35, 7);
-    add(&gaps, GAP_NO_BLOCKS, 5, 25, 0);
-    assert_true(gaps.count == 4 && gaps.items[0].cause == GAP_NO_BLOCKS);
-    assert_false(gaps_remove(&gaps, 0));
-    assert_false(gaps_remove(&gaps, 8));
-    assert_true(gaps_remove(&gaps, 7));
-    assert_int_equal(gaps.count, 3);
+    add(&gaps, GAP_NO_SHARES, 31, 40);
+    add(&gaps, GAP_NO_BLOCKS, 5, 25);
+    assert_true(gaps.count == 3 && gaps.items[0].cause == GAP_NO_BLOCKS);
+    gaps_remove(&gaps, 1);
+    assert_true(gaps.count == 2 && gaps.items[1].since_s == 31);
 }
 
-static void full_list_joins_the_closest_gaps_and_no_single_block_closes_them(void **state)
+static void full_list_joins_the_closest_gaps(void **state)
 {
     (void)state;
     for (int64_t close = 2; close <= GAPS_MAX + 1; close++) {
         struct gaps gaps = {.count = 0};
-        for (int64_t height = 1; height <= GAPS_MAX + 1; height++) {
-            int64_t time_s = 100 * height - (height == close ? 50 : 0);
-            add(&gaps, GAP_NO_SHARES, time_s, time_s, height);
+        for (int64_t i = 1; i <= GAPS_MAX + 1; i++) {
+            int64_t time_s = 100 * i - (i == close ? 50 : 0);
+            add(&gaps, GAP_NO_SHARES, time_s, time_s);
         }
         assert_int_equal(gaps.count, GAPS_MAX);
         assert_int_equal(gaps.items[close - 2].until_s, 100 * close - 50);
-        assert_false(gaps_remove(&gaps, close - 1) || gaps_remove(&gaps, close));
     }
 }
 
@@ -53,7 +47,7 @@ static void many_gaps_are_joined_and_still_cover_all(void **state)
     (void)state;
     struct gaps gaps = {.count = 0};
     for (int64_t i = 1; i <= 200; i++)
-        gaps_add(&gaps, &(struct gap){GAP_NO_SHARES, i * 77 % 201, i * 77 % 201, i});
+        gaps_add(&gaps, &(struct gap){GAP_NO_SHARES, i * 77 % 201, i * 77 % 201});
     assert_int_equal(gaps.count, GAPS_MAX);
     for (int64_t time = 1, i = 0; time <= 200; time++) {
         i += time > gaps.items[i].until_s ? 1 : 0;
@@ -64,8 +58,8 @@ static void many_gaps_are_joined_and_still_cover_all(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(gaps_join_only_if_they_touch_and_have_the_same_cause_and_block),
-        cmocka_unit_test(full_list_joins_the_closest_gaps_and_no_single_block_closes_them),
+        cmocka_unit_test(gaps_join_only_if_they_touch_and_have_the_same_cause),
+        cmocka_unit_test(full_list_joins_the_closest_gaps),
         cmocka_unit_test(many_gaps_are_joined_and_still_cover_all),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

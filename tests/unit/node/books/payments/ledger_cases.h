@@ -67,10 +67,13 @@ static inline struct hash256 id_at(const struct test *test, int64_t height)
 static inline void add(struct test *test, int64_t height, struct hash256 id)
 {
     struct coinbase_output output = {1000, maker_aux_script(1)};
-    ledger_add(
-        test->ledger,
-        &(struct ledger_block){
-            .coin = COIN_AUX, .id = id, .height = height, .outputs = &output, .outputs_count = 1});
+    ledger_add(test->ledger, &(struct ledger_block){.coin = COIN_AUX,
+                                                    .id = id,
+                                                    .height = height,
+                                                    .outputs = &output,
+                                                    .outputs_count = 1,
+                                                    .payout_script = maker_script(1),
+                                                    .link_height = 1});
 }
 
 // The daemon has this height, and answers until the ledger has no question.

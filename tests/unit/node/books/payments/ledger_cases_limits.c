@@ -169,8 +169,11 @@ static void own_coin_keeps_more_blocks_than_the_auxiliary_one(void **state)
 {
     struct test *test = *state;
     for (int64_t height = 1; height <= LEDGER_OWN_MAX + 1; height++) {
-        struct ledger_block *block = ledger_add(
-            test->ledger, &(struct ledger_block){.id = id_at(test, height), .height = height});
+        struct ledger_block *block =
+            ledger_add(test->ledger, &(struct ledger_block){.id = id_at(test, height),
+                                                            .height = height,
+                                                            .payout_script = maker_script(1),
+                                                            .link_height = 1});
         block->state = BLOCK_MATURE;
         ledger_store_block(test->ledger, block);
     }

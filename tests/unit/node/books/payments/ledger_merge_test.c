@@ -369,8 +369,8 @@ static void gap_that_releases_do_not_know_has_a_record_of_its_own(void **state)
     struct test *test = *state;
     uint8_t key[10] = {COIN_OWN, [9] = GAP_NO_SOLO};
     memcpy(key + 1, earlier_id, POOL_KEPT_ID_SIZE);
-    ledger_add_gap(test->earlier.ledger, COIN_OWN, &(struct gap){GAP_NO_SOLO, 1, 2, 0});
-    ledger_add_gap(test->earlier.ledger, COIN_OWN, &(struct gap){GAP_NO_SHARES, 3, 4, 0});
+    ledger_add_gap(test->earlier.ledger, COIN_OWN, &(struct gap){GAP_NO_SOLO, 1, 2});
+    ledger_add_gap(test->earlier.ledger, COIN_OWN, &(struct gap){GAP_NO_SHARES, 3, 4});
     merge(&test->earlier, &test->used);
     assert_int_equal(gaps_of(&test->used, COIN_OWN, 0).count, 2);
     record_remove(test->used.node.store, RECORD_EARLIER_GAPS, (struct bytes_view){key, 10});
@@ -416,7 +416,7 @@ static void gap_of_the_current_pool_and_damaged_gaps_are_not_stated(void **state
     merge(&test->earlier, &test->used); // of a pool with the same id
     assert_int_equal(gaps_of(&test->used, COIN_OWN, 0).count, 0);
     test->used.pool.id.bytes[0] ^= 1;
-    struct gaps gaps;
+    struct gaps gaps = {.count = 0};
     assert_int_equal(earlier_gaps_load(test->used.node.store, &test->used.pool, COIN_OWN, &gaps),
                      FOUND_YES);
     assert_int_equal(gaps.count, 1);

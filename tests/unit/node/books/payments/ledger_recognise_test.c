@@ -1,4 +1,4 @@
-// Which blocks of the daemon's chain count as the pool's, and which ones become a gap.
+// Which blocks of the daemon's chain the ledger records, and which of them count as the pool's.
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -10,7 +10,7 @@
 
 #define TIP 1000 // of the auxiliary chain, when the node starts
 // Numbers of miners. The first has a share in the pool.
-enum { MEMBER = 1, OUTSIDER, NEWCOMER };
+enum { MEMBER = 1, OUTSIDER };
 
 struct test {
     struct pool pool;
@@ -109,12 +109,50 @@ static void answer_with(const struct test *test, const struct hash256 *id)
                        &(struct ledger_answer){.question = &question, .id = id});
 }
 
-static void block_counts_only_if_most_of_its_value_goes_to_miners_of_the_pool(void **state)
+static size_t count_payments(const struct test *test, uint32_t miner)
+{
+    struct payment_list list;
+    const struct script script = maker_aux_script(miner);
+    assert_int_not_equal(payments_read(test->node.store, COIN_AUX, &script, &list), FOUND_LATER);
+    free(list.items);
+    return list.count;
+}
+
+static void block_is_paid_whoever_it_pays_and_is_not_of_the_pool(void **state)
 {
     struct test *test = *state;
-    assert_null(show(test, 1, test->link_s, pay(MEMBER, 1), pay(OUTSIDER, 999)));
-    assert_null(show(test, 2, test->link_s, pay(MEMBER, 500), pay(OUTSIDER, 500)));
-    assert_non_null(show(test, 3, test->link_s, pay(OUTSIDER, 499), pay(MEMBER, 501)));
+    const struct ledger_block *block =
+        show(test, 1, test->link_s, pay(MEMBER, 1), pay(OUTSIDER, 999));
+    answer_with(test, &block->id);
+    assert_int_equal(count_payments(test, MEMBER), 1);
+    assert_int_equal(count_payments(test, OUTSIDER), 1);
+    assert_int_equal(count_gaps(test), 0);
+    assert_false(ledger_is_pool_block(block));
+}
+
+static struct ledger_block *add_share(struct test *test, int64_t height)
+{
+    return ledger_add(test->ledger, &(struct ledger_block){.coin = COIN_AUX,
+                                                           .id = test->ids[height],
+                                                           .height = height,
+                                                           .payout_script = maker_script(MEMBER),
+                                                           .link_height = 1});
+}
+
+static void blocks_without_a_share_displace_none_of_the_pool(void **state)
+{
+    struct test *test = *state;
+    const int64_t last = LEDGER_SCANNED_MAX + 11;
+    for (int64_t height = 1; height <= last; height++) {
+        answer_with(test, &show(test, height, test->link_s, pay(OUTSIDER, 1), pay(0, 0))->id);
+        if (height == 1)
+            assert_true(ledger_is_pool_block(add_share(test, 1)));
+    }
+    follow(test);
+    struct ledger_list blocks = ledger_blocks(test->ledger, COIN_AUX);
+    assert_int_equal(blocks.count, 1 + LEDGER_SCANNED_MAX);
+    assert_true(blocks.items[0]->height == 1 && blocks.items[1]->height == 12);
+    assert_int_equal(count_payments(test, OUTSIDER), last);
 }
 
 static void scanned_block_survives_a_restart_before_the_daemon_confirms_it(void **state)
@@ -123,16 +161,6 @@ static void scanned_block_survives_a_restart_before_the_daemon_confirms_it(void 
     show(test, 1, test->link_s, pay(MEMBER, 1000), pay(0, 0));
     restart(test);
     assert_non_null(ledger_find(test->ledger, COIN_AUX, &test->ids[1]));
-}
-
-static void block_of_a_share_gets_its_outputs_whoever_they_pay(void **state)
-{
-    struct test *test = *state;
-    assert_null(show(test, 1, test->link_s, pay(OUTSIDER, 1), pay(NEWCOMER, 1)));
-    ledger_add(test->ledger,
-               &(struct ledger_block){.coin = COIN_AUX, .id = test->ids[1], .height = 1});
-    assert_int_equal(show(test, 1, test->link_s, pay(OUTSIDER, 1), pay(NEWCOMER, 1))->outputs_count,
-                     2);
 }
 
 static void settled_orphan_is_checked_again_when_the_scan_meets_it(void **state)
@@ -144,81 +172,6 @@ static void settled_orphan_is_checked_again_when_the_scan_meets_it(void **state)
     show(test, 1, test->link_s, pay(MEMBER, 1000), pay(0, 0));
     answer_with(test, &block->id);
     assert_int_equal(block->state, BLOCK_MATURE);
-}
-
-static void foreign_block_is_a_gap_only_if_the_node_cannot_know_its_miners(void **state)
-{
-    struct test *test = *state;
-    const struct coinbase_output outsider = pay(OUTSIDER, 1), none = pay(0, 0);
-    const struct coinbase_output no_address = {1, {.size = 1, .bytes = {0x6a}}};
-    show(test, 1, test->pool.genesis_time - 1, outsider, none);
-    show(test, 2, test->link_s, no_address, none);
-    show(test, 3, test->link_s, outsider, outsider);       // the node has the links of that time
-    show(test, TIP + 1, test->link_s + 1, outsider, none); // found while the node ran
-    assert_int_equal(count_gaps(test), 0);
-    show(test, 4, test->link_s, outsider, none); // a detached share pays like this
-    assert_int_equal(count_gaps(test), 1);
-    show(test, 5, test->link_s + 1, outsider, outsider); // newer than the node's links
-    assert_int_equal(count_gaps(test), 2);
-    show(test, TIP + 2, test->link_s - 1, outsider, none); // the daemon was behind at the start
-    assert_int_equal(count_gaps(test), 3);
-}
-
-static void candidate_counts_when_its_miner_appears_and_old_blocks_do_not_displace_it(void **state)
-{
-    struct test *test = *state;
-    test->ledger->books[COIN_AUX].scan.height = TIP - 1;
-    assert_null(show(test, TIP, test->link_s, pay(NEWCOMER, 1000), pay(0, 0)));
-    for (int64_t height = 1; height <= CANDIDATES_MAX; height++)
-        show(test, height, test->link_s, pay(OUTSIDER, 1), pay(OUTSIDER, 1));
-    assert_int_equal(count_gaps(test), 1);
-    mine_link(test, NEWCOMER);
-    follow(test);
-    assert_int_equal(ledger_blocks(test->ledger, COIN_AUX).count, 1);
-    answer_with(test, &test->ids[TIP]);
-    assert_int_equal(count_gaps(test), 0);
-}
-
-static void doubt_begins_with_the_pool_and_ends_with_the_start(void **state)
-{
-    struct test *test = *state;
-    const struct coinbase_output outsider = pay(OUTSIDER, 1), none = pay(0, 0);
-    const uint32_t start_s = test->link_s;
-    show(test, 1, test->pool.genesis_time, outsider, outsider);
-    assert_int_equal(count_gaps(test), 0); // the node has all links since then
-    show(test, 2, test->pool.genesis_time, outsider, none);
-    show(test, TIP, start_s + 1, outsider, none);
-    show(test, TIP + 1, start_s, outsider, none);
-    assert_int_equal(count_gaps(test), 3);
-    mine_link(test, MEMBER);
-    show(test, TIP + 2, start_s + 1, outsider, none);
-    assert_int_equal(count_gaps(test), 3);
-}
-
-static void node_that_has_joined_later_cannot_judge_blocks_from_before_its_links(void **state)
-{
-    struct test *test = *state;
-    struct port_node first;
-    struct link_view oldest;
-    int64_t clock_s = test->link_s;
-    port_node_open(&first, &test->pool, 2);
-    port_node_grow(&first, &(struct port_growth){12, .seconds = 1, .block_links = 6, .scripts = 2},
-                   &clock_s);
-    port_node_grow(&first,
-                   &(struct port_growth){600, .seconds = 30, .block_links = 9, .scripts = 2},
-                   &clock_s);
-    port_node_give_headers(&test->node, &first);
-    assert_true(port_sync_run(&(struct port_sync){&first, &test->node, .clock_s = clock_s}));
-    port_node_close(&first);
-    restart(test);
-    uint32_t root = sharechain_root_height(test->node.chain);
-    uint32_t whole = sharechain_whole_from(test->node.chain);
-    assert_true(sharechain_link_at(test->node.chain, whole > root ? whole : root, &oldest));
-    assert_true(oldest.height > 0);
-    show(test, 1, oldest.time + 1, pay(99, 1), pay(99, 1));
-    assert_int_equal(count_gaps(test), 0);
-    show(test, 2, oldest.time, pay(99, 1), pay(99, 1));
-    assert_int_equal(count_gaps(test), 1);
 }
 
 static void block_that_the_scan_meets_again_costs_no_write_and_no_question(void **state)
@@ -233,37 +186,15 @@ static void block_that_the_scan_meets_again_costs_no_write_and_no_question(void 
     assert_int_equal(store_durable(test->node.store), written);
 }
 
-static void new_candidate_displaces_an_old_one_and_an_old_one_takes_a_free_slot(void **state)
-{
-    struct test *test = *state;
-    test->ledger->books[COIN_AUX].scan.height = TIP;
-    for (int64_t height = 1; height <= CANDIDATES_MAX; height++)
-        show(test, height, test->link_s, pay(NEWCOMER, 1), pay(NEWCOMER, 1));
-    show(test, TIP, test->link_s, pay(NEWCOMER, 1), pay(NEWCOMER, 1));
-    show(test, TIP + 1, test->link_s, pay(NEWCOMER, 1), pay(NEWCOMER, 1));
-    for (int i = 0; i < 2; i++) {
-        mine_link(test, NEWCOMER);
-        follow(test);
-    }
-    struct ledger_list blocks = ledger_blocks(test->ledger, COIN_AUX);
-    assert_true(blocks.count == CANDIDATES_MAX && blocks.items[0]->height == 2);
-    assert_int_equal(blocks.items[CANDIDATES_MAX - 1]->height, TIP + 1);
-}
-
 int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
     const struct CMUnitTest tests[] = {
-        TEST(block_counts_only_if_most_of_its_value_goes_to_miners_of_the_pool),
+        TEST(block_is_paid_whoever_it_pays_and_is_not_of_the_pool),
+        TEST(blocks_without_a_share_displace_none_of_the_pool),
         TEST(scanned_block_survives_a_restart_before_the_daemon_confirms_it),
-        TEST(block_of_a_share_gets_its_outputs_whoever_they_pay),
         TEST(settled_orphan_is_checked_again_when_the_scan_meets_it),
-        TEST(foreign_block_is_a_gap_only_if_the_node_cannot_know_its_miners),
-        TEST(candidate_counts_when_its_miner_appears_and_old_blocks_do_not_displace_it),
-        TEST(doubt_begins_with_the_pool_and_ends_with_the_start),
-        TEST(node_that_has_joined_later_cannot_judge_blocks_from_before_its_links),
         TEST(block_that_the_scan_meets_again_costs_no_write_and_no_question),
-        TEST(new_candidate_displaces_an_old_one_and_an_old_one_takes_a_free_slot),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -18,6 +18,7 @@
 #define BLOCKS        16000
 #define WEEK_BLOCKS   10080
 #define NEWEST_BLOCKS 120
+#define MIDDLE        4 // the miner of the second output of a pool's block
 
 struct test {
     struct pool pool;
@@ -63,10 +64,12 @@ static struct made_block make_solo(struct aux_work work)
     return made;
 }
 
-// Blocks 100 and 200 have the tag of a pool, and pay an unknown miner.
+// Blocks 100 and 200 have the tag of a pool, and pay three unknown miners.
 static struct made_block block_at(const struct test *test, int64_t height)
 {
     const struct coinbase_output output = {1000, maker_aux_script(1)};
+    const struct coinbase_output three[] = {
+        {500, maker_aux_script(3)}, {300, maker_aux_script(MIDDLE)}, {200, maker_aux_script(5)}};
     const struct aux_work work = {.prev = test->ids[height - 1],
                                   .time = time_at(test, height),
                                   .bits = test->fork != 0 && height > test->fork,
@@ -78,7 +81,7 @@ static struct made_block block_at(const struct test *test, int64_t height)
     struct buffer coinbase;
     buffer_init_fixed(&coinbase, made.bytes + HEADER_SIZE + 1, 256);
     if (height == 100 || height == 200)
-        aux_block_make(&work, &output, 1, &coinbase, made.bytes);
+        aux_block_make(&work, three, 3, &coinbase, made.bytes);
     else
         aux_block_make_solo(&work, &output.script, &coinbase, made.bytes);
     made.size = HEADER_SIZE + 1 + coinbase.size;
@@ -176,7 +179,7 @@ static size_t count_gaps(const struct test *test, enum gap_cause cause, struct g
 // The only gap with this cause has the times of these two blocks.
 static void assert_gap(const struct test *test, enum gap_cause cause, int64_t since, int64_t until)
 {
-    struct gap gap = {.height = 0};
+    struct gap gap = {.since_s = 0};
     assert_int_equal(count_gaps(test, cause, &gap), 1);
     assert_int_equal(gap.since_s, time_at(test, since));
     assert_int_equal(gap.until_s, time_at(test, until));
@@ -396,7 +399,7 @@ static void put_released_scan(const struct test *test, int64_t height, int64_t l
 
 static void put_released_gap(const struct test *test, int64_t since, int64_t until)
 {
-    struct gaps gaps = {{{GAP_NO_BLOCKS, time_at(test, since), time_at(test, until), 0}}, 1};
+    struct gaps gaps = {{{GAP_NO_BLOCKS, time_at(test, since), time_at(test, until)}}, 1};
     uint8_t bytes[64];
     struct buffer value;
     buffer_init_fixed(&value, bytes, sizeof(bytes));
@@ -439,24 +442,10 @@ static void released_gap_of_a_first_start_closes_for_a_week(void **state)
     assert_int_equal(count_gaps(test, GAP_JOINED_LATER, NULL), 1);
 }
 
-// The block at height 100 is from before the start, and the one at 200 is not.
-static void wrong_clock_neither_hides_nor_invents_a_gap(void **state)
-{
-    struct test *test = *state;
-    test->clock_s = time_at(test, 0) - 86400;
-    restart(test, 150);
-    supply_all(test);
-    test->clock_s = time_at(test, 0) + 400 * INT64_C(86400);
-    restart(test, 150);
-    set_tip(test, 250);
-    supply_all(test);
-    assert_gap(test, GAP_NO_SHARES, 100, 100);
-}
-
 // Earlier releases saved no transaction id.
 static void put_released_payments(const struct test *test, int64_t count)
 {
-    struct coinbase_output outputs[] = {{1000, maker_aux_script(1)}, {5, maker_aux_script(2)}};
+    struct coinbase_output outputs[] = {{1000, maker_aux_script(3)}, {5, maker_aux_script(2)}};
     for (int64_t height = 1; height <= count; height++)
         assert_true(payments_set(test->node.store,
                                  &(struct ledger_block){.coin = COIN_AUX,
@@ -600,9 +589,9 @@ static void late_read_does_not_hide_a_block_that_has_payments(void **state)
     hanging_store_hang(&hanging, test->node.store);
     ledger_scan_block(test->ledger, COIN_AUX, made.bytes, made.size);
     hanging_store_respond(&hanging, test->node.store);
+    ledger_follow(test->ledger);
     assert_int_equal(supply(test), 100);
     assert_int_equal(ledger_find(test->ledger, COIN_AUX, &test->ids[100])->time, 77);
-    assert_int_equal(count_gaps(test, GAP_NO_SHARES, NULL), 0);
 }
 
 static struct coin_book *book_of(const struct test *test)
@@ -648,16 +637,6 @@ static void daemon_below_the_beginning_of_the_pool_is_not_scanned(void **state)
     ledger_set_tip(test->ledger, COIN_OWN, &(struct watch_tip){.id = {{3}}, .height = 1000});
     assert_false(ledger_scan_height(test->ledger, COIN_OWN, &height));
     assert_int_equal(height, 20161);
-}
-
-static void first_tip_that_was_far_too_high_invents_no_gap(void **state)
-{
-    struct test *test = *state;
-    restart(test, BLOCKS);
-    set_tip(test, 150);
-    set_tip(test, 250);
-    supply_all(test);
-    assert_gap(test, GAP_NO_SHARES, 100, 100);
 }
 
 static void refused_block_costs_only_its_own_mark(void **state)
@@ -758,6 +737,7 @@ static void late_read_leaves_an_unread_block_unread(void **state)
     late_read_after(&hanging, test->node.store, 0);
     ledger_unread_block(test->ledger, COIN_AUX, made.bytes, made.size);
     hanging_store_respond(&hanging, test->node.store);
+    ledger_follow(test->ledger);
     assert_int_equal(supply(test), 100);
 }
 
@@ -886,14 +866,9 @@ static void range_ends_with_a_block_that_is_hours_older_than_the_pool(void **sta
     assert_int_equal(book_of(test)->unread.count, 0);
 }
 
-static void start_migrates_nothing_without_a_scan_or_without_a_released_gap(void **state)
+static void start_migrates_nothing_without_a_released_gap(void **state)
 {
     struct test *test = *state;
-    put_released_gap(test, 10, 20);
-    restart(test, 0);
-    restart(test, 0);
-    assert_int_equal(book_of(test)->unread.count, 0);
-    record_remove(test->node.store, RECORD_GAPS, (struct bytes_view){(const uint8_t *)"\1", 1});
     put_released_scan(test, 30, 30);
     uint64_t written = store_durable(test->node.store);
     restart(test, 30);
@@ -961,7 +936,7 @@ static void solo_blocks_have_their_own_limit_and_keep_their_payments(void **stat
     struct test *test = *state;
     struct coinbase_output output = {1000, maker_aux_script(2)};
     test->solo_from = 2;
-    test->solo_until = LEDGER_SOLO_MAX + 11;
+    test->solo_until = LEDGER_SCANNED_MAX + 11;
     make_chain(test);
     restart(test, 1000);
     ledger_adopt(test->ledger, &(struct ledger_block){.coin = COIN_AUX,
@@ -972,9 +947,126 @@ static void solo_blocks_have_their_own_limit_and_keep_their_payments(void **stat
     supply_all(test);
     count_solo_payments(test);
     restart(test, 1000);
-    assert_int_equal(count_solo_payments(test), LEDGER_SOLO_MAX + 10);
-    assert_int_equal(ledger_blocks(test->ledger, COIN_AUX).count, LEDGER_SOLO_MAX + 1);
+    assert_int_equal(count_solo_payments(test), LEDGER_SCANNED_MAX + 10);
+    assert_int_equal(ledger_blocks(test->ledger, COIN_AUX).count, LEDGER_SCANNED_MAX + 1);
     assert_non_null(ledger_find(test->ledger, COIN_AUX, &test->ids[1]));
+}
+
+static size_t count_middle_payments(struct test *test)
+{
+    const struct script script = maker_aux_script(MIDDLE);
+    struct payment_list list;
+    answer_questions(test);
+    while (ledger_follow(test->ledger)) {
+    }
+    assert_int_not_equal(payments_read(test->node.store, COIN_AUX, &script, &list), FOUND_LATER);
+    free(list.items);
+    return list.count;
+}
+
+static void gap_of_a_block_that_a_release_has_left_out_is_read_again(void **state)
+{
+    struct test *test = *state;
+    put_released_scan(test, BLOCKS, BLOCKS);
+    const struct gap gap = {GAP_NO_SHARES, time_at(test, 200), time_at(test, 200)};
+    assert_true(ledger_save_gap(test->node.store, COIN_AUX, &gap));
+    test->pruned_below = 1000;
+    restart(test, BLOCKS);
+    supply_all(test);
+    assert_gap(test, GAP_NO_SHARES, 200, 200);
+    test->pruned_below = 0;
+    restart(test, BLOCKS);
+    assert_in_range(supply_all(test), 1, 500);
+    assert_int_equal(count_middle_payments(test), 2);
+    assert_int_equal(count_gaps(test, GAP_NO_SHARES, NULL), 0);
+}
+
+static void lose_middle_payment(const struct test *test, int64_t height)
+{
+    const struct script script = maker_aux_script(MIDDLE);
+    uint8_t bytes[PAYMENTS_KEY_SIZE_MAX];
+    struct buffer key;
+    buffer_init_fixed(&key, bytes, sizeof(bytes));
+    payments_write_key(&key, COIN_AUX, &script, (uint32_t)height);
+    write_bytes(&key, "\0\1", 2);
+    write_bytes(&key, test->ids[height].bytes, sizeof(test->ids[height].bytes));
+    record_remove(test->node.store, RECORD_PAYMENT, (struct bytes_view){bytes, key.size});
+}
+
+// Both blocks of a pool lose the payment of their second output. Only the newer one has a record.
+static void lose_payments(struct test *test, int64_t tip)
+{
+    restart(test, 1000);
+    supply_all(test);
+    set_tip(test, tip);
+    supply_all(test);
+    assert_int_equal(count_middle_payments(test), 2);
+    ledger_unstore_block(test->ledger, ledger_find(test->ledger, COIN_AUX, &test->ids[100]));
+    lose_middle_payment(test, 100);
+    lose_middle_payment(test, 200);
+    restart(test, tip);
+    assert_int_equal(count_middle_payments(test), 0);
+}
+
+static void renewal_takes_payments_from_memory_and_then_from_the_chain(void **state)
+{
+    struct test *test = *state;
+    lose_payments(test, 1000);
+    test->pruned_below = 600;
+    assert_true(ledger_renew(test->ledger, time_at(test, 1000)));
+    assert_gap(test, GAP_DAMAGED, 0, 1000);
+    assert_int_equal(count_middle_payments(test), 1);
+    assert_false(ledger_has_late_payments(test->ledger));
+    supply_all(test);
+    restart(test, 1000);
+    assert_gap(test, GAP_DAMAGED, 0, 600);
+    test->pruned_below = 0;
+    assert_int_equal(supply_all(test), 599);
+    assert_int_equal(count_middle_payments(test), 2);
+    assert_int_equal(count_gaps(test, GAP_DAMAGED, NULL), 0);
+}
+
+static void renewal_goes_back_more_than_a_week_also_if_the_scan_is_lost(void **state)
+{
+    struct test *test = *state;
+    lose_payments(test, BLOCKS);
+    record_remove(test->node.store, RECORD_SCAN, (struct bytes_view){(const uint8_t *)"\1", 1});
+    ledger_free(test->ledger);
+    test->ledger = ledger_new(&test->node.env, test->node.chain, test->node.store, test->clock_s);
+    assert_true(ledger_renew(test->ledger, test->clock_s));
+    assert_gap(test, GAP_DAMAGED, 0, BLOCKS);
+    set_tip(test, BLOCKS);
+    supply_all(test);
+    assert_int_equal(count_middle_payments(test), 2);
+    for (enum gap_cause cause = 0; cause < GAP_CAUSES_COUNT; cause++)
+        assert_int_equal(count_gaps(test, cause, NULL), 0);
+}
+
+static void renewal_leaves_out_the_time_before_the_first_start(void **state)
+{
+    struct test *test = *state;
+    restart(test, BLOCKS);
+    supply_all(test);
+    assert_true(ledger_renew(test->ledger, test->clock_s));
+    assert_in_range(supply_all(test), WEEK_BLOCKS, WEEK_BLOCKS + 200);
+    assert_int_equal(count_gaps(test, GAP_DAMAGED, NULL), 0);
+    assert_int_equal(count_gaps(test, GAP_JOINED_LATER, NULL), 1);
+}
+
+// More ranges than the list has room for, which overlap.
+static void repeated_renewals_leave_no_block_unread(void **state)
+{
+    struct test *test = *state;
+    lose_payments(test, 1000);
+    for (int64_t tip = 1001; tip <= 1002 + UNREAD_MAX; tip++) {
+        set_tip(test, tip);
+        assert_true(ledger_renew(test->ledger, time_at(test, tip)));
+        for (int i = 0; i < 5; i++)
+            supply(test);
+    }
+    assert_in_range(supply_all(test), 1000, 1100);
+    assert_int_equal(count_middle_payments(test), 2);
+    assert_int_equal(count_gaps(test, GAP_DAMAGED, NULL), 0);
 }
 
 int main(void)
@@ -995,7 +1087,6 @@ int main(void)
         SCAN_TEST(many_refused_blocks_are_all_read_later),
         SCAN_TEST(released_gaps_are_found_by_their_times),
         SCAN_TEST(released_gap_of_a_first_start_closes_for_a_week),
-        SCAN_TEST(wrong_clock_neither_hides_nor_invents_a_gap),
         SCAN_TEST(released_payments_get_their_transaction_ids_newest_first),
         SCAN_TEST(daemon_on_another_branch_hides_no_payment),
         SCAN_TEST(blocks_saved_after_the_search_are_listed_too),
@@ -1004,7 +1095,6 @@ int main(void)
         SCAN_TEST(late_read_does_not_hide_a_block_that_has_payments),
         SCAN_TEST(scan_skips_after_a_day_and_returns_after_256_blocks),
         SCAN_TEST(daemon_below_the_beginning_of_the_pool_is_not_scanned),
-        SCAN_TEST(first_tip_that_was_far_too_high_invents_no_gap),
         SCAN_TEST(refused_block_costs_only_its_own_mark),
         SCAN_TEST(block_that_was_read_late_lets_the_scan_step_back_over_it),
         SCAN_TEST(unread_block_takes_no_place_of_another_mark),
@@ -1020,9 +1110,14 @@ int main(void)
         SCAN_TEST(txid_is_requested_from_a_daemon_that_has_the_height_until_it_refuses),
         SCAN_TEST(block_whose_txid_is_known_is_not_requested),
         SCAN_TEST(range_ends_with_a_block_that_is_hours_older_than_the_pool),
-        SCAN_TEST(start_migrates_nothing_without_a_scan_or_without_a_released_gap),
+        SCAN_TEST(start_migrates_nothing_without_a_released_gap),
         SCAN_TEST(blocks_that_a_release_has_scanned_are_searched_once_for_solo_blocks),
         SCAN_TEST(solo_blocks_have_their_own_limit_and_keep_their_payments),
+        SCAN_TEST(gap_of_a_block_that_a_release_has_left_out_is_read_again),
+        SCAN_TEST(renewal_takes_payments_from_memory_and_then_from_the_chain),
+        SCAN_TEST(renewal_goes_back_more_than_a_week_also_if_the_scan_is_lost),
+        SCAN_TEST(renewal_leaves_out_the_time_before_the_first_start),
+        SCAN_TEST(repeated_renewals_leave_no_block_unread),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

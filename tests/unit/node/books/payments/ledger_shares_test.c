@@ -255,10 +255,10 @@ static void work_for_a_block_counts_from_the_last_one_that_was_in_the_chain(void
     assert_int_equal(links_for_next_block(test, &last), 1);
     find(test, &last)->state = BLOCK_ORPHANED;
     assert_int_equal(links_for_next_block(test, &last), 2);
-    // The scan has added a block whose share is unknown.
+    // The scan has added a block whose share is unknown. It may be of another pool.
     const struct ledger_block scanned = {.id = {{1}}, .height = find(test, &last)->height};
     ledger_store_block(test->ledger, ledger_add(test->ledger, &scanned));
-    assert_int_equal(links_for_next_block(test, &last), -1);
+    assert_int_equal(links_for_next_block(test, &last), 1);
     assert_true(ledger_block_work(0x04923456) == 0); // a negative target
 }
 
@@ -333,7 +333,10 @@ static void work_is_unknown_if_the_last_block_has_a_later_anchor(void **state)
 {
     struct test *test = *state;
     const struct mined mined = mine_block(test, 0, false), later = mine_block(test, 0, false);
-    const struct ledger_block last = {.id = later.id, .height = test->pool.anchor_height};
+    const struct ledger_block last = {.id = later.id,
+                                      .height = test->pool.anchor_height,
+                                      .payout_script = maker_script(1),
+                                      .link_height = 1};
     ledger_store_block(test->ledger, ledger_add(test->ledger, &last));
     follow(test);
     assert_true(find(test, &mined)->work_done < 0);

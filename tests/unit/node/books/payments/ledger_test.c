@@ -98,24 +98,6 @@ static void answer_about_a_block_that_has_left_the_ledger_is_ignored(void **stat
     assert_null(ledger_find(test->ledger, COIN_AUX, &question.id));
 }
 
-static void block_without_outputs_is_a_gap_once_the_scan_has_passed_it(void **state)
-{
-    struct test *test = *state;
-    struct hash256 prev = {{1}};
-    answer_at(test, 2);
-    scan(test, 0, &prev);
-    add_share_without_outputs(test, 2);
-    answer_at(test, 2);
-    assert_int_equal(count_stated_gaps(test), 0);
-    add_share_without_outputs(test, 1);
-    answer_at(test, 2);
-    assert_int_equal(count_stated_gaps(test), 1);
-    add_three_outputs(test, 1);
-    assert_int_equal(count_paid_outputs(test), 3);
-    reopen(test);
-    assert_int_equal(count_stated_gaps(test), 0);
-}
-
 static void mature_find_whose_outputs_are_gone_is_no_gap_after_a_restart(void **state)
 {
     struct test *test = *state;
@@ -297,21 +279,6 @@ static void solo_block_pays_the_address_of_its_coin_and_is_no_block_of_the_pool(
     }
 }
 
-static void find_in_the_chain_without_outputs_is_a_gap_also_after_a_restart(void **state)
-{
-    struct test *test = *state;
-    struct hash256 prev = {{1}};
-    add_find(test, 1);
-    answer_at(test, 2);
-    scan(test, 0, &prev);
-    reopen(test);
-    answer_at(test, 2);
-    assert_int_equal(count_stated_gaps(test), 0); // its share may still bring them
-    reopen(test);
-    add_share_without_outputs(test, 1);
-    assert_int_equal(count_stated_gaps(test), 1);
-}
-
 static void last_time_is_that_of_the_newer_chain(void **state)
 {
     struct test *test = *state;
@@ -327,15 +294,13 @@ static void last_time_is_that_of_the_newer_chain(void **state)
     assert_int_equal(ledger_last_time(test->ledger), test->pool.genesis_time + 200 + DISORDER_S);
 }
 
-static void ledger_is_complete_up_to_scan_and_tip_once_shares_and_outage_are_read(void **state)
+static void ledger_is_complete_up_to_scan_and_tip_once_the_shares_are_read(void **state)
 {
     struct test *test = *state;
     struct hash256 prev = {{1}};
     int64_t height;
     ask(test, COIN_AUX, 50000);
-    assert_false(ledger_scan_height(test->ledger, COIN_AUX, &height) ||
-                 ledger_unread_height(test->ledger, COIN_AUX, &height));
-    answer_at(test, 50000);
+    assert_true(ledger_scan_height(test->ledger, COIN_AUX, &height)); // it needs no shares
     assert_int_equal(ledger_complete_height(test->ledger, COIN_AUX), -1);
     scan(test, 0, &prev);
     reopen(test);
@@ -408,7 +373,6 @@ int main(void)
         LEDGER_TEST(times_of_unread_blocks_are_gaps),
         LEDGER_TEST(answer_does_not_judge_a_block_that_came_after_the_question),
         LEDGER_TEST(answer_about_a_block_that_has_left_the_ledger_is_ignored),
-        LEDGER_TEST(block_without_outputs_is_a_gap_once_the_scan_has_passed_it),
         LEDGER_TEST(mature_find_whose_outputs_are_gone_is_no_gap_after_a_restart),
         LEDGER_TEST(mature_block_of_the_new_branch_hides_none_of_the_old_one),
         LEDGER_TEST(mature_block_stays_mature_while_the_chain_is_shorter),
@@ -421,9 +385,8 @@ int main(void)
         LEDGER_TEST(claim_is_unseen_after_the_daemon_has_lacked_it_at_three_tips),
         LEDGER_TEST(block_is_not_paid_before_its_missing_txid_is_listed),
         LEDGER_TEST(solo_block_pays_the_address_of_its_coin_and_is_no_block_of_the_pool),
-        LEDGER_TEST(find_in_the_chain_without_outputs_is_a_gap_also_after_a_restart),
         LEDGER_TEST(last_time_is_that_of_the_newer_chain),
-        LEDGER_TEST(ledger_is_complete_up_to_scan_and_tip_once_shares_and_outage_are_read),
+        LEDGER_TEST(ledger_is_complete_up_to_scan_and_tip_once_the_shares_are_read),
         LEDGER_TEST(block_of_a_third_branch_hides_no_mature_orphan_below_it),
         LEDGER_TEST(answer_judges_only_its_height_and_reports_only_finds),
         LEDGER_TEST(each_coin_has_its_own_maturity),

@@ -116,8 +116,7 @@ static void block_is_submitted_again_when_the_disk_has_supplied_its_bytes(void *
     blocks_resume(&node->mining.coins[COIN_OWN].blocks);
     hanging_store_respond(&hanging, node->store);
     assert_int_equal(submissions(fixture), 0);
-    blocks_turn_ended(&node->mining.coins[COIN_OWN].blocks, true,
-                      net_loop_now(node->mining.core->loop));
+    blocks_turn_ended(&node->mining.coins[COIN_OWN].blocks, net_loop_now(node->mining.core->loop));
     assert_int_equal(submissions(fixture), 1);
 }
 
@@ -318,10 +317,10 @@ static void late_offer_keeps_its_cause_and_waits_for_a_daemon(void **state)
     hanging_store_respond(&hanging, fixture->node.store);
     judge(fixture, block, BLOCK_UNREACHABLE, false); // of an earlier submission
     fixture->node.mining.coins[COIN_OWN].daemons.backend = NULL;
-    blocks_turn_ended(blocks, true, now);
+    blocks_turn_ended(blocks, now);
     blocks_resume(blocks);
     fixture->node.mining.coins[COIN_OWN].daemons.backend = backend;
-    blocks_turn_ended(blocks, true, now);
+    blocks_turn_ended(blocks, now);
     assert_int_equal(test_log_count(&observed->lines, "not on the full node's chain"), 1);
     blocks_resume(blocks);
     assert_int_equal(test_log_count(&observed->lines, "no full node has accepted it yet"), 1);

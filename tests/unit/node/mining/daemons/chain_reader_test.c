@@ -127,7 +127,6 @@ struct test {
     struct books books;
     struct node_daemons daemons;
     struct chain_reader reader;
-    bool is_unsynced;
 };
 
 static int set_up(void **state)
@@ -165,7 +164,7 @@ static int tear_down(void **state)
 static bool turn(struct test *test, int64_t ms)
 {
     test->loop.now.mono.ms += ms;
-    chain_reader_turn_ended(&test->reader, !test->is_unsynced, test->loop.now);
+    chain_reader_turn_ended(&test->reader, test->loop.now);
     return test->backend.is_busy;
 }
 
@@ -386,6 +385,18 @@ static void block_that_the_ledger_no_longer_wants_is_dropped(void **state)
     expect_block(test, 5000 - 120 + 1, 0);
 }
 
+static void finish_scan(struct test *test)
+{
+    uint8_t bytes[HEADER_SIZE];
+    const int64_t tip = test->backend.tip;
+    ledger_set_tip(test->books.ledger, COIN_AUX,
+                   &(struct watch_tip){.id = id_at(tip), .height = tip});
+    for (int64_t height = 1; height <= tip; height++) {
+        make_header(height, bytes);
+        ledger_scan_block(test->books.ledger, COIN_AUX, bytes, sizeof(bytes));
+    }
+}
+
 static void silent_store_gets_no_blocks(void **state)
 {
     struct test *test = *state;
@@ -396,11 +407,11 @@ static void silent_store_gets_no_blocks(void **state)
     assert_true(turn(test, 0));
 }
 
-static void node_without_the_shares_reads_only_txids_and_pauses_between_them(void **state)
+static void reader_pauses_between_txids(void **state)
 {
     struct test *test = *state;
     struct hanging_store hanging;
-    test->is_unsynced = true;
+    finish_scan(test);
     for (int64_t height = 4; height <= 5; height++)
         coinbases_put(test->node.store, &(struct block_coinbase){COIN_AUX, .height = height});
     store_end_start(test->node.store);
@@ -418,7 +429,6 @@ static void node_without_the_shares_reads_only_txids_and_pauses_between_them(voi
 static void scan_is_a_gap_after_five_seconds_behind_or_at_once_without_a_daemon(void **state)
 {
     struct test *test = *state;
-    test->is_unsynced = true;
     for (int i = 0; i < 2; i++) {
         test->backend.tip = 1;
         turn(test, 0);
@@ -455,7 +465,7 @@ static void pool_with_one_coin_has_no_auxiliary_chain_to_read(void **state)
 static void questions_go_on_without_a_pause_while_no_block_is_wanted(void **state)
 {
     struct test *test = *state;
-    test->is_unsynced = true;
+    finish_scan(test);
     for (uint8_t i = 1; i <= 2; i++) {
         ledger_add(test->books.ledger, &(struct ledger_block){COIN_AUX, {{i}}, .height = 20});
         assert_true(turn(test, 0));
@@ -466,12 +476,14 @@ static void questions_go_on_without_a_pause_while_no_block_is_wanted(void **stat
 static void block_that_is_wanted_for_another_reason_begins_with_the_daemon_in_use(void **state)
 {
     struct test *test = *state;
-    test->is_unsynced = true;
+    finish_scan(test);
     test->backend.working = 3;
     coinbases_put(test->node.store, &(struct block_coinbase){COIN_AUX, .height = 1});
     read_block(test, 1, 0, false);
-    test->is_unsynced = false;
-    expect_block(test, 1, 0);
+    test->backend.tip++;
+    turn(test, 0);
+    turn(test, 2000);
+    expect_block(test, test->backend.tip, 0);
 }
 
 static void backlog_of_a_release_is_read_downwards_after_new_blocks(void **state)
@@ -509,7 +521,7 @@ int main(void)
         TEST(daemon_that_had_an_old_block_is_asked_first_for_old_blocks_only),
         TEST(block_that_the_ledger_no_longer_wants_is_dropped),
         TEST(silent_store_gets_no_blocks),
-        TEST(node_without_the_shares_reads_only_txids_and_pauses_between_them),
+        TEST(reader_pauses_between_txids),
         TEST(scan_is_a_gap_after_five_seconds_behind_or_at_once_without_a_daemon),
         TEST(pool_with_one_coin_has_no_auxiliary_chain_to_read),
         TEST(questions_go_on_without_a_pause_while_no_block_is_wanted),

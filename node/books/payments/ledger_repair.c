@@ -1,0 +1,58 @@
+// Renews the ledger's records after a repair of the store has lost some. Nothing tells which ones.
+//
+// The blocks in memory are written again from there, also without a daemon. All others are read
+// again from the daemon's chain, and are a gap until then.
+#include "node/books/payments/earlier_gaps.h"
+#include "node/books/payments/ledger_state.h"
+
+static void renew_book(struct ledger *ledger, struct coin_book *book, int64_t now_s)
+{
+    const struct gap *first = &book->gaps.items[0];
+    int64_t genesis_s = sharechain_pool(ledger->chain)->genesis_time;
+    bool has_joined_later = book->gaps.count > 0 && first->cause == GAP_JOINED_LATER;
+    const struct gap gap = {GAP_DAMAGED, has_joined_later ? first->until_s : genesis_s,
+                            now_s > book->scan.until_s ? now_s : book->scan.until_s};
+    // A scan that has lost its position must not take its next start for the node's first one.
+    if (book->scan.height < 0)
+        book->scan.waits_since_s = genesis_s;
+    book->backlog = (struct solo_backlog){.is_planned = false}; // the gap includes it
+    ledger_add_gap(ledger, book->coin, &gap);
+    ledger_store_progress(ledger, book, PROGRESS_SCAN);
+    ledger_scan_reopen(ledger, book);
+    // A file skips the days on which no coinbase is listed, so lost ones must be listed again.
+    record_remove(ledger->store, RECORD_COINBASE_SEARCH,
+                  (struct bytes_view){&(uint8_t){(uint8_t)book->coin}, 1});
+    book->search = (struct coinbase_search){.is_loaded = false};
+    book->txids = (struct txid_work){.is_done = false};
+    for (size_t i = 0; i < book->blocks.count; i++) {
+        struct ledger_block *block = book->blocks.items[i];
+        block->upkeep.may_lack_records = true;
+        if (!block_waits_for_disk(block))
+            block->upkeep.payments = PAYMENTS_LATE; // ledger_follow takes these one by one
+    }
+    book->waits_for_disk = true;
+}
+
+bool ledger_renew(struct ledger *ledger, int64_t now_s)
+{
+    const struct pool *pool = sharechain_pool(ledger->chain);
+    for (enum coin coin = COIN_OWN; coin < COINS_RECORDED_MAX; coin++) {
+        if (earlier_gaps_load(ledger->store, pool, coin, &ledger->earlier.gaps[coin]) ==
+            FOUND_LATER)
+            return false;
+    }
+    renew_book(ledger, &ledger->books[COIN_OWN], now_s);
+    if (pool->aux_chain == NULL)
+        return true;
+    renew_book(ledger, &ledger->books[COIN_AUX], now_s);
+    hash_set_empty(&ledger->pairs);
+    payments_mark_unpaired(ledger->store, now_s);
+    ledger->paired = (struct script){.size = 0};
+    ledger->are_pairs_checked = false;
+    return true;
+}
+
+bool ledger_has_late_payments(const struct ledger *ledger)
+{
+    return ledger->books[COIN_OWN].waits_for_disk || ledger->books[COIN_AUX].waits_for_disk;
+}
