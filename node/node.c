@@ -90,11 +90,22 @@ static void on_turn_ended(void *context, struct now now)
     }
 }
 
+static void pass_on_repair(struct node *node)
+{
+    struct data_store *data = &node->data;
+    if (data->is_repaired)
+        repair_note(&node->books.repair, data->lost_tables);
+    node->books.repair.has_old_file = data->has_old_file;
+    data->is_repaired = false;
+    data->lost_tables = 0;
+}
+
 // Follows a commit, the answer to a late read, and the moment at which the disk becomes silent.
 static void on_store_woken(void *context)
 {
     struct node *node = context;
     data_store_log_notices(&node->data);
+    pass_on_repair(node);
     mining_store_woken(&node->mining);
     report_queue_wake(node->queue);
 }
@@ -189,7 +200,8 @@ static void make_mining(struct node *node)
                                  .pool = options->pool,
                                  .loop = options->loop,
                                  .store = store,
-                                 .sharechain = sharechain};
+                                 .sharechain = sharechain,
+                                 .repair = {store, options->pool}};
     mining_init(&node->mining, &node->core, &node->books);
     node->upgrade =
         (struct node_upgrade){.mining = &node->mining,
@@ -222,9 +234,16 @@ static bool load_chain(struct node *node, struct error *error)
 static bool open_swarm_and_take_in(struct node *node, struct error *error)
 {
     struct net_loop *loop = node->core.loop;
-    if (!swarm_open(node->mining.swarm, error) ||
-        !intake_run(&node->intake, wall_seconds(net_loop_now(loop).wall), error))
+    int64_t now_s = wall_seconds(net_loop_now(loop).wall);
+    if (!swarm_open(node->mining.swarm, error))
         return false;
+    pass_on_repair(node);
+    if (!repair_open(&node->books.repair, now_s))
+        return error_set(error, "the records of repairs" RECORD_UNREADABLE);
+    if (!intake_run(&node->intake, now_s, error))
+        return false;
+    if (node->intake.has_met_damage)
+        repair_note(&node->books.repair, 0);
     net_loop_renew_now(loop); // this may have taken minutes
     return true;
 }

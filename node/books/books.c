@@ -59,6 +59,7 @@ bool books_open(struct books *books, struct error *error)
     books->credited_days = credited_days_new(books->store, books->standings, books->miner_book);
     books->ledger = ledger_new(books->env, books->sharechain, books->store,
                                wall_seconds(net_loop_now(books->loop).wall));
+    repair_follow(&books->repair, books->ledger, wall_seconds(now_of(books).wall));
     books->aux_book = aux_book_new(books->env, books->sharechain, books->store);
     books->breakdowns = breakdowns_new();
     books->own_breakdowns =
@@ -107,6 +108,15 @@ static void note_grain(struct books *books, const struct new_share *grain)
     ledger_note_share(books->ledger, grain);
 }
 
+// A small miner may need days for a share of the pool, and its file must have both coins at once,
+// also after a restore. A guest's logins cost nothing, so they must not fill the store.
+static void note_login(struct books *books, const struct stratum_session_view *miner)
+{
+    miner_book_connected(books->miner_book, miner, now_of(books));
+    if (!miner->is_guest && miner->aux_payout != NULL)
+        ledger_add_pair(books->ledger, &(struct payee){*miner->payout, *miner->aux_payout});
+}
+
 void books_apply(struct books *books, const struct event *event)
 {
     if (event->kind == EVENT_SHARE)
@@ -114,7 +124,7 @@ void books_apply(struct books *books, const struct event *event)
     else if (event->kind == EVENT_GRAIN && books->ledger != NULL)
         note_grain(books, event->grain);
     else if (event->kind == EVENT_MINER_UP)
-        miner_book_connected(books->miner_book, event->miner, now_of(books));
+        note_login(books, event->miner);
     else if (event->kind == EVENT_MINER_DOWN && event->is_sent_away)
         miner_book_sent_away(books->miner_book, event->miner->channel, now_of(books));
     else if (event->kind == EVENT_MINER_DOWN)
@@ -141,6 +151,8 @@ void books_follow(struct books *books, const struct books_tips *tips, struct now
         next = mono_after(now.mono, STEP_MS);
     credited_days_follow(books->credited_days, book_clock_now(&books->clock, now));
     follow_efficiency(books, book_clock_now(&books->clock, now));
+    repair_follow(&books->repair, books->ledger,
+                  wall_seconds(book_clock_now(&books->clock, now).wall));
     bool has_more = ledger_follow(books->ledger);
     aux_book_follow(books->aux_book, tips->aux_prev);
     has_more |= own_breakdowns_follow(books->own_breakdowns, books->ledger,

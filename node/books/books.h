@@ -11,6 +11,7 @@
 #include "node/books/miners/work_days.h"
 #include "node/books/payments/aux_book.h"
 #include "node/books/payments/ledger.h"
+#include "node/books/repair.h"
 #include "node/books/standings/standings.h"
 #include "node/io/net/loop.h"
 
@@ -31,6 +32,7 @@ struct books {
     struct breakdowns *breakdowns;
     struct own_breakdowns *own_breakdowns;
     struct efficiency_book efficiency;
+    struct repair repair;
     // State
     double hashes_per_difficulty; // work of a share of difficulty 1
     struct book_clock clock;

@@ -120,6 +120,7 @@ static void take_in(struct intake *intake, struct pool_kept *kept, struct pool_m
     (void)store_close(kept->store);
     kept->store = NULL;
     log_result(intake, kept, failure);
+    intake->has_met_damage |= kept->has_lost;
     if (kept->has_lost)
         earlier_gaps_add(intake->store, intake->pool, kept, GAP_DAMAGED, now_s);
     if (failure == NULL)
@@ -156,6 +157,31 @@ bool intake_run(struct intake *intake, int64_t now_s, struct error *error)
             take_in(intake, &intake->kept[i], &merge, now_s);
     }
     return intake->kept_count == 0 || state_gaps(intake, now_s) || refuse(error);
+}
+
+static bool read_stamp(void *stamp, struct bytes_view key, struct bytes_view value)
+{
+    (void)value;
+    write_bytes(stamp, key.data, key.size);
+    return false;
+}
+
+bool intake_forget(struct store *store, const struct pool *pool, int64_t now_s)
+{
+    for (;;) {
+        uint8_t bytes[STORE_KEY_SIZE_MAX] = {0};
+        struct buffer stamp;
+        buffer_init_fixed(&stamp, bytes, sizeof(bytes));
+        const struct record_walk walk = {
+            .kind = RECORD_TAKEN, .count_max = 1, .visitor = read_stamp, .context = &stamp};
+        enum found found = record_each(store, &walk);
+        if (found != FOUND_YES)
+            return found == FOUND_NO;
+        bool is_present_pool = memcmp(bytes, pool->id.bytes, POOL_KEPT_ID_SIZE) == 0;
+        if (!is_present_pool && !earlier_gaps_open(store, bytes, now_s))
+            return false;
+        record_remove(store, RECORD_TAKEN, (struct bytes_view){bytes, stamp.size});
+    }
 }
 
 void intake_close(struct intake *intake)

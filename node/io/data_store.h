@@ -23,6 +23,10 @@ struct data_store {
     struct net_wake *wake;
     enum store_health health; // as last logged
     bool is_marked;           // by DATA_STORE_UNSAVED_FILE
+    bool has_old_file;        // STORE_KEPT_NAME
+    // From the notices of repairs, until the caller resets them
+    bool is_repaired;
+    uint8_t lost_tables;
 };
 
 struct data_store_options {
@@ -45,7 +49,7 @@ bool data_store_open(struct data_store *data, const struct data_store_options *o
 void data_store_close(struct data_store *data);
 // Logs when writes begin to fail, and when they succeed again. Keeps DATA_STORE_UNSAVED_FILE.
 void data_store_follow_health(struct data_store *data);
-// Logs repairs, migrations and compactions.
+// Logs repairs, migrations and compactions, and notes the repairs.
 void data_store_log_notices(struct data_store *data);
 
 #endif

@@ -9,6 +9,7 @@
 enum problem_kind {
     PROBLEM_STOPPING,
     PROBLEM_DISK,
+    PROBLEM_STORE_REPAIRED,
     PROBLEM_CLOCK,
     PROBLEM_NO_DAEMON,
     PROBLEM_DAEMON_BEHIND, // it answers, but does not get the coin's new blocks

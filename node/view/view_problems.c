@@ -1,6 +1,7 @@
 // The finders of most problems (view_problems_search.h). `find_all` has the order of importance.
 #include "node/view/view_problems.h"
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 #include "node/base/text/calendar.h"
 #include "node/base/text/units.h"
@@ -34,11 +35,29 @@ static void find_disk(struct problem_search *search)
     if (!error_is_set(&trouble))
         return;
     problem_begin_sentence(&search->text, trouble.text);
-    write_text(&search->advice,
-               "Keep the node running until then: stopping it loses the unsaved data.");
-    if (store_health(search->view->core->store) == STORE_DISK_FULL)
-        write_text(&search->advice, " A backup to another disk includes that data.");
+    write_text(&search->advice, "Keep the node running until then: stopping it loses the unsaved "
+                                "data. A backup to another disk includes that data.");
     problem_add(search, (struct view_problem){.kind = PROBLEM_DISK, .is_error = true});
+}
+
+static void find_repair(struct problem_search *search)
+{
+    const struct repair *repair = &search->view->books->repair;
+    if (repair->at_s == 0 ||
+        llabs(wall_seconds(view_now(search->view).wall) - repair->at_s) >= REPAIR_SHOWN_S)
+        return;
+    write_text(&search->text,
+               "The node has found damaged data on its disk, and has repaired its store.");
+    write_text(&search->advice, "Check the disk, and replace it if this happens again. Keep your "
+                                "last backup, and make a new one on another disk. ");
+    write_text(&search->advice, repair->has_lost_own
+                                    ? "The node reads lost payments from its full node again; "
+                                      "other lost records are only in a backup."
+                                    : "Peers supply all that was lost.");
+    if (repair->has_old_file)
+        write_text(&search->advice, " The old file is kept as chain/" STORE_KEPT_NAME ".");
+    problem_add(search, (struct view_problem){.kind = PROBLEM_STORE_REPAIRED,
+                                              .happened_at = {1000 * repair->at_s}});
 }
 
 // The error of a single daemon includes the advice.
@@ -746,6 +765,7 @@ static void find_all(struct problem_search *search)
     for_each_coin(search, problem_find_late_daemon);
     for_each_coin(search, problem_find_waste);
     problem_find_lost_guest_credit(search);
+    find_repair(search);
     find_v2_keys(search);
     find_rule_change(search);
     problem_find_coin_upgrade(search, &daemons);

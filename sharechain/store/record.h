@@ -73,7 +73,7 @@ enum record_kind {
     RECORD_EFFICIENCY,      // books/efficiency.c
     RECORD_CREDIT_WATCH,    // mining/own_credit.c
     RECORD_DAMAGE,          // sharechain/store/store.h
-    RECORD_REPAIRED,        // io/data_store.c
+    RECORD_REPAIRED,        // books/repair.c
     RECORD_KINDS_COUNT
 };
 

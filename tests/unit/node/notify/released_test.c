@@ -93,26 +93,27 @@ static void codes_of_problems_stay(void **state)
             write_format(&codes, "%s ", aux);
     }
     write_u8(&codes, 0);
-    assert_string_equal((const char *)codes.data,
-                        "stopping disk clock daemon aux_daemon daemon_behind aux_daemon_behind "
-                        "daemon_fork no_lender aux_no_lender "
-                        "work_refused aux_work_refused headers daemon_slow drained proxy "
-                        "proxy_setting identity "
-                        "network cut_off upstream_rejects upstream split solo no_solo paused "
-                        "block_rejected "
-                        "aux_block_rejected block_lost aux_block_lost "
-                        "daemon_refuses aux_daemon_refuses share_refused "
-                        "aux_share_refused certificate certificate_files authority_key "
-                        "rule_change daemon_disagrees coin_upgrade "
-                        "daemon_version template_size daemon_warning "
-                        "miners_refused login_refused invalid_shares "
-                        "workers device_fails device_limit "
-                        "untrusted_lender aux_untrusted_lender "
-                        "lender_lost borrowing aux_borrowing lending_off "
-                        "daemon_late aux_daemon_late "
-                        "work_wasted aux_work_wasted miner_unserved old_tips "
-                        "blocks_only aux_blocks_only not_credited guests_not_credited "
-                        "update_reminder notify ");
+    assert_string_equal(
+        (const char *)codes.data,
+        "stopping disk store_repaired clock daemon aux_daemon daemon_behind aux_daemon_behind "
+        "daemon_fork no_lender aux_no_lender "
+        "work_refused aux_work_refused headers daemon_slow drained proxy "
+        "proxy_setting identity "
+        "network cut_off upstream_rejects upstream split solo no_solo paused "
+        "block_rejected "
+        "aux_block_rejected block_lost aux_block_lost "
+        "daemon_refuses aux_daemon_refuses share_refused "
+        "aux_share_refused certificate certificate_files authority_key "
+        "rule_change daemon_disagrees coin_upgrade "
+        "daemon_version template_size daemon_warning "
+        "miners_refused login_refused invalid_shares "
+        "workers device_fails device_limit "
+        "untrusted_lender aux_untrusted_lender "
+        "lender_lost borrowing aux_borrowing lending_off "
+        "daemon_late aux_daemon_late "
+        "work_wasted aux_work_wasted miner_unserved old_tips "
+        "blocks_only aux_blocks_only not_credited guests_not_credited "
+        "update_reminder notify ");
     buffer_clear(&codes);
 }
 

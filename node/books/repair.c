@@ -1,0 +1,107 @@
+//   RECORD_REPAIRED   -> version || time || whether own records were lost
+#include "node/books/repair.h"
+#include "node/books/intake.h"
+#include "node/books/payments/earlier_gaps.h"
+#include "node/books/payments/forgotten.h"
+
+#define VERSION    1
+#define VALUE_SIZE 16
+
+static void repair_fields(struct codec *codec, struct repair *repair)
+{
+    codec_version(codec, VERSION);
+    codec_i64(codec, "at", &repair->at_s);
+    codec_require(codec, repair->at_s >= 0 && repair->at_s <= INT64_MAX / 1000);
+    codec_bool(codec, "has_lost_own", &repair->has_lost_own);
+}
+
+void repair_note(struct repair *repair, uint8_t lost_tables)
+{
+    // Without a loss, the intake of this start must not be undone.
+    if (lost_tables != 0)
+        repair->step = REPAIR_READ_MARKS;
+    else if (repair->step != REPAIR_READ_MARKS)
+        repair->step = REPAIR_RENEW;
+    repair->lost_tables |= lost_tables;
+    repair->marks[lost_tables] = true;
+}
+
+static bool read_mark(void *repair, struct bytes_view key, struct bytes_view value)
+{
+    (void)value;
+    if (key.size == 1)
+        repair_note(repair, key.data[0]);
+    return true;
+}
+
+static bool has_lost(const struct repair *repair, enum store_table table)
+{
+    return (repair->lost_tables >> table & 1) != 0;
+}
+
+// False if a read is late.
+static bool read_marks(struct repair *repair, int64_t now_s)
+{
+    const struct record_walk walk = {
+        .kind = RECORD_DAMAGE, .visitor = read_mark, .context = repair};
+    if (record_each(repair->store, &walk) == FOUND_LATER ||
+        (has_lost(repair, STORE_META) && !intake_forget(repair->store, repair->pool, now_s)))
+        return false;
+    if (repair->step == REPAIR_READ_MARKS)
+        repair->step = REPAIR_RENEW;
+    return true;
+}
+
+bool repair_open(struct repair *repair, int64_t now_s)
+{
+    uint8_t bytes[VALUE_SIZE];
+    struct buffer value;
+    buffer_init_fixed(&value, bytes, sizeof(bytes));
+    enum found found = record_get(repair->store, RECORD_REPAIRED, RECORD_NO_KEY, &value);
+    struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
+    repair_fields(&codec, repair);
+    if (!codec_is_ok(&codec))
+        repair->at_s = 0;
+    return found != FOUND_LATER && read_marks(repair, now_s);
+}
+
+static void renew(struct repair *repair, struct ledger *ledger, int64_t now_s)
+{
+    uint8_t bytes[VALUE_SIZE];
+    struct buffer value;
+    // A machine without a battery starts in the past after a power cut.
+    int64_t chains_s = ledger_newest_time(ledger), at_s = now_s > chains_s ? now_s : chains_s;
+    if (has_lost(repair, STORE_META) && !ledger_renew(ledger, at_s))
+        return;
+    if (has_lost(repair, STORE_WORKERS))
+        forgotten_add(repair->store, 0, at_s + earlier_gaps_window_s(repair->pool));
+    // A second repair must not hide what the first one has lost from an owner who is yet to look.
+    repair->has_lost_own = (repair->lost_tables & STORE_OWN_TABLES) != 0 ||
+                           (repair->has_lost_own && at_s - repair->at_s < REPAIR_SHOWN_S);
+    repair->at_s = at_s;
+    buffer_init_fixed(&value, bytes, sizeof(bytes));
+    struct codec codec = codec_writer(CODEC_PACKED, &value);
+    repair_fields(&codec, repair);
+    record_put(repair->store, RECORD_REPAIRED, RECORD_NO_KEY,
+               (struct bytes_view){bytes, value.size});
+    repair->lost_tables = 0;
+    repair->step = REPAIR_REMOVE_MARKS;
+}
+
+void repair_follow(struct repair *repair, struct ledger *ledger, int64_t now_s)
+{
+    if (repair->step == REPAIR_READ_MARKS)
+        read_marks(repair, now_s);
+    if (repair->step == REPAIR_RENEW)
+        renew(repair, ledger, now_s);
+    if (repair->step != REPAIR_REMOVE_MARKS || ledger_has_late_payments(ledger))
+        return;
+    for (unsigned i = 0; i <= UINT8_MAX; i++) {
+        if (repair->marks[i])
+            record_remove(repair->store, RECORD_DAMAGE,
+                          (struct bytes_view){&(uint8_t){(uint8_t)i}, 1});
+        repair->marks[i] = false;
+    }
+    store_flush(repair->store);
+    repair->step = REPAIR_DONE;
+}

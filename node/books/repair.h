@@ -1,0 +1,41 @@
+// What the node does after a repair of its store, which the store marks with RECORD_DAMAGE:
+//
+//   any repair          It is dated, so that the owner gets a problem (view_problems.c).
+//   STORE_META lost     The ledger renews its records. The stores of earlier pools are taken in
+//                       again at the next intake, and are a gap until then.
+//   STORE_WORKERS lost  Files say that the node may have forgotten addresses (forgotten.h).
+//
+// The marks are removed last, so a start after a crash repeats all steps. A step whose read is late
+// is repeated in the next turn.
+#ifndef SHOAL_NODE_BOOKS_REPAIR_H
+#define SHOAL_NODE_BOOKS_REPAIR_H
+
+#include "node/books/payments/ledger.h"
+
+#define REPAIR_SHOWN_S (INT64_C(7) * 86400)
+
+enum repair_step { REPAIR_DONE, REPAIR_READ_MARKS, REPAIR_RENEW, REPAIR_REMOVE_MARKS };
+
+struct repair {
+    // Borrowed
+    struct store *store;
+    const struct pool *pool;
+    // The last repair
+    int64_t at_s;      // Unix time; 0: there was none
+    bool has_lost_own; // records that no peer can supply
+    bool has_old_file; // STORE_KEPT_NAME exists
+    // State
+    enum repair_step step;
+    uint8_t lost_tables;       // for which the steps are still due
+    bool marks[UINT8_MAX + 1]; // by their keys
+};
+
+// Loads the last repair and finds the marks. It must precede intake_run. False if the store cannot
+// be read.
+bool repair_open(struct repair *repair, int64_t now_s);
+// For a repair that a notice reports.
+void repair_note(struct repair *repair, uint8_t lost_tables);
+// Takes the steps that are due. Call it once the ledger is loaded, and at every turn of the loop.
+void repair_follow(struct repair *repair, struct ledger *ledger, int64_t now_s);
+
+#endif
