@@ -7,7 +7,7 @@
 //
 // Puts from before the copy that are still not committed at its end, as on a full disk, follow from
 // memory. So a copy has all puts up to some number, at least that of its beginning, and no others.
-// A copy that lacks damaged records ends with the mark of that loss (STORE_DAMAGE_KEY).
+// A copy that lacks damaged records or pages ends with the mark of that loss (STORE_DAMAGE_KEY).
 #ifndef SHOAL_SHARECHAIN_STORE_COPY_H
 #define SHOAL_SHARECHAIN_STORE_COPY_H
 
@@ -22,14 +22,21 @@ enum store_copy_part {
     STORE_COPY_FAILED, // the disk cannot be read
 };
 
+struct store_copy_loss {
+    uint64_t records; // with a wrong checksum
+    uint64_t pages;   // damaged or unreadable, each with an unknown number of records
+};
+
 // The copy includes all puts so far, also if the store is held or its disk does not accept them.
 // Returns NULL if another copy is in progress or the store is in memory. If the store is closed
 // before the copy ends, no more parts can be read.
 struct store_copy *store_copy_begin(struct store *store);
 // Appends the next part, usually one or two megabytes. Any thread may call this, one at a time.
 enum store_copy_part store_copy_next(struct store_copy *copy, struct buffer *out);
-// The records with a wrong checksum that the parts so far have left out.
-uint64_t store_copy_damaged(const struct store_copy *copy);
+// What the parts so far have left out.
+struct store_copy_loss store_copy_loss(const struct store_copy *copy);
+// Sets a text such as "3 of the store's records". Returns false if nothing is lost.
+bool store_copy_describe(struct store_copy_loss loss, struct error *text);
 void store_copy_end(struct store_copy *copy); // accepts NULL
 
 // Puts and removes the entries of a part. Returns false if it is damaged.

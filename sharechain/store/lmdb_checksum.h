@@ -12,6 +12,7 @@
 #include "sharechain/store/store.h"
 
 #define LMDB_CHECKSUM_SIZE 8
+#define LMDB_SEALED_SCHEMA 2 // the first one with checksums
 #define LMDB_SEAL_KEY      "checksums"
 #define LMDB_SEAL          {(const uint8_t *)LMDB_SEAL_KEY, sizeof LMDB_SEAL_KEY - 1, NULL, 0}
 

@@ -1,7 +1,8 @@
 // The damage that is known in the file:
 //
 //   NONE -> RECORDS   the check at the start, or a read, finds a wrong checksum
-//   any  -> PAGES     a check, a read or LMDB finds damage in LMDB's own structures
+//   any  -> PAGES     a check, a read or LMDB finds damage in LMDB's own structures, or a page
+//                     that stays unreadable (lmdb_pages_read)
 //   RECORDS -> NONE   a sweep or compaction ends
 //   PAGES -> NONE     a rescue has replaced the file
 //
@@ -13,9 +14,12 @@
 //   compaction   copies the intact records to store.new, which then replaces the file. It begins if
 //                a third of the file is free, and also does the work of a sweep.
 //   rescue       ends any pass, and copies all records that it can find to store.new in one step.
+//                If a page is unreadable, the old file stays as STORE_KEPT_NAME. If too many are,
+//                the rescue fails.
 //
 // A chore that fails, also for lack of space, is discarded, and no chore begins for ten minutes. A
-// commit does not wait for that pause: it tries the rescue at each attempt.
+// commit does not wait for that pause: it tries the rescue at each attempt, unless the last one
+// has met too many unreadable pages.
 //
 // Invariants:
 // - LMDB never writes to a file with known damage in its pages. Each commit first checks the pages
@@ -36,6 +40,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
 #include "node/base/memory.h"
@@ -93,7 +98,8 @@ struct lmdb_committer {
     struct lmdb_env env;     // closed while another process owns the file, and after an error
     struct lmdb_env new_env; // open while store.new is being filled
     enum damage damage;
-    struct lmdb_loss found; // damaged records that a check has counted, until reported
+    struct lmdb_unreadable unreadable; // of the snapshot, since the last rescue began
+    struct lmdb_loss found;            // damaged records that a check has counted, until reported
     struct pass pass;
     uint64_t paused_until_us;
     bool is_name_synced; // false at the start too: the process before may have replaced the file
@@ -149,14 +155,20 @@ static int open_for_reads(const char *path)
 }
 
 // The descriptor of the previous snapshot stays open for the readers, until `publish`.
+static int take_snapshot(struct lmdb_committer *committer, int fd, bool is_sealed)
+{
+    committer->unreadable.count = 0;
+    committer->snapshot = (struct lmdb_snapshot){
+        .pages = {.fd = fd, .unreadable = &committer->unreadable}, .is_sealed = is_sealed};
+    return lmdb_snapshot_renew(&committer->snapshot);
+}
+
 static int open_snapshot(struct lmdb_committer *committer)
 {
     int fd = open_for_reads(committer->data_path);
     if (fd < 0)
         return errno;
-    committer->snapshot =
-        (struct lmdb_snapshot){.pages.fd = fd, .is_sealed = committer->snapshot.is_sealed};
-    return lmdb_snapshot_renew(&committer->snapshot);
+    return take_snapshot(committer, fd, committer->snapshot.is_sealed);
 }
 
 static struct store_notice *add_notice(struct lmdb_committer *committer,
@@ -264,11 +276,10 @@ static int adopt_new_file(struct lmdb_committer *committer)
         close(fd);
         return result;
     }
-    committer->snapshot = (struct lmdb_snapshot){.pages.fd = fd, .is_sealed = true};
     committer->pass.kind = PASS_NONE;
     committer->damage = DAMAGE_NONE;
     committer->is_name_synced = false;
-    (void)lmdb_snapshot_renew(&committer->snapshot); // the next commit repeats a failed read
+    (void)take_snapshot(committer, fd, true); // the next commit repeats a failed read
     return 0;
 }
 
@@ -315,12 +326,30 @@ static int write_checked(struct lmdb_committer *committer, const struct store_en
     return 0;
 }
 
+// Gives the file a second name, and returns that in *name. An attempt that failed or crashed before
+// its rename may have left the first name on this very file.
+static int keep_file(const struct lmdb_committer *committer, const char **name)
+{
+    int directory = committer->lock.directory;
+    struct stat kept, file;
+    if (fstat(committer->snapshot.pages.fd, &file) != 0)
+        return errno;
+    bool is_taken = fstatat(directory, STORE_KEPT_NAME, &kept, AT_SYMLINK_NOFOLLOW) == 0;
+    *name = is_taken && kept.st_ino != file.st_ino ? STORE_KEPT_LATER_NAME : STORE_KEPT_NAME;
+    if (is_taken)
+        (void)unlinkat(directory, *name, 0);
+    bool is_kept = linkat(directory, DATA_NAME, directory, *name, 0) == 0 && fsync(directory) == 0;
+    return is_kept ? 0 : errno;
+}
+
 static int finish_rescue(struct lmdb_committer *committer, struct lmdb_loss *loss)
 {
     struct lmdb_batch batch = {.first = NULL};
     uint8_t tables = lost_tables(committer, loss);
     add_mark(&batch, tables);
     int result = lmdb_batch_write(&batch, &committer->new_env);
+    if (result == 0 && committer->unreadable.count > 0)
+        result = keep_file(committer, &loss->kept);
     if (result == 0)
         result = adopt_new_file(committer);
     if (result != 0)
@@ -330,11 +359,20 @@ static int finish_rescue(struct lmdb_committer *committer, struct lmdb_loss *los
     return 0;
 }
 
+static bool is_disk_dying(const struct lmdb_committer *committer)
+{
+    return committer->unreadable.count == LMDB_UNREADABLE_MAX;
+}
+
 // If the rescue fails, the damaged file stays in use, and reads of its intact pages succeed.
 static int rescue(struct lmdb_committer *committer)
 {
     struct lmdb_loss loss = {.may_include_commit = false};
     committer->damage = DAMAGE_PAGES;
+    // Each attempt would strain such a disk with a copy of the file.
+    if (is_disk_dying(committer) && thread_clock_us() < committer->paused_until_us)
+        return EIO;
+    committer->unreadable.count = 0;
     discard_chore(committer);
     int result = lmdb_snapshot_renew(&committer->snapshot);
     if (result == 0 && !has_room(committer, lmdb_snapshot_used_bytes(&committer->snapshot)))
@@ -347,6 +385,8 @@ static int rescue(struct lmdb_committer *committer)
         result = finish_rescue(committer, &loss);
     if (result != 0)
         result = find_real_reason(committer->new_path, result);
+    if (is_disk_dying(committer))
+        pause_chores(committer);
     discard_chore(committer);
     return result;
 }

@@ -1,6 +1,7 @@
 #include "sharechain/store/copy.h"
 
 #include <assert.h>
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
@@ -27,7 +28,7 @@ struct store_copy {
     size_t log_used;
     uint64_t awaited;    // the newest put at the beginning
     unsigned waits_left; // parts that may still wait for its commit; 0 once reading has begun
-    uint64_t damaged;
+    struct store_copy_loss loss;
     uint8_t lost_tables; // as in store_notice
 };
 
@@ -47,13 +48,25 @@ struct store_copy *store_copy_of_view(struct lmdb_view *view, uint64_t sequence,
     copy->awaited = sequence;
     copy->waits_left = WAITS_MAX;
     copy->range.bytes_max = RANGE_BYTES;
+    copy->range.skips_damage = true;
     buffer_init(&copy->log, SIZE_MAX);
     return copy;
 }
 
-uint64_t store_copy_damaged(const struct store_copy *copy)
+struct store_copy_loss store_copy_loss(const struct store_copy *copy)
 {
-    return copy->damaged;
+    return copy->loss;
+}
+
+bool store_copy_describe(struct store_copy_loss loss, struct error *text)
+{
+    error_clear(text);
+    if (loss.records > 0)
+        error_append(text, "%" PRIu64 " of the store's records%s", loss.records,
+                     loss.pages > 0 ? " and " : "");
+    if (loss.pages > 0)
+        error_append(text, "%" PRIu64 " of the store's pages", loss.pages);
+    return error_is_set(text);
 }
 
 void store_copy_end(struct store_copy *copy)
@@ -71,8 +84,9 @@ static bool add_entries(struct store_copy *copy, struct buffer *out)
     struct lmdb_item item = {.key_size = 0};
     buffer_init(&range->entries, SIZE_MAX);
     bool is_read = lmdb_view_read(copy->view, range);
-    copy->damaged += range->damaged;
-    if (range->damaged > 0)
+    copy->loss.records += range->damaged;
+    copy->loss.pages += range->skipped;
+    if (range->damaged > 0 || range->skipped > 0)
         copy->lost_tables |= (uint8_t)(1u << range->table);
     struct reader entries = reader_init(range->entries.data, range->entries.size);
     while (is_read && lmdb_range_next(&entries, &item)) {
@@ -84,8 +98,8 @@ static bool add_entries(struct store_copy *copy, struct buffer *out)
         range->first[item.key_size] = 0;
         range->first_size = item.key_size + 1;
     } else if (is_read) {
-        *range = (struct lmdb_range){
-            .table = range->table + 1, .bytes_max = RANGE_BYTES, .entries = range->entries};
+        range->table++;
+        range->first_size = 0;
     }
     buffer_clear(&range->entries);
     return is_read;

@@ -7,6 +7,7 @@
 #include "sharechain/store/lmdb_damage.h"
 
 #include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
@@ -137,7 +138,7 @@ static void rescue_unmarked(struct file_scan *scan)
         if (is_marked(scan, number))
             continue;
         int result = lmdb_pages_search(&snapshot->pages, number, rescue_if_record, scan);
-        if (result != 0)
+        if (result != 0 && result != LMDB_DAMAGED)
             scan->result = result;
     }
 }
@@ -272,5 +273,6 @@ void lmdb_damage_describe(const struct lmdb_loss *loss, struct store_notice *not
     }
     if (text.size == 0)
         write_text(&text, "no known record");
+    snprintf(notice->kept, sizeof notice->kept, "%s", loss->kept != NULL ? loss->kept : "");
     notice->lost_tables = lmdb_damage_tables(loss);
 }

@@ -4,7 +4,9 @@
 
 #include <assert.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <lmdb.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/uio.h>
@@ -34,6 +36,9 @@ _Static_assert(LMDB_DAMAGED == MDB_CORRUPTED && sizeof(size_t) == 8, "LMDB's for
 #define NODE_HEADER_SIZE 8
 #define HAS_OWN_PAGES    1
 #define IS_TABLE         2
+
+#define DIRECT_BYTES 4096u      // O_DIRECT needs whole blocks of the disk, in aligned memory
+#define FOLIO_BYTES  (2u << 20) // the largest unit of the kernel's cache, with pages of 4 KB
 
 enum content {
     CONTENT_RECORDS,
@@ -100,10 +105,8 @@ static int read_at_once(const struct lmdb_pages *pages, uint64_t offset, void *o
     return preadv2(pages->fd, &part, 1, (off_t)offset, RWF_NOWAIT) == (ssize_t)size ? 0 : EAGAIN;
 }
 
-int lmdb_pages_read(const struct lmdb_pages *pages, uint64_t offset, void *out, size_t size)
+static int read_waiting(const struct lmdb_pages *pages, uint64_t offset, void *out, size_t size)
 {
-    if (pages->must_not_wait)
-        return read_at_once(pages, offset, out, size);
     for (size_t done = 0; done < size;) {
         ssize_t count = pread(pages->fd, (char *)out + done, size - done, (off_t)(offset + done));
         if (count == 0)
@@ -113,6 +116,48 @@ int lmdb_pages_read(const struct lmdb_pages *pages, uint64_t offset, void *out, 
         done += count < 0 ? 0 : (size_t)count;
     }
     return 0;
+}
+
+// The kernel has the meta pages at hand even if the disk is gone, so this read bypasses its cache.
+// Where that is not supported, an ordinary read must do.
+static bool is_disk_readable(int fd)
+{
+    _Alignas(DIRECT_BYTES) uint8_t block[DIRECT_BYTES];
+    char path[32];
+    snprintf(path, sizeof path, "/proc/self/fd/%d", fd);
+    int direct = open(path, O_RDONLY | O_DIRECT | O_CLOEXEC);
+    bool is_read = pread(direct >= 0 ? direct : fd, block, sizeof block, 0) > 0 || errno == EINVAL;
+    if (direct >= 0)
+        close(direct);
+    return is_read;
+}
+
+static bool note_unreadable(struct lmdb_unreadable *unreadable, uint64_t number)
+{
+    for (size_t i = 0; i < unreadable->count; i++) {
+        if (unreadable->numbers[i] == number)
+            return true;
+    }
+    if (unreadable->count == LMDB_UNREADABLE_MAX)
+        return false;
+    unreadable->numbers[unreadable->count++] = number;
+    return true;
+}
+
+int lmdb_pages_read(const struct lmdb_pages *pages, uint64_t offset, void *out, size_t size)
+{
+    if (pages->must_not_wait)
+        return read_at_once(pages, offset, out, size);
+    int result = read_waiting(pages, offset, out, size);
+    if (result != EIO || pages->unreadable == NULL || offset <= pages->size)
+        return result;
+    // The kernel may have read ahead into one large folio, which a bad sector fails as a whole.
+    (void)posix_fadvise(pages->fd, (off_t)(offset / FOLIO_BYTES * FOLIO_BYTES), FOLIO_BYTES,
+                        POSIX_FADV_DONTNEED);
+    result = read_waiting(pages, offset, out, size);
+    bool is_damage = result == EIO && is_disk_readable(pages->fd) &&
+                     note_unreadable(pages->unreadable, offset / pages->size);
+    return is_damage ? LMDB_DAMAGED : result;
 }
 
 static size_t count_nodes(const uint8_t *page)
@@ -425,14 +470,17 @@ bool lmdb_pages_mark(const struct lmdb_pages *pages, uint8_t *marks, uint64_t fi
     return is_new;
 }
 
-// Returns true if a step has succeeded. A failure ends the walk, except damage during a check of
-// the whole file, which must find all that lies behind it.
+// Returns true if a step has succeeded. A failure ends the walk, except damage during a check or
+// a copy of the whole file, which must find all that lies behind it.
 static bool note(struct walker *walker, int result)
 {
     if (result == 0)
         return true;
+    const struct lmdb_walk *walk = walker->walk;
     walker->result = result;
-    walker->is_over = result != LMDB_DAMAGED || walker->walk->marks == NULL;
+    walker->is_over = result != LMDB_DAMAGED || (walk->marks == NULL && walk->skipped == NULL);
+    if (walk->skipped != NULL)
+        ++*walk->skipped;
     return false;
 }
 

@@ -31,12 +31,21 @@ struct lmdb_cache {
 void lmdb_cache_reset(struct lmdb_cache *cache);
 void lmdb_cache_clear(struct lmdb_cache *cache);
 
+// The pages that the disk cannot read. This many are damage: a 128 KB extent of btrfs fits twice.
+// More show a dying disk, whose owner can save more with ddrescue than a rescue would.
+#define LMDB_UNREADABLE_MAX 64
+struct lmdb_unreadable {
+    uint64_t numbers[LMDB_UNREADABLE_MAX];
+    size_t count;
+};
+
 struct lmdb_pages {
     int fd;
     size_t size;              // of one page
     uint64_t count;           // no valid page number is this high
     struct lmdb_cache *cache; // may be NULL; for the trees of the store's tables only
     bool must_not_wait;       // a read fails with EAGAIN unless the kernel has its bytes at hand
+    struct lmdb_unreadable *unreadable; // see lmdb_pages_read; NULL: EIO is never damage
 };
 
 // The trees of the store's tables have the numbers of enum store_table. LMDB's two trees follow.
@@ -88,6 +97,7 @@ struct lmdb_walk {
     // NULL, or one bit for each page. The walk then marks its pages, counts a page that is marked
     // already as damage, and continues behind damage.
     uint8_t *marks;
+    size_t *skipped; // if not NULL, the walk continues behind damaged pages, and counts them here
 };
 
 // Visits records in key order.
@@ -103,7 +113,9 @@ int lmdb_tree_find_last(const struct lmdb_snapshot *snapshot, unsigned tree,
 // The remaining functions are for the meta pages (lmdb_snapshot.c), and for the check of a whole
 // file (lmdb_damage.c).
 //
-// Reads bytes without a check. A file that ends before the last one is damaged.
+// Reads bytes without a check. A file that ends before the last one is damaged. So is a page that
+// fails twice with EIO while the disk delivers the start of the file, if pages->unreadable has room
+// to note it. An unreadable meta page is always a failure of the disk.
 int lmdb_pages_read(const struct lmdb_pages *pages, uint64_t offset, void *out, size_t size);
 // Marks pages. Returns false if one does not exist or was marked before.
 bool lmdb_pages_mark(const struct lmdb_pages *pages, uint8_t *marks, uint64_t first,

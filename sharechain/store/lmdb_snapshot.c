@@ -48,8 +48,6 @@
 // The file may end before its last page, if one commit allocated and freed the last ones.
 #define UNWRITTEN_PAGES_MAX 65536
 
-#define FIRST_SEALED_SCHEMA 2
-
 // Damage only marks the snapshot, and the result is then 0.
 static int note_damage(struct lmdb_snapshot *snapshot, int result)
 {
@@ -274,6 +272,7 @@ int lmdb_snapshot_renew(struct lmdb_snapshot *snapshot)
     struct stat file = {.st_size = 0};
     int result = fstat(snapshot->pages.fd, &file) == 0 ? 0 : errno;
     *snapshot = (struct lmdb_snapshot){.pages.fd = snapshot->pages.fd,
+                                       .pages.unreadable = snapshot->pages.unreadable,
                                        .file_size = (uint64_t)file.st_size,
                                        .commit = snapshot->commit,
                                        .is_sealed = snapshot->is_sealed,
@@ -289,7 +288,7 @@ int lmdb_snapshot_renew(struct lmdb_snapshot *snapshot)
     for (size_t i = 0; i < LMDB_TREES_COUNT; i++)
         snapshot->is_damaged = snapshot->is_damaged || !snapshot->trees[i].is_known;
     if (!snapshot->has_schema ||
-        (snapshot->is_sealed && (!own.has_seal || snapshot->schema < FIRST_SEALED_SCHEMA)))
+        (snapshot->is_sealed && (!own.has_seal || snapshot->schema < LMDB_SEALED_SCHEMA)))
         snapshot->is_damaged = true;
     snapshot->error = result;
     return result;

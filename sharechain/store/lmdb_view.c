@@ -15,7 +15,8 @@
 struct published {
     struct lmdb_snapshot snapshot;
     struct lmdb_cache cache;
-    uint64_t sequence; // of the last put in the snapshot
+    struct lmdb_unreadable unreadable; // of the current read
+    uint64_t sequence;                 // of the last put in the snapshot
 };
 
 enum log_state {
@@ -140,6 +141,7 @@ static void replace(struct published *published, const struct lmdb_snapshot *sna
 {
     published->snapshot = *snapshot;
     published->snapshot.pages.cache = &published->cache;
+    published->snapshot.pages.unreadable = &published->unreadable;
     lmdb_cache_reset(&published->cache);
     if (newest != NULL)
         published->sequence = newest->sequence;
@@ -230,9 +232,10 @@ static int read_range(struct lmdb_view *view, const struct published *published,
                                    .from = {range->first, range->first_size},
                                    .end = {range->end, range->end_size},
                                    .visitor = read_record,
-                                   .context = &read};
+                                   .context = &read,
+                                   .skipped = range->skips_damage ? &range->skipped : NULL};
     range->has_more = false;
-    range->damaged = 0;
+    range->damaged = range->skipped = 0;
     range->sequence = published->sequence;
     return lmdb_tree_walk(&published->snapshot, &walk);
 }
@@ -240,11 +243,13 @@ static int read_range(struct lmdb_view *view, const struct published *published,
 bool lmdb_view_read(struct lmdb_view *view, struct lmdb_range *range)
 {
     lock_in_turn(view);
+    view->for_threads.unreadable.count = 0;
     int result = read_range(view, &view->for_threads, range);
     if (result == LMDB_DAMAGED)
         view->has_damaged_page = true;
     pthread_mutex_unlock(&view->mutex);
-    return result == 0 && !range->entries.failed;
+    return (result == 0 || (result == LMDB_DAMAGED && range->skipped > 0)) &&
+           !range->entries.failed;
 }
 
 // A damaged page is not noted here: the reader thread repeats every failed read, and notes it then.

@@ -29,17 +29,20 @@ struct lmdb_range {
     size_t first_size;
     uint8_t end[STORE_KEY_SIZE_MAX + 1]; // all keys are below it; size 0: no limit
     size_t end_size;
-    size_t bytes_max; // the range ends with the entry that reaches this size; 0: no limit
-    size_t count_max; // 0: no limit
+    size_t bytes_max;  // the range ends with the entry that reaches this size; 0: no limit
+    size_t count_max;  // 0: no limit
+    bool skips_damage; // a damaged page does not fail the read
     // The result:
     struct buffer entries; // for lmdb_range_next
     bool has_more;         // a maximum was reached, so further entries may follow
     uint64_t sequence;     // the entries include all puts up to this one
     size_t damaged;        // entries that were left out for a wrong checksum
+    size_t skipped;        // pages that were left out, with all that only they lead to
 };
 
 // Appends the entries of the range, all from the same commit, and leaves out those with a wrong
-// checksum. Waits for the disk. Returns false if the disk fails or a page is damaged.
+// checksum. Waits for the disk. Returns false if the disk fails or a page is damaged. A page
+// that stays unreadable is damaged (lmdb_pages_read).
 bool lmdb_view_read(struct lmdb_view *view, struct lmdb_range *range);
 // The same for the event loop. It waits neither for the disk nor for a thread that does, and also
 // returns false if a page is not in the kernel's cache.

@@ -27,6 +27,9 @@
 //   damaged file  A record with a wrong checksum is absent, and the store removes it. A read of a
 //                 damaged page fails, until the store has moved all intact records to a new file.
 //                 store_next_notice reports the loss once. Only peers or a backup can restore it.
+//   bad sector    A page that the disk fails to read twice is damaged, while the disk reads the
+//   start
+//                 of the file. With too many of them, the disk is failing, and commits stop.
 //   crash         The file has all puts up to some number, at least store_durable, and none after
 //                 it.
 //   stop          It waits 5 s for the disk, then up to 30 s for a commit that is under way (0.5 s
@@ -197,9 +200,9 @@ uint64_t store_entry_size(const struct store_entry *entry);
 bool store_is_schema_record(enum store_table table, const void *key, size_t key_size);
 
 // The store puts an empty record in STORE_META with each repair, no later than the damage leaves
-// the file, and into each copy that lacks damaged records. Its key is this text and one byte, with
-// the bit 1 << table for each table that may have lost records. The node removes it when it has
-// acted on the loss, so neither a crash nor a repair by another program hides that.
+// the file, and into each copy that lacks damaged records or pages. Its key is this text and one
+// byte, with the bit 1 << table for each table that may have lost records. The node removes it when
+// it has acted on the loss, so neither a crash nor a repair by another program hides that.
 //
 // Such a *mark* is no put: a recent removal of the same key hides it from reads until the next
 // start. A running node therefore acts on the notice.

@@ -1,5 +1,4 @@
 #include "node/api/actions/backup.h"
-#include <inttypes.h>
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
@@ -54,7 +53,8 @@ static void read_part(void *files, struct net_call *call)
     }
     part->state = store_copy_next(part->copy, &part->entries);
     json_write_bool(&part->writer, "is_last", part->state == STORE_COPY_LAST);
-    json_write_u64(&part->writer, "damaged", store_copy_damaged(part->copy));
+    json_write_u64(&part->writer, "damaged", store_copy_loss(part->copy).records);
+    json_write_u64(&part->writer, "skipped_pages", store_copy_loss(part->copy).pages);
     end_document(part);
 }
 
@@ -74,13 +74,15 @@ static bool check_damage(struct node_operate *operate, const struct store_copy *
                          struct api_problem *problem)
 {
     uint64_t known = operate->copy_damaged;
-    operate->copy_damaged = store_copy_damaged(copy);
-    return operate->copy_damaged <= known ||
+    struct store_copy_loss loss = store_copy_loss(copy);
+    struct error lost;
+    operate->copy_damaged = loss.records + loss.pages;
+    return operate->copy_damaged <= known || !store_copy_describe(loss, &lost) ||
            api_problem_set(problem, 503, NULL,
-                           "The disk has damaged %" PRIu64 " of the store's records. Keep your "
+                           "The disk has damaged %s. Keep your "
                            "earlier backups, and check the disk. Repeat the backup to save all "
                            "other records.",
-                           operate->copy_damaged);
+                           lost.text);
 }
 
 static bool check(struct access_task *task)

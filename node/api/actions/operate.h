@@ -38,7 +38,7 @@ struct node_operate {
     struct store_copy *copy;        // of a backup; NULL: none, or a part is being read (backup.h)
     struct backup_archive *archive; // the same, of a download
     uint64_t copy_ticket;           // of the client that makes it
-    uint64_t copy_damaged;          // records that the last backup has found damaged
+    uint64_t copy_damaged;          // records and pages that the last backup has found damaged
     struct net_lane *tests;         // of settings; NULL before the first
     struct operation *changing;     // the one that changes settings now, or NULL
 };

@@ -83,14 +83,14 @@ static bool read_text(struct json_value value, struct buffer *out)
     return true;
 }
 
-// Such records stay in a store while a full or failing disk prevents its repair.
-static void warn_of_damage(uint64_t count)
+// Such damage stays in a store while a full or failing disk prevents its repair.
+static void warn_of_damage(struct store_copy_loss loss)
 {
-    if (count > 0)
+    struct error lost;
+    if (store_copy_describe(loss, &lost))
         fprintf(stderr,
-                "shoal: warning: the disk has damaged %" PRIu64 " of the store's records, which "
-                "the backup lacks; check the disk\n",
-                count);
+                "shoal: warning: the disk has damaged %s, which the backup lacks; check the disk\n",
+                lost.text);
 }
 
 // The backup of an earlier release is whole only if its disk accepts writes.
@@ -111,7 +111,8 @@ static bool check_disk_of_node(struct backup_source *source, struct error *error
 
 static bool read_node(struct backup_source *source, const char *command, struct error *error)
 {
-    uint64_t schema = STORE_SCHEMA, damaged = 0;
+    uint64_t schema = STORE_SCHEMA;
+    struct store_copy_loss loss = {0, 0};
     struct json *json = node_client_get(source->client, command, error);
     if (json == NULL && error->code == ERROR_UNKNOWN_COMMAND)
         error_set(error,
@@ -121,7 +122,8 @@ static bool read_node(struct backup_source *source, const char *command, struct 
         return false;
     struct json_value root = json_root(json);
     bool is_first = json_to_u64(json_get(root, "schema"), &schema);
-    bool omits_unsaved = !json_to_u64(json_get(root, "damaged"), &damaged);
+    bool omits_unsaved = !json_to_u64(json_get(root, "damaged"), &loss.records);
+    (void)json_to_u64(json_get(root, "skipped_pages"), &loss.pages); // earlier releases skip none
     buffer_reset(&source->part);
     bool is_good = json_to_bool(json_get(root, "is_last"), &source->is_last) &&
                    read_base64(json_get(root, "entries"), &source->part);
@@ -136,7 +138,7 @@ static bool read_node(struct backup_source *source, const char *command, struct 
         return error_set(error, "the running node has a different version from this command: run "
                                 "\"shoal upgrade\" first, or restart the node");
     if (source->is_last)
-        warn_of_damage(damaged);
+        warn_of_damage(loss);
     bool needs_check = omits_unsaved && (is_first || source->is_last);
     return !needs_check || check_disk_of_node(source, error);
 }
@@ -163,7 +165,7 @@ static bool read_files(struct backup_source *source, struct error *error)
         source->copy == NULL ? STORE_COPY_FAILED : store_copy_next(source->copy, &source->part);
     source->is_last = state == STORE_COPY_LAST;
     if (source->is_last)
-        warn_of_damage(store_copy_damaged(source->copy));
+        warn_of_damage(store_copy_loss(source->copy));
     if (source->is_last || state == STORE_COPY_MORE)
         return true;
     return error_set(error, "the store cannot be read: check the disk");
@@ -187,9 +189,12 @@ static bool open_files(struct backup_source *source, const struct config *config
         return false;
     struct store_notice notice;
     if (store_next_notice(source->store, &notice) && notice.kind == STORE_REPAIRED)
-        fprintf(stderr,
-                "shoal: warning: the store was damaged and is repaired; lost: %s; check the disk\n",
-                notice.lost);
+        fprintf(
+            stderr,
+            "shoal: warning: the store was damaged and is repaired; lost: %s; check the disk%s%s\n",
+            notice.lost,
+            notice.kept[0] != '\0' ? "; the old file is kept as " BACKUP_CHAIN "/" : "",
+            notice.kept);
     config_write_setup(config, &source->config);
     source->copy = store_copy_begin(source->store);
     return read_files(source, error);

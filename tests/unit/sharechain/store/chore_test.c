@@ -582,7 +582,7 @@ static void copy_has_a_mark_whether_it_or_a_sweep_meets_the_damage_first(void **
             lmdb_committer_do_chore(file);
         while (copy_part(copy, target))
             continue;
-        assert_int_equal(store_copy_damaged(copy), !is_swept);
+        assert_int_equal(store_copy_loss(copy).records, !is_swept);
         assert_int_equal(sample_marks(target), 1 << STORE_OLD_LINKS);
         store_copy_end(copy);
         store_close(target);

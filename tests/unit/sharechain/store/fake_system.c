@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/file.h>
+#include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <sys/syscall.h>
 #include <sys/uio.h>
@@ -38,6 +39,14 @@ void fake_system_reset(void)
     *fake_system_is_impatient() = false;
 }
 
+// The descriptor that this thread has last opened, if that was with O_DIRECT. Not every file system
+// has that flag, so the kernel does not get it.
+static int *direct_fd(void)
+{
+    static _Thread_local int fd = -1;
+    return &fd;
+}
+
 static int fail_with(int error)
 {
     errno = error;
@@ -59,6 +68,18 @@ bool fake_system_read_shares(struct lmdb_view *view)
     bool is_read = lmdb_view_read(view, &range);
     buffer_clear(&range.entries);
     return is_read;
+}
+
+static bool is_bad(int fd, off_t offset, size_t size)
+{
+    struct fake_system *system = fake_system();
+    struct stat file;
+    uint64_t end = (uint64_t)offset + size;
+    if ((uint64_t)offset >= system->bad_end || end <= system->bad_from || fstat(fd, &file) != 0 ||
+        file.st_ino != system->bad_inode)
+        return false;
+    system->bad_reads++;
+    return end > system->cached_end || fd == *direct_fd();
 }
 
 // The parameters' names in the system headers are reserved.
@@ -83,6 +104,8 @@ int fsync(int fd)
 ssize_t pread(int fd, void *data, size_t size, off_t offset)
 {
     hang_if(&fake_system()->hangs_in_read);
+    if (is_bad(fd, offset, size))
+        return fail_with(EIO);
     int error = fake_system()->read_error;
     if (error == 0 ||
         (fake_system()->reads_until_error > 0 && --fake_system()->reads_until_error > 0))
@@ -93,7 +116,7 @@ ssize_t pread(int fd, void *data, size_t size, off_t offset)
 
 ssize_t preadv2(int fd, const struct iovec *parts, int count, off_t offset, int flags)
 {
-    if (fake_system()->has_no_cache)
+    if (fake_system()->has_no_cache || is_bad(fd, offset, parts->iov_len))
         return fail_with(EAGAIN);
     return syscall(SYS_preadv2, fd, parts, count, (long)offset, 0L, flags);
 }
@@ -132,7 +155,16 @@ int open(const char *path, int flags, ...)
     if (fake_system()->adopt_error != 0 && (flags & O_ACCMODE) == O_RDONLY &&
         strstr(path, "store.new") != NULL)
         return fail_with(fake_system()->adopt_error);
-    return (int)syscall(SYS_openat, AT_FDCWD, path, flags, mode);
+    int fd = (int)syscall(SYS_openat, AT_FDCWD, path, flags & ~O_DIRECT, mode);
+    *direct_fd() = (flags & O_DIRECT) != 0 ? fd : -1;
+    return fd;
+}
+
+int linkat(int from_directory, const char *from, int to_directory, const char *to, int flags)
+{
+    if (fake_system()->link_error != 0)
+        return fail_with(fake_system()->link_error);
+    return (int)syscall(SYS_linkat, from_directory, from, to_directory, to, flags);
 }
 
 int renameat(int from_directory, const char *from, int to_directory, const char *to)

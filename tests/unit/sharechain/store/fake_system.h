@@ -16,6 +16,11 @@ struct fake_system {
     atomic_int probe_error; // of the writes that test the disk for room; -1: they write nothing
     atomic_int adopt_error; // of opening store.new for the readers
     atomic_long reads_until_error; // read_error affects one read: this one, or for 0 the next
+    atomic_int link_error;
+    // Each read of these bytes of this file fails with EIO, except one below `cached_end`
+    // that uses the kernel's cache.
+    _Atomic uint64_t bad_inode, bad_from, bad_end, cached_end;
+    atomic_uint bad_reads;
     atomic_bool is_small, has_no_size, has_no_cache;
     unsigned threads_until_failure; // 0: none fails
     _Atomic uint64_t skipped_us;

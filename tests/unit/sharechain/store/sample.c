@@ -51,6 +51,16 @@ int sample_set_up(void **state)
     return 0;
 }
 
+int sample_set_up_filled(void **state, uint32_t end)
+{
+    sample_set_up(state);
+    struct sample *sample = *state;
+    sample_open(sample);
+    sample_put(sample->store, 0, end);
+    sample_close(sample);
+    return 0;
+}
+
 int sample_tear_down(void **state)
 {
     struct sample *sample = *state;

@@ -20,6 +20,8 @@ struct sample {
 
 // For cmocka: *state is a closed sample with an empty directory.
 int sample_set_up(void **state);
+// The same with the records below `end`.
+int sample_set_up_filled(void **state, uint32_t end);
 int sample_tear_down(void **state);
 
 // `lock` is as in store_lmdb_options. Puts wait for a flush.

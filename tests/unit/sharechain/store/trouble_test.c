@@ -35,12 +35,7 @@
 static int set_up(void **state)
 {
     fake_system_reset();
-    sample_set_up(state);
-    struct sample *sample = *state;
-    sample_open(sample);
-    sample_put(sample->store, 0, END);
-    sample_close(sample);
-    return 0;
+    return sample_set_up_filled(state, END);
 }
 
 static void expect_health(const struct store *store, enum store_health health, const char *words)
@@ -438,7 +433,7 @@ static void copy_fails_if_a_read_does_or_the_store_is_closed(void **state)
     unsigned empty_parts;
     sample_open(sample);
     struct store_copy *copy = store_copy_begin(sample->store);
-    fake_system()->read_error = EIO;
+    fake_system()->read_error = ENODEV;
     assert_int_equal(next_part(copy, &empty_parts), STORE_COPY_FAILED);
     store_copy_end(copy);
     copy = store_copy_begin(sample->store);
@@ -550,7 +545,7 @@ static void failed_read_at_any_point_of_a_check_is_no_damage_and_no_pass(void **
                                                    .lock = STORE_READ_ONLY};
         struct lmdb_committer *committer = lmdb_committer_open(&options, &sample->error);
         (void)has_read_failed();
-        assert_true(committer != NULL || has_failed); // the read ahead may fail
+        assert_true(committer != NULL || has_failed); // only meta pages get no second attempt
         if (committer == NULL)
             assert_non_null(strstr(sample->error.text, strerror(EIO)));
         else

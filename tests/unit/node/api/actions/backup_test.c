@@ -183,10 +183,10 @@ static bool is_completed(struct test *test)
     return is_good;
 }
 
-static void damaged_record_fails_one_backup_even_if_it_cannot_be_removed(void **state)
+// Damages a record, or the number of its page, in a store that cannot repair itself.
+static void expect_one_failure(struct test *test, bool is_page, const char *member)
 {
-    static const char value[] = "a payment", words[] = "damaged 1 of", member[] = "\"damaged\":1,";
-    struct test *test = *state;
+    static const char value[] = "a payment", words[] = "damaged 1 of";
     struct store *store = test->fixture.node.store;
     char path[TEST_PATH_SIZE];
     store_put(store, STORE_BLOCKS, "k", 1, value, sizeof(value));
@@ -195,14 +195,25 @@ static void damaged_record_fails_one_backup_even_if_it_cannot_be_removed(void **
     while (!store_hold(store, true));
     int file = open(test_folder_file(&test->chain, "store.mdb", path), O_RDWR | O_CLOEXEC);
     size_t size = (size_t)lseek(file, 0, SEEK_END);
-    void *bytes = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
-    *(uint8_t *)memmem(bytes, size, value, sizeof(value)) ^= 1;
+    uint8_t *bytes = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
+    size_t offset = (size_t)((uint8_t *)memmem(bytes, size, value, sizeof(value)) - bytes);
+    bytes[is_page ? offset - offset % (size_t)sysconf(_SC_PAGESIZE) : offset] ^= 1;
     munmap(bytes, size);
     close(file);
     assert_false(is_completed(test));
     assert_non_null(memmem(test->answer.data, test->answer.size, words, strlen(words)));
     assert_true(is_completed(test));
     assert_non_null(memmem(test->answer.data, test->answer.size, member, strlen(member)));
+}
+
+static void damaged_record_fails_one_backup_even_if_it_cannot_be_removed(void **state)
+{
+    expect_one_failure(*state, false, "\"damaged\":1,");
+}
+
+static void skipped_page_fails_one_backup_and_is_counted_in_the_next(void **state)
+{
+    expect_one_failure(*state, true, "\"skipped_pages\":1,");
 }
 
 // No valid configuration is that large: the texts here lack their ends.
@@ -225,6 +236,8 @@ int main(void)
                                         set_up, tear_down),
         cmocka_unit_test_setup_teardown(
             damaged_record_fails_one_backup_even_if_it_cannot_be_removed, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(skipped_page_fails_one_backup_and_is_counted_in_the_next,
+                                        set_up, tear_down),
         cmocka_unit_test_setup_teardown(backup_ends_with_its_client, set_up, tear_down),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
