@@ -90,6 +90,7 @@ struct lmdb_committer {
     struct lmdb_lock lock;
     char *data_path, *new_path;
     uint64_t map_size_first;
+    uint32_t schema; // of the puts
     struct lmdb_view *view;
 
     // Only the writer thread uses these.
@@ -255,10 +256,22 @@ static void pause_chores(struct lmdb_committer *committer)
     committer->paused_until_us = thread_clock_us() + PAUSE_US;
 }
 
+// A chore adds checksums, but otherwise only marks, which earlier releases ignore.
+static uint32_t schema_of_chore(const struct lmdb_committer *committer)
+{
+    const struct lmdb_snapshot *snapshot = &committer->snapshot;
+    if (snapshot->has_schema && snapshot->schema == 1 && !snapshot->is_sealed)
+        return LMDB_SEALED_SCHEMA;
+    bool is_valid = snapshot->has_schema && snapshot->schema >= LMDB_SEALED_SCHEMA &&
+                    snapshot->schema <= STORE_SCHEMA;
+    return is_valid ? snapshot->schema : committer->schema;
+}
+
 static int create_new_file(struct lmdb_committer *committer)
 {
     discard_chore(committer);
-    return lmdb_library_create(&committer->new_env, committer->new_path);
+    return lmdb_library_create(&committer->new_env, committer->new_path,
+                               schema_of_chore(committer));
 }
 
 // The new file is opened before the rename, so that no failure can leave the readers with a file
@@ -307,7 +320,7 @@ static int open_env(struct lmdb_committer *committer)
 // Makes one commit. After a failure it does not matter whether the commit reached the disk, because
 // writing the same entries again gives the same records.
 static int write_checked(struct lmdb_committer *committer, const struct store_entry *first,
-                         const struct store_entry *last)
+                         const struct store_entry *last, uint32_t schema)
 {
     int result = lmdb_snapshot_renew(&committer->snapshot);
     if (result == 0)
@@ -318,7 +331,7 @@ static int write_checked(struct lmdb_committer *committer, const struct store_en
         result = sync_name(committer);
     if (result != 0)
         return result;
-    committer->env.has_old_schema = committer->snapshot.schema < STORE_SCHEMA;
+    committer->env.new_schema = committer->snapshot.schema < schema ? schema : 0;
     result = lmdb_library_write(&committer->env, first, last);
     if (result != 0)
         return find_real_reason(committer->data_path, result);
@@ -440,12 +453,13 @@ int lmdb_committer_commit(struct lmdb_committer *committer, const struct store_e
                           const struct store_entry *last)
 {
     take_found_damage(committer);
-    int result =
-        committer->damage == DAMAGE_PAGES ? LMDB_DAMAGED : write_checked(committer, first, last);
+    int result = committer->damage == DAMAGE_PAGES
+                     ? LMDB_DAMAGED
+                     : write_checked(committer, first, last, committer->schema);
     if (lmdb_result_is_damage(result)) {
         result = rescue(committer);
         if (result == 0)
-            result = write_checked(committer, first, last);
+            result = write_checked(committer, first, last, committer->schema);
     }
     // A failed commit may need the space of the new file, and a new file that lacks a commit must
     // never replace the old one.
@@ -600,7 +614,8 @@ static int continue_pass(struct lmdb_committer *committer)
     if (result == 0 && step.batch.first != NULL)
         result = pass->kind == PASS_COMPACTION
                      ? lmdb_batch_write(&step.batch, &committer->new_env)
-                     : write_checked(committer, step.batch.first, step.batch.last);
+                     : write_checked(committer, step.batch.first, step.batch.last,
+                                     schema_of_chore(committer));
     lmdb_batch_clear(&step.batch);
     if (result == 0 && pass->table == STORE_TABLES_COUNT)
         result = finish_pass(committer, was_sealed);
@@ -715,6 +730,9 @@ struct lmdb_committer *lmdb_committer_open(const struct store_lmdb_options *opti
     committer->new_path = join(options->path, NEW_NAME);
     committer->map_size_first =
         options->map_size_first > 0 ? options->map_size_first : MAP_SIZE_FIRST;
+    committer->schema = options->schema > 0 ? options->schema : STORE_SCHEMA;
+    if (committer->schema < LMDB_SEALED_SCHEMA) // each put gets a checksum
+        committer->schema = LMDB_SEALED_SCHEMA;
     committer->view = lmdb_view_new();
     committer->snapshot.pages.fd = committer->published_fd = -1;
     pthread_mutex_init(&committer->notices_mutex, NULL);

@@ -50,12 +50,12 @@ static MDB_val borrow(const void *data, size_t size)
     return (MDB_val){.mv_size = size, .mv_data = pointer.out};
 }
 
-static int write_schema(MDB_txn *txn, MDB_dbi meta)
+static int write_schema(MDB_txn *txn, MDB_dbi meta, uint32_t schema)
 {
     uint8_t bytes[4];
     struct buffer out;
     buffer_init_fixed(&out, bytes, sizeof bytes);
-    write_u32(&out, STORE_SCHEMA);
+    write_u32(&out, schema);
     MDB_val key = borrow(STORE_SCHEMA_KEY, strlen(STORE_SCHEMA_KEY));
     MDB_val value = borrow(bytes, sizeof bytes);
     return mdb_put(txn, meta, &key, &value, 0);
@@ -100,8 +100,10 @@ static int finish(MDB_txn *txn, int result)
     return result;
 }
 
-static int open_tables(struct lmdb_env *env, bool is_new)
+// The schema is that of a new file, or 0 for one that exists.
+static int open_tables(struct lmdb_env *env, uint32_t schema)
 {
+    bool is_new = schema != 0;
     const struct lmdb_item seal = LMDB_SEAL;
     MDB_txn *txn;
     int result = mdb_txn_begin(env->env, NULL, is_new ? 0 : MDB_RDONLY, &txn);
@@ -112,11 +114,11 @@ static int open_tables(struct lmdb_env *env, bool is_new)
     if (result == 0 && is_new)
         result = write_record(env, txn, STORE_META, &seal);
     if (result == 0 && is_new)
-        result = write_schema(txn, env->tables[STORE_META]);
+        result = write_schema(txn, env->tables[STORE_META], schema);
     return finish(txn, result);
 }
 
-static int open_file(struct lmdb_env *out, const char *path, uint64_t map_size, bool is_new)
+static int open_file(struct lmdb_env *out, const char *path, uint64_t map_size, uint32_t schema)
 {
     MDB_envinfo info = {0};
     *out = (struct lmdb_env){.env = NULL};
@@ -128,7 +130,7 @@ static int open_file(struct lmdb_env *out, const char *path, uint64_t map_size, 
     if (result == 0)
         result = mdb_env_open(out->env, path, ENV_FLAGS, 0600);
     if (result == 0)
-        result = open_tables(out, is_new);
+        result = open_tables(out, schema);
     if (result == 0)
         result = mdb_env_info(out->env, &info);
     out->map_size = info.me_mapsize; // LMDB raises it to what the file needs
@@ -137,14 +139,14 @@ static int open_file(struct lmdb_env *out, const char *path, uint64_t map_size, 
     return result;
 }
 
-int lmdb_library_create(struct lmdb_env *out, const char *path)
+int lmdb_library_create(struct lmdb_env *out, const char *path, uint32_t schema)
 {
-    return open_file(out, path, MAP_SIZE_NEW, true);
+    return open_file(out, path, MAP_SIZE_NEW, schema);
 }
 
 int lmdb_library_open(struct lmdb_env *out, const char *path, uint64_t map_size)
 {
-    return open_file(out, path, map_size, false);
+    return open_file(out, path, map_size, 0);
 }
 
 static int write_entries(struct lmdb_env *env, const struct store_entry *first,
@@ -154,8 +156,8 @@ static int write_entries(struct lmdb_env *env, const struct store_entry *first,
     int result = mdb_txn_begin(env->env, NULL, 0, &txn);
     if (result != 0)
         return result;
-    if (env->has_old_schema)
-        result = write_schema(txn, env->tables[STORE_META]);
+    if (env->new_schema != 0)
+        result = write_schema(txn, env->tables[STORE_META], env->new_schema);
     // Do not read last->next: the event loop may be setting it.
     for (const struct store_entry *entry = first; result == 0; entry = entry->next) {
         result = write_entry(env, txn, entry);

@@ -16,14 +16,14 @@ struct lmdb_env {
     unsigned tables[STORE_TABLES_COUNT];
     uint64_t map_size;
     // The caller may set these two.
-    bool has_old_schema; // a write also raises the schema to STORE_SCHEMA
+    uint32_t new_schema; // a write also raises the schema to this one; 0: it does not
     bool keeps_values;   // a put of a key that exists is ignored
 };
 
 // False, with an error, if the loaded LMDB has another file format than lmdb_format.h reads.
 bool lmdb_library_check_version(struct error *error);
 // Creates and opens a file with all tables, the schema and the seal. After a failure out is closed.
-int lmdb_library_create(struct lmdb_env *out, const char *path);
+int lmdb_library_create(struct lmdb_env *out, const char *path, uint32_t schema);
 // Opens an intact file. The map doubles when it is full. After a failure out is closed.
 int lmdb_library_open(struct lmdb_env *out, const char *path, uint64_t map_size);
 // Writes the entries from first to last, linked by next, in one synced transaction. After a failure

@@ -194,10 +194,13 @@ uint64_t store_entry_size(const struct store_entry *entry);
 #define STORE_KEY_SIZE_MAX 200
 
 // Version of the layout of tables and values. STORE_META contains it as a u32 under this key. It
-// can be read, not put. The first commit raises an older one.
+// can be read, not put. The first commit of puts raises an older one. A repair keeps it, so that
+// the release of that schema can still use the file; only schema 1 becomes 2, with its checksums.
 #define STORE_SCHEMA     4
 #define STORE_SCHEMA_KEY "schema"
 bool store_is_schema_record(enum store_table table, const void *key, size_t key_size);
+// The schema of the last commit; STORE_SCHEMA if it cannot be read.
+uint32_t store_read_schema(struct store *store);
 
 // The store puts an empty record in STORE_META with each repair, no later than the damage leaves
 // the file, and into each copy that lacks damaged records or pages. Its key is this text and one
@@ -280,6 +283,7 @@ struct store_lmdb_options {
     unsigned delay_ms;  // the longest wait of a put without store_flush. 0: 30 s
     unsigned retry_ms;  // between attempts to write to a full or failing disk. 0: one second
     unsigned silent_ms; // 0: STORE_SILENT_MS
+    uint32_t schema;    // of the puts, for the copy of an older store. 0: STORE_SCHEMA
     // The lock of a store that another process has opened (store_lmdb_lock); 0: none. The store is
     // then held until store_hold(store, false), and the other process must not write any more.
     int lock;

@@ -125,7 +125,8 @@ static enum store_copy_part write_part(struct backup_archive *archive, struct st
     write_file(archive, name, out);
     if (state != STORE_COPY_LAST)
         return state;
-    backup_files_write(BACKUP_ARCHIVE_FOLDER, &archive->pool, &archive->written, &archive->content);
+    backup_files_write(BACKUP_ARCHIVE_FOLDER, &archive->pool, STORE_SCHEMA, &archive->written,
+                       &archive->content);
     write_file(archive, BACKUP_DOCUMENT, out);
     write_zeros(out, (size_t)2 * TAR_BLOCK_SIZE);
     return state;

@@ -16,7 +16,6 @@
 #include "node/mining/miners/v2_keys.h"
 #include "node/mining/miners/miners_tls.h"
 #include "node/mining/swarm/identity_file.h"
-#include "sharechain/store/store.h"
 
 struct backup_file *backup_files_add(struct backup_files *files, const char *name)
 {
@@ -126,7 +125,7 @@ static uint64_t store_bytes(const struct backup_files *files)
     return bytes;
 }
 
-void backup_files_write(const char *folder, const struct pool *pool,
+void backup_files_write(const char *folder, const struct pool *pool, uint32_t schema,
                         const struct backup_files *files, struct buffer *out)
 {
     struct json_writer writer;
@@ -135,7 +134,7 @@ void backup_files_write(const char *folder, const struct pool *pool,
     json_write_text(&writer, "document", "backup");
     json_write_i64(&writer, "now", wall_seconds(net_wall_clock(NULL)));
     json_write_text(&writer, "version", SHOAL_VERSION);
-    json_write_u64(&writer, "schema", STORE_SCHEMA);
+    json_write_u64(&writer, "schema", schema);
     json_write_text(&writer, "pool", pool->name);
     json_write_hex(&writer, "pool_id", pool->id.bytes, sizeof(pool->id.bytes));
     json_write_text(&writer, "directory", folder);

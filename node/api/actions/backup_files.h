@@ -57,8 +57,8 @@ bool backup_is_part(const char *name);
 // Adds the names of keys, accounts and all other small files of a data directory, except
 // configuration and pool file. False with errno.
 bool backup_files_list(DIR *folder, struct backup_files *files);
-// Appends BACKUP_DOCUMENT of a backup in `folder` with these files.
-void backup_files_write(const char *folder, const struct pool *pool,
+// Appends BACKUP_DOCUMENT of a backup in `folder` with these files, and a store of this schema.
+void backup_files_write(const char *folder, const struct pool *pool, uint32_t schema,
                         const struct backup_files *files, struct buffer *out);
 
 #endif

@@ -18,6 +18,7 @@
 #include "node/base/memory.h"
 #include "node/base/secret.h"
 #include "node/mining/swarm/identity_file.h"
+#include "sharechain/store/store.h"
 
 #define UPLOAD_FOLDER "restore.upload"
 #define READY_FOLDER  "restore.ready"
@@ -143,7 +144,7 @@ static bool renew_document(const struct backup_upload *upload, const struct back
     for (size_t i = 0; is_good && i < files.count; i++)
         is_good = backup_measure(upload->folder, &files.items[i], error);
     buffer_init(&text, BACKUP_SMALL_MAX);
-    backup_files_write(upload->folder, pool, &files, &text);
+    backup_files_write(upload->folder, pool, STORE_SCHEMA, &files, &text);
     is_good = is_good && backup_write(upload->folder, BACKUP_DOCUMENT, &text, error);
     buffer_clear(&text);
     backup_files_clear(&files);

@@ -38,6 +38,7 @@ struct backup_source {
     struct node_client *client; // NULL: no node runs
     struct store *store;        // then, as the next one
     struct store_copy *copy;
+    uint32_t schema;
     struct buffer config, pool;
     struct buffer part; // of the store, for store_copy_apply
     bool is_last;       // part
@@ -48,6 +49,7 @@ struct backup {
     struct backup_source source;
     int lock;            // of the folder, against a second backup
     struct store *store; // in the folder
+    uint32_t schema;     // of that store
     struct backup_files files;
     struct error error;
 };
@@ -137,6 +139,8 @@ static bool read_node(struct backup_source *source, const char *command, struct 
     if (!is_good || schema > STORE_SCHEMA) // parts have the same form in all schemas so far
         return error_set(error, "the running node has a different version from this command: run "
                                 "\"shoal upgrade\" first, or restart the node");
+    if (is_first)
+        source->schema = (uint32_t)schema;
     if (source->is_last)
         warn_of_damage(loss);
     bool needs_check = omits_unsaved && (is_first || source->is_last);
@@ -196,6 +200,7 @@ static bool open_files(struct backup_source *source, const struct config *config
             notice.kept[0] != '\0' ? "; the old file is kept as " BACKUP_CHAIN "/" : "",
             notice.kept);
     config_write_setup(config, &source->config);
+    source->schema = store_read_schema(source->store);
     source->copy = store_copy_begin(source->store);
     return read_files(source, error);
 }
@@ -295,8 +300,12 @@ static bool copy_store(struct backup *backup)
     char path[BACKUP_PATH_SIZE], lock[BACKUP_PATH_SIZE];
     backup_path(backup->folder, BACKUP_CHAIN "/store.lock", lock);
     int entered = backup_enter(backup->folder, BACKUP_CHAIN, path);
-    backup->store = store_lmdb_open(&(struct store_lmdb_options){.path = path}, &backup->error);
+    // The copy keeps the schema, so that the release of its records can restore it.
+    const struct store_lmdb_options options = {.path = path, .schema = backup->source.schema};
+    backup->store = store_lmdb_open(&options, &backup->error);
     backup_use_own_rights();
+    if (backup->store != NULL)
+        backup->schema = store_read_schema(backup->store);
     bool is_copied = backup->store != NULL && copy_parts(backup);
     (void)store_close(backup->store);
     backup_leave(entered);
@@ -335,7 +344,7 @@ static bool write_document(struct backup *backup, struct buffer *out)
     const struct buffer *file = &backup->source.pool;
     if (!pool_parse((const char *)file->data, file->size, &pool, &wrong))
         return error_set(&backup->error, "the pool file is damaged: %s", wrong.cause.text);
-    backup_files_write(backup->folder, &pool, &backup->files, out);
+    backup_files_write(backup->folder, &pool, backup->schema, &backup->files, out);
     return backup_sync(backup->folder, ".", &backup->error) &&
            backup_write(backup->folder, BACKUP_DOCUMENT, out, &backup->error);
 }

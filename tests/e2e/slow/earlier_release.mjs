@@ -3,7 +3,8 @@
 // between two nodes of this build, and Litecoin Core judges their blocks. It is also the seed of
 // a borrower, whose share it must accept, and the peer of a node behind a proxy. Last, it joins
 // by an invitation of this build, lends to a node of this build, and borrows from one.
-// It keeps its store after a failed upgrade, and refuses data of a newer format.
+// It keeps its store after a failed upgrade, restores what this build has saved of it, and refuses
+// data of a newer format.
 import { copyFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { addressOf } from '../lib/addresses.mjs';
@@ -266,36 +267,44 @@ async function exportPayments(program) {
 }
 
 async function goBack(program) {
-    const [installed, before, after] =
-        ['shoal', 'before', 'after'].map((name) => join(folder('going-back'), name));
+    const [installed, before, running, stopped, after] =
+        ['shoal', 'before', 'running', 'stopped', 'after'].map((name) =>
+            join(folder('going-back'), name));
     copyFileSync(program, installed);
     const scene = await Scene.begin('back', { program: installed });
     const { node } = scene;
     const released = (...words) => runCommand(program, [...words, '--data', node.data]);
+    const save = (backup) =>
+        shoal('backup', backup, '--data', node.data, '--pool', scene.pool.path);
     const schemaOf = (backup) => JSON.parse(readFileSync(join(backup, 'backup.json'))).schema;
     const readWork = async () => JSON.stringify((await node.ask('work')).work);
     await (await scene.connect('first', 'p2wpkh')).grain();
     const work = await readWork();
     await released('backup', before);
-    checkEqual('this build backs it up without a warning',
-               (await shoal('backup', after, '--data', node.data)).error, '');
+    checkEqual('this build backs it up without a warning', (await save(running)).error, '');
     await failUpgrade(scene, program);
+    checkEqual('also when it has stopped', (await save(stopped)).error, '');
     for (node.program of [program, join(BIN, 'shoal')]) {
         await node.start();
         checkEqual(`${node.program} then has all work`, await readWork(), work);
         await node.process.stop();
     }
     node.program = program;
+    await save(after);
     if (schemaOf(before) < schemaOf(after)) {
         const { code, error } = await released('restore', after, '--replace');
         check('it refuses a newer backup', code === 1 && error.includes('newer shoal'), error);
         node.launch();
         await waitFor('it to refuse the newer store', WAIT_S, () =>
             !node.process.isRunning() && node.process.log().includes('newer shoal'));
-        checkEqual('it restores its own', (await released('restore', before, '--replace')).code, 0);
     }
-    await node.start();
-    checkEqual('going back keeps all work', await readWork(), work);
+    for (const [name, backup] of Object.entries({ before, running, stopped })) {
+        checkEqual(`the backup "${name}" has its format`, schemaOf(backup), schemaOf(before));
+        checkEqual('it restores that', (await released('restore', backup, '--replace')).code, 0);
+        await node.start();
+        checkEqual('going back keeps all work', await readWork(), work);
+        await node.process.stop();
+    }
 }
 
 await script('earlier_release', async () => {

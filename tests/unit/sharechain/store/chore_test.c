@@ -78,16 +78,6 @@ static uint64_t size_of(const struct sample *sample, const char *name)
     return exists ? (uint64_t)file.st_size : 0;
 }
 
-static uint32_t schema_of(struct store *store)
-{
-    uint8_t bytes[4];
-    struct buffer out;
-    buffer_init_fixed(&out, bytes, sizeof bytes);
-    assert_true(raw_get(store, STORE_META, STORE_SCHEMA_KEY, strlen(STORE_SCHEMA_KEY), &out));
-    struct reader reader = reader_init(bytes, out.size);
-    return read_u32(&reader);
-}
-
 // The store must have exactly these records, and no damage.
 static void check_closed(struct sample *sample, uint32_t first, uint32_t end)
 {
@@ -190,7 +180,7 @@ static void migration_needs_no_second_file_and_adds_all_checksums(void **state)
         sample_write_file(sample, file.data, file.size);
         sample_open(sample);
         bool has_record = sample_has(sample->store, 202);
-        assert_int_equal(schema_of(sample->store), STORE_SCHEMA);
+        assert_int_equal(store_read_schema(sample->store), STORE_SCHEMA);
         sample_close(sample);
         if (!has_record)
             break;
@@ -222,7 +212,7 @@ static void first_commit_raises_the_schema_for_older_programs(void **state)
     assert_int_equal(commit_one(file, STORE_META, 1, false), 0);
     lmdb_committer_close(file);
     sample_open(sample);
-    assert_int_equal(schema_of(sample->store), STORE_SCHEMA);
+    assert_int_equal(store_read_schema(sample->store), STORE_SCHEMA);
 }
 
 static void make_mostly_free(struct sample *sample)
@@ -551,6 +541,38 @@ static void rescue_without_a_loss_leaves_a_mark_that_survives_the_next_repair(vo
     }
 }
 
+static void repair_keeps_an_older_schema_until_the_first_put(void **state)
+{
+    struct sample *sample = *state;
+    const struct store_lmdb_options older = {.path = sample->folder.path, .schema = 3};
+    sample->store = store_lmdb_open(&older, &sample->error);
+    sample_put(sample->store, 0, 100);
+    sample_close(sample);
+    for (uint32_t is_rescue = 0; is_rescue <= 1; is_rescue++) {
+        flip_record(sample, 48 + STORE_SHARES + is_rescue);
+        struct buffer file = sample_read_file(sample);
+        file.data[16] ^= (uint8_t)is_rescue; // LMDB's magic number
+        sample_write_file(sample, file.data, file.size);
+        buffer_clear(&file);
+        sample_open(sample);
+        sample_await_notice(sample, STORE_REPAIRED);
+        assert_int_equal(store_read_schema(sample->store), 3);
+        sample_close(sample);
+    }
+    sample_open(sample);
+    sample_put(sample->store, 0, 1);
+    assert_true(store_settle(sample->store, SETTLE_MS));
+    assert_int_equal(store_read_schema(sample->store), STORE_SCHEMA);
+}
+
+static void copy_of_schema_1_has_the_first_schema_with_checksums(void **state)
+{
+    struct sample *sample = *state;
+    const struct store_lmdb_options older = {.path = sample->folder.path, .schema = 1};
+    sample->store = store_lmdb_open(&older, &sample->error);
+    assert_int_equal(store_read_schema(sample->store), 2);
+}
+
 // Applies the next part, and returns whether more follow.
 static bool copy_part(struct store_copy *copy, struct store *target)
 {
@@ -629,6 +651,8 @@ int main(void)
         WITH_SAMPLE(large_file_is_compacted_only_if_a_third_is_free),
         WITH_SAMPLE(sweep_continues_where_it_was_after_a_failed_commit),
         WITH_SAMPLE(compaction_leaves_out_a_damaged_record_and_reports_it),
+        WITH_SAMPLE(repair_keeps_an_older_schema_until_the_first_put),
+        WITH_SAMPLE(copy_of_schema_1_has_the_first_schema_with_checksums),
         WITH_SAMPLE(crash_at_any_sync_of_a_repair_leaves_the_damage_or_its_mark),
         WITH_SAMPLE(rescue_without_a_loss_leaves_a_mark_that_survives_the_next_repair),
         WITH_SAMPLE(copy_has_a_mark_whether_it_or_a_sweep_meets_the_damage_first),

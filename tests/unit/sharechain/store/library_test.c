@@ -40,9 +40,9 @@ static void transaction_that_cannot_begin_gives_its_reason_and_closes_the_file(v
     struct store_entry *entry = store_entry_new(STORE_BLOCKS, "k", 1, "v", 1);
     test_folder_file(&folder, "store.mdb", path);
     *begin_error() = ENOMEM;
-    assert_int_equal(lmdb_library_create(&env, path), ENOMEM);
+    assert_int_equal(lmdb_library_create(&env, path, STORE_SCHEMA), ENOMEM);
     assert_null(env.env);
-    assert_int_equal(lmdb_library_create(&env, path), 0);
+    assert_int_equal(lmdb_library_create(&env, path, STORE_SCHEMA), 0);
     *begin_error() = MDB_PANIC;
     assert_int_equal(lmdb_library_write(&env, entry, entry), MDB_PANIC);
     assert_null(env.env);

@@ -230,15 +230,6 @@ static void newer_schema_is_refused_and_kept(void **state)
     store_close(store);
 }
 
-static uint8_t read_schema(struct store *store)
-{
-    uint8_t bytes[4];
-    struct buffer out;
-    buffer_init_fixed(&out, bytes, sizeof bytes);
-    assert_true(raw_get(store, STORE_META, STORE_SCHEMA_KEY, strlen(STORE_SCHEMA_KEY), &out));
-    return bytes[0];
-}
-
 // A backup only reads. The new process of a live upgrade puts records before it may fail.
 static void schema_2_is_intact_and_stays_until_the_first_commit(void **state)
 {
@@ -260,11 +251,11 @@ static void schema_2_is_intact_and_stays_until_the_first_commit(void **state)
     store_close(store);
 
     store = open_in(folder);
-    assert_int_equal(read_schema(store), 2);
+    assert_int_equal(store_read_schema(store), 2);
     put_number(store, STORE_SHARES, 2, 700);
     store_close(store);
     store = open_in(folder);
-    assert_int_equal(read_schema(store), STORE_SCHEMA);
+    assert_int_equal(store_read_schema(store), STORE_SCHEMA);
     assert_true(has_number(store, STORE_SHARES, 1, 700));
     store_close(store);
 }

@@ -101,7 +101,7 @@ static void end_backup(struct fixture *fixture, const char *settings)
     add_file(fixture, CONFIG_SETUP_FILE, settings, strlen(settings));
     add_file(fixture, "store-000001.part", "", 0);
     buffer_reset(&text);
-    backup_files_write("b", &pool, &fixture->files, &text);
+    backup_files_write("b", &pool, STORE_SCHEMA, &fixture->files, &text);
     add_file(fixture, BACKUP_DOCUMENT, text.data, text.size);
     add_zeros(fixture, TAR_BLOCK_SIZE);
     buffer_clear(&text);
