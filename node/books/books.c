@@ -85,15 +85,14 @@ void books_close(struct books *books)
     net_timer_free(books->timer);
 }
 
-void books_save(struct books *books)
+bool books_save(struct books *books, size_t *done)
 {
-    miner_book_save(books->miner_book, now_of(books));
+    if (done == NULL)
+        miner_book_save(books->miner_book, now_of(books));
+    else if (!miner_book_save_some(books->miner_book, done, now_of(books)))
+        return false;
     efficiency_save(&books->efficiency, now_of(books));
-}
-
-bool books_save_some(struct books *books, size_t *done)
-{
-    return miner_book_save_some(books->miner_book, done, now_of(books));
+    return true;
 }
 
 // Also of shares that no link credits, or that have left the window when the node catches up.

@@ -45,10 +45,9 @@ bool books_open_standings(struct books *books, struct error *error);
 bool books_open(struct books *books, struct error *error);
 // Saves and frees those that are open.
 void books_close(struct books *books);
-// Puts into the store what is otherwise saved once a minute.
-void books_save(struct books *books);
-// The same in several turns; see miner_book_save_some.
-bool books_save_some(struct books *books, size_t *done);
+// Puts into the store what is otherwise saved now and then. With a counter, it works in turns as
+// miner_book_save_some does, and returns true after the last one. With NULL, it does all at once.
+bool books_save(struct books *books, size_t *done);
 
 void books_apply(struct books *books, const struct event *event);
 

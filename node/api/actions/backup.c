@@ -17,7 +17,7 @@ struct backup_task {
     struct access_task task; // must be first
     struct node_operate *operate;
     bool is_first, is_download;
-    size_t saved; // for books_save_some
+    size_t saved; // for upgrade_save
 };
 
 // A part of the store, read on another thread, which owns it meanwhile.
@@ -192,10 +192,9 @@ static bool prepare_copy(struct access_task *base)
     struct backup_task *task = (struct backup_task *)base;
     struct node_operate *operate = task->operate;
     if (operate->copy_ticket == base->caller.ticket && operate->upgrade->attempt == NULL) {
-        if (!books_save_some(operate->mining->books, &task->saved))
+        if (!upgrade_save(operate->mining, &task->saved))
             return false;
         store_copy_end(operate->copy);
-        swarm_save(operate->mining->swarm);
         operate->copy = store_copy_begin(operate->core->store);
         if (task->is_download)
             operate->archive =

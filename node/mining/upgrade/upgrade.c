@@ -231,6 +231,15 @@ static bool settle_and_hold(struct store *store)
            (store_hold(store, true) || (store_settle(store, SETTLE_MS) && store_hold(store, true)));
 }
 
+bool upgrade_save(struct mining *mining, size_t *done)
+{
+    if (!books_save(mining->books, done))
+        return false;
+    own_credit_save(&mining->credit);
+    swarm_save(mining->swarm);
+    return true;
+}
+
 // Blocks the event loop, so miners wait. Returns only if the upgrade has failed.
 static void switch_over(struct node_upgrade *upgrade)
 {
@@ -240,8 +249,7 @@ static void switch_over(struct node_upgrade *upgrade)
     uint64_t frozen_ns = net_clock_ns();
     // The new process does not announce the shares of this one, so they are sent now.
     swarm_flush(upgrade->mining->swarm);
-    books_save(upgrade->mining->books);
-    own_credit_save(&upgrade->mining->credit);
+    upgrade_save(upgrade->mining, NULL);
     // The store is held before the last answers are sent to miners. Sending can close a connection,
     // which changes records, and the file must not change while the new process reads it.
     if (!settle_and_hold(core->store)) {
@@ -324,8 +332,7 @@ static void await_load(struct attempt *attempt)
     // The new process has finished reading. All is committed now, so that little is left for the
     // switch.
     store_hold(upgrade->mining->core->store, false);
-    swarm_save(upgrade->mining->swarm);
-    books_save(upgrade->mining->books);
+    upgrade_save(upgrade->mining, NULL);
     store_flush(upgrade->mining->core->store);
     miners_pause(&upgrade->mining->miners, true);
     begin_step(attempt, STEP_PENDING, PENDING_MS);

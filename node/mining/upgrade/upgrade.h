@@ -46,6 +46,7 @@
 #ifndef SHOAL_NODE_MINING_UPGRADE_UPGRADE_H
 #define SHOAL_NODE_MINING_UPGRADE_UPGRADE_H
 
+#include <stddef.h>
 #include "node/base/error.h"
 #include "node/base/limits.h"
 #include "node/base/time.h"
@@ -85,6 +86,9 @@ struct node_upgrade {
     struct attempt *attempt;           // in progress, or NULL
 };
 
+// Puts into the store all that the node otherwise saves now and then: for a new process, or for a
+// backup. Counter and result are as in books_save.
+bool upgrade_save(struct mining *mining, size_t *done);
 // False with a sentence that says why no attempt can begin now.
 bool upgrade_can_begin(const struct node_upgrade *upgrade, struct error *error);
 // Begins an attempt, if upgrade_can_begin allows it. A failure appears in `state` and `problem`;

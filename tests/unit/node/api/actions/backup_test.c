@@ -14,6 +14,7 @@
 #include <cmocka.h>
 #include "node/config/config_table.h"
 #include "sharechain/store/copy.h"
+#include "sharechain/store/record.h"
 #include "tests/support/raw_store.h"
 #include "tests/support/settle.h"
 #include "tests/support/test_folder.h"
@@ -152,6 +153,19 @@ static void client_gets_configuration_pool_and_store(void **state)
     assert_int_equal(records, RECORDS);
 }
 
+static void backup_has_what_the_node_saves_only_now_and_then(void **state)
+{
+    struct test *test = *state;
+    struct mining *mining = test->fixture.node.operate.mining;
+    struct store *store = test->fixture.node.store;
+    struct efficiency_book *book = &mining->books->efficiency;
+    efficiency_open(book, store, (struct now){{0}, {0}});
+    efficiency_add_forwarded(&book->coins[COIN_OWN], 1, 1, true);
+    assert_int_equal(record_any(store, RECORD_EFFICIENCY, RECORD_NO_KEY), FOUND_NO);
+    json_free(ask(test, "backup/begin", 1));
+    assert_int_equal(record_any(store, RECORD_EFFICIENCY, RECORD_NO_KEY), FOUND_YES);
+}
+
 static bool is_refused(struct test *test, const char *command, uint64_t client)
 {
     struct json *json = ask(test, command, client);
@@ -238,6 +252,8 @@ int main(void)
             damaged_record_fails_one_backup_even_if_it_cannot_be_removed, set_up, tear_down),
         cmocka_unit_test_setup_teardown(skipped_page_fails_one_backup_and_is_counted_in_the_next,
                                         set_up, tear_down),
+        cmocka_unit_test_setup_teardown(backup_has_what_the_node_saves_only_now_and_then, set_up,
+                                        tear_down),
         cmocka_unit_test_setup_teardown(backup_ends_with_its_client, set_up, tear_down),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
