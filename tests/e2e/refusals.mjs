@@ -1,7 +1,7 @@
 // Invalid values for every configuration key, damaged pool files and misused commands. Each error
 // names the key, the value and a valid one, and has the documented exit status (0 done, 1 not
 // possible, 2 misused, 3 no node).
-import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { Devchain } from './lib/daemons.mjs';
@@ -320,6 +320,32 @@ async function savedFailure(good, taken, free) {
     disk.remove();
 }
 
+// The store is a FIFO, so a program that has taken its lock waits for it as for a slow disk.
+async function slowStart(good) {
+    const data = folder('slow-data'), lock = join(data, 'chain/store.lock');
+    mkdirSync(join(data, 'chain'));
+    await runCommand('mkfifo', [join(data, 'chain/store.mdb')]);
+    const isStarting = async () => {
+        const status = await shoal('status', '--data', data);
+        checkEqual('the status is that of no running node', status.code, UNREACHED);
+        return /is starting/.test(status.error);
+    };
+    const hang = async (name, words) => {
+        const program = new Process(name, join(BIN, 'shoal'), [...words, '--data', data]);
+        await waitFor('the lock of the store', WAIT_S, () =>
+            existsSync(lock) && Number(readFileSync(lock, 'utf8')) === program.child.pid);
+        return program;
+    };
+    const start = good.filter((word, i) => word !== '--data' && good[i - 1] !== '--data');
+    const node = await hang('slow-node', [...start, '--rendezvous=0', '--peer-listen=']);
+    check('a node that reads its store is starting', await isStarting());
+    await node.kill();
+    check('a killed node is not starting', !await isStarting());
+    const backup = await hang('slow-backup', ['backup', join(folder('slow-backup'), 'copy')]);
+    check('a backup is no starting node', !await isStarting());
+    await backup.kill();
+}
+
 async function ports() {
     const port = await freePort();
     const daemon = await Devchain.make('refusals-port', ['--bits', '207fffff']);
@@ -332,6 +358,7 @@ async function ports() {
                   [...good, '--peer-listen=', '--stratum-listen', `127.0.0.1:${daemon.port}`],
                   FAILED, [literal(`127.0.0.1:${daemon.port}`), /port is in use/]);
     await savedFailure(good, `127.0.0.1:${daemon.port}`, `127.0.0.1:${port}`);
+    await slowStart(good);
     await refuses('an address of another machine is refused',
                   [...good, '--peer-listen=', '--stratum-listen', `192.0.2.1:${port}`],
                   FAILED, [literal(`192.0.2.1:${port}`), /does not have the address/]);

@@ -13,6 +13,7 @@
 #include "node/config/daemon_setting.h"
 #include "node/config/invitation_text.h"
 #include "node/io/start_failure.h"
+#include "node/io/start_mark.h"
 #include "node/setup/notice.h"
 #include "node/setup/setup.h"
 #include "node/base/text/text.h"
@@ -468,7 +469,14 @@ int command_fail_unreached(const struct command_line *line, const char *error)
         fprintf(stderr, "shoal: the node is not set up yet\n%s", notice);
         return EXIT_UNREACHED;
     }
-    if (start_failure_read(line->config.data, &failure))
+    bool has_failed = start_failure_read(line->config.data, &failure);
+    if (start_mark_is_set(line->config.data)) {
+        command_fail(EXIT_UNREACHED, "the node is starting: wait, this can take some minutes");
+        if (has_failed) // a service that fails again and again is starting most of the time
+            command_fail(EXIT_UNREACHED, "its previous start failed: %s", failure.text);
+        return EXIT_UNREACHED;
+    }
+    if (has_failed)
         return command_fail(EXIT_UNREACHED, "the node could not start: %s", failure.text);
     command_fail(EXIT_UNREACHED, "%s", error);
     if (file[0] == '\0' || (is_service && geteuid() != 0))

@@ -9,6 +9,7 @@
 #include "node/client/node_client.h"
 #include "node/io/data_store.h"
 #include "node/io/start_failure.h"
+#include "node/io/start_mark.h"
 #include "node/io/pool/pool_value.h"
 #include "node/config/config_setup.h"
 #include "node/io/net/log_output.h"
@@ -153,7 +154,9 @@ static int run_node(struct program *program)
     // Before creating the node: a signal during the long read of the chain must wait for the loop.
     if (!net_loop_catch_signals(program->loop, on_signal, program))
         return fail_start(program, "no signal handlers");
+    int mark = start_mark_open(program->line->config.data);
     program->node = node_new(&options, &error);
+    start_mark_close(mark);
     if (program->node == NULL)
         return fail_start(program, error.text);
     start_failure_remove(program->line->config.data);

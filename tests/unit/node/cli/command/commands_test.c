@@ -11,6 +11,8 @@
 #include <unistd.h>
 #include <cmocka.h>
 #include "node/cli/command/password_prompt.h"
+#include "node/io/start_failure.h"
+#include "node/io/start_mark.h"
 #include "node/setup/notice.h"
 #include "tests/support/test_folder.h"
 #include "tests/unit/node/cli/command/command_run.h"
@@ -40,6 +42,29 @@ static void question_without_a_node_says_where_it_was_asked(void **state)
     assert_fails(&payouts, EXIT_UNREACHED, "no node answers at /nowhere/at/all/control.sock");
     payouts.argv = ARGV("--csv", "--format", "xls");
     assert_fails(&payouts, EXIT_MISUSED, "comma|semicolon|decimal-comma");
+}
+
+static void status_of_a_starting_node_asks_for_no_restart(void **state)
+{
+    (void)state;
+    const struct test_folder folder = test_folder_new();
+    char data[TEST_PATH_SIZE];
+    struct said said;
+    test_folder_file(&folder, "new", data);
+    const struct run status = {"status", ARGV("--data", data)};
+    int mark = start_mark_open(data);
+    assert_int_equal(run(&(struct run){"status", ARGV("--json", "--live", "--data", data)}, &said),
+                     EXIT_UNREACHED);
+    assert_string_equal(said.out, "");
+    assert_null(strstr(said.error, "control.sock"));
+    start_mark_close(start_mark_open(data)); // a second start beside it fails
+    start_failure_save(data, "its reason");
+    assert_fails(&status, EXIT_UNREACHED, "starting");
+    assert_fails(&status, EXIT_UNREACHED, "its reason");
+    start_failure_remove(data);
+    start_mark_close(mark);
+    assert_fails(&status, EXIT_UNREACHED, "control.sock");
+    test_folder_remove(&folder);
 }
 
 static void status_of_a_node_that_waits_for_its_setup_is_page_and_code(void **state)
@@ -383,6 +408,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(question_without_a_node_says_where_it_was_asked),
+        cmocka_unit_test(status_of_a_starting_node_asks_for_no_restart),
         cmocka_unit_test(status_of_a_node_that_waits_for_its_setup_is_page_and_code),
         cmocka_unit_test(node_without_its_files_does_not_start),
         cmocka_unit_test(values_in_force_are_printed),
