@@ -9,7 +9,8 @@
 static int usage(void)
 {
     fprintf(stderr, "grow_pool FOLDER --links N [--coin bitcoin|litecoin] [--version N]\n"
-                    "          [--grains N] [--window BLOCKS] [--addresses N] [--copy LINK]...\n");
+                    "          [--grains N] [--window BLOCKS] [--addresses N] [--commit-links N]\n"
+                    "          [--copy LINK]...\n");
     return STATUS_USAGE;
 }
 
@@ -27,6 +28,7 @@ static uint32_t *find_number(struct grown_spec *spec, const char *option)
         {"--grains", &spec->grains},
         {"--window", &spec->window},
         {"--addresses", &spec->addresses},
+        {"--commit-links", &spec->commit_links},
         {"--copy", copies < GROWN_COPIES_MAX ? &spec->copies[copies] : NULL},
     };
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {

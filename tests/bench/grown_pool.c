@@ -11,7 +11,6 @@
 #include "node/coin/pow/target.h"
 #include "node/books/standings/standings.h"
 #include "testnet/common/clock.h"
-#include "tests/bench/node_bench_process.h"
 #include "tests/support/share_maker.h"
 
 #define SPACING_S       30
@@ -295,7 +294,8 @@ static void grow_link(struct growth *growth)
     uint32_t links = sharechain_tip_height(growth->chain);
     while (sharechain_prune(growth->chain, PRUNED_AT_ONCE) > 0)
         continue;
-    if (store_pending_bytes(growth->store) > PENDING_MAX)
+    bool is_due = growth->spec.commit_links > 0 && links % growth->spec.commit_links == 0;
+    if (is_due || store_pending_bytes(growth->store) > PENDING_MAX)
         settle(growth);
     for (size_t i = 0; i < GROWN_COPIES_MAX; i++) {
         if (growth->spec.copies[i] == links)
@@ -374,4 +374,18 @@ void grown_pool_make(const struct grown_spec *spec, const char *folder)
     store_close(growth.store);
     maker_env_clear(&growth.env);
     free(growth.headers);
+}
+
+void grown_pool_find(const struct grown_spec *spec, const char *pools, const char *name,
+                     char path[PROCESS_PATH_SIZE])
+{
+    mkdir(pools, 0700);
+    path_of(pools, name, path);
+    if (access(path, F_OK) == 0)
+        return;
+    char growing[PROCESS_PATH_SIZE + 16];
+    snprintf(growing, sizeof growing, "%s-%d", path, (int)getpid());
+    grown_pool_make(spec, growing);
+    if (rename(growing, path) != 0)
+        process_fail("cannot rename %s", growing);
 }

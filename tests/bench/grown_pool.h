@@ -9,6 +9,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 #include "sharechain/pool/pool.h"
+#include "tests/bench/node_bench_process.h"
 
 #define GROWN_LINKS_A_DAY 2880
 #define GROWN_COPIES_MAX  4
@@ -21,11 +22,16 @@ struct grown_spec {
     uint32_t window; // window_blocks; blocks end the window, as in any small pool
     uint32_t addresses;
     uint32_t links; // the newest is two minutes old
+    // Links in a commit; 0: as many as fit. A node commits each, which scatters the file's pages.
+    uint32_t commit_links;
     // Also leaves `chain-N`, the store as it was at link N.
     uint32_t copies[GROWN_COPIES_MAX];
 };
 
 void grown_pool_make(const struct grown_spec *spec, const char *folder);
+// Sets the path of the folder `name` in `pools`, and makes that pool unless it is there.
+void grown_pool_find(const struct grown_spec *spec, const char *pools, const char *name,
+                     char path[PROCESS_PATH_SIZE]);
 // Reads the pool file of such a folder.
 void grown_pool_read(const char *folder, struct pool *pool);
 // What the store wrote to disk on the last day, with a commit every 30 s. Only for pools of more

@@ -10,7 +10,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <unistd.h>
 #include "sharechain/store/store.h"
 #include "tests/bench/grown_pool.h"
@@ -98,16 +97,7 @@ static void replacement_rows(const struct life *life, struct life_scene *scene)
 static void find_pool(const struct life *life, const char *name, const struct grown_spec *spec,
                       char path[PROCESS_PATH_SIZE])
 {
-    const char *pools = life->pools != NULL ? life->pools : life->folder;
-    mkdir(pools, 0700);
-    snprintf(path, PROCESS_PATH_SIZE, "%s/%s", pools, name);
-    if (access(path, F_OK) == 0)
-        return;
-    char growing[PROCESS_PATH_SIZE + 16];
-    snprintf(growing, sizeof growing, "%s-%d", path, (int)getpid());
-    grown_pool_make(spec, growing);
-    if (rename(growing, path) != 0)
-        process_fail("cannot rename %s", growing);
+    grown_pool_find(spec, life->pools != NULL ? life->pools : life->folder, name, path);
 }
 
 static bool count_record(void *context, const void *key, size_t key_size, const void *value,

@@ -128,16 +128,22 @@ void life_open(struct life_scene *scene, const char *grown, const char *folder)
     life_open_with(scene, grown, folder, NULL);
 }
 
-void life_open_with(struct life_scene *scene, const char *grown, const char *folder,
-                    const char *program)
+void life_prepare(struct life_scene *scene, const char *grown, const char *folder)
 {
-    *scene = (struct life_scene){.grown = grown, .set.first_program = program};
+    *scene = (struct life_scene){.grown = grown};
     snprintf(scene->folder, sizeof scene->folder, "%s/nodes", folder);
     scene->set.folder = scene->folder;
     mkdir(scene->folder, 0700);
     copy(scene, "pool", scene->folder);
     copy(scene, "coin", scene->folder);
     start_coin(scene);
+}
+
+void life_open_with(struct life_scene *scene, const char *grown, const char *folder,
+                    const char *program)
+{
+    life_prepare(scene, grown, folder);
+    scene->set.first_program = program;
     start_node(scene, "chain", &scene->server);
     scene->links = await_tip(scene, &scene->server);
     nodes_await_seed(&scene->set, STALL_S * 1000);

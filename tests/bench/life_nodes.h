@@ -25,7 +25,9 @@ struct life_scene {
 
 // Starts the coin daemon and the serving node, with copies of their data in the new `folder`.
 void life_open(struct life_scene *scene, const char *grown, const char *folder);
-// The same with another program as the serving node; NULL: that of this build.
+// Only the coin daemon.
+void life_prepare(struct life_scene *scene, const char *grown, const char *folder);
+// As life_open, with another program as the serving node; NULL: that of this build.
 void life_open_with(struct life_scene *scene, const char *grown, const char *folder,
                     const char *program);
 // Starts `other`, in place of an earlier one, and waits until it has caught up. It begins with the

@@ -13,7 +13,7 @@ add_dependencies(grow_pool dated_coin)
 
 add_library(life_probe MODULE life_probe.c)
 set_target_properties(life_probe PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests)
-foreach(name life_bench network_bench_sync tax_bench)
+foreach(name life_bench network_bench_sync start_bench tax_bench)
   shoal_bench(${name} SOURCES ${name}.c LINKS bench_pool)
   add_dependencies(${name} shoal devchain miner dated_coin life_probe)
 endforeach()
