@@ -251,6 +251,8 @@ async function judgeConnecting(watched, scene) {
     await fillConnect(watched, { address: scene.address('p2wsh'),
                                  aux_address: scene.auxAddress('dan') });
     const { URL: url, Worker: user, Password: password } = await readSettings(watched);
+    const warnings = watched.page.locator('#connect .field-hint', { hasText: 'exchange' });
+    check('both address fields warn against exchanges', await warnings.count() === 2);
     const miner = new StratumMiner(Number(url.split(':')[2]), { user, password });
     await miner.connect();
     await watched.until('a job', () => miner.job !== null);
