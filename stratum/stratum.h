@@ -299,6 +299,9 @@ struct stratum_events {
     void (*session_closed)(void *context, const struct stratum_session_view *session,
                            enum stratum_close reason);
     void (*device_refused)(void *context, const struct stratum_refused_device *device);
+    // True if this script has done work for the pool's coin at this node. It is asked only for an
+    // address in the old form (address.h).
+    bool (*has_mined)(void *context, const struct script *payout);
     // This worker's hashrate in its last session, in hashes per second; 0 if unknown.
     double (*worker_rate_find)(void *context, struct channel_id id);
     // A new estimate of the hashrate: about every ten minutes and at the end of a session.

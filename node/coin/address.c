@@ -297,6 +297,14 @@ enum address_result address_decode(const struct chain_params *params, const char
     return cashaddr_has_shape(text, size) ? ADDRESS_BAD_CHECKSUM : result;
 }
 
+bool address_is_old_form(const struct chain_params *params, const char *text, size_t size)
+{
+    uint8_t payload[BASE58_PAYLOAD_SIZE];
+    return chain_has_old_form(params) &&
+           base58check_decode(text, size, payload, sizeof payload) == BASE58_OK &&
+           payload[0] == params->p2sh_versions[1];
+}
+
 static void encode_base58(uint8_t version, const uint8_t *hash, char *out)
 {
     uint8_t payload[BASE58_PAYLOAD_SIZE] = {version};

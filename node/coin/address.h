@@ -34,6 +34,9 @@ enum address_result {
 const char *address_result_text(enum address_result result);
 enum address_result address_decode(const struct chain_params *params, const char *text, size_t size,
                                    struct script *script);
+// True for the form of a script hash that Litecoin once shared with Bitcoin, "3...". It decodes,
+// so that records can be looked up. It must not begin to mine: it is usually Bitcoin's address.
+bool address_is_old_form(const struct chain_params *params, const char *text, size_t size);
 // False if the script is not one of the chain's payout types. `out` has room for ADDRESS_SIZE_MAX.
 bool address_encode(const struct chain_params *params, const struct script *script, char *out);
 

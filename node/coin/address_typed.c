@@ -36,12 +36,12 @@ static size_t word_size(const char *text, size_t size)
 }
 
 // Length of "bitcoin:", "stratum+tcp://" and similar. The scheme stays where it is the prefix of a
-// CashAddr, right or wrong, and in URIs of unknown coins, for the message.
-static size_t scheme_size(const char *text, size_t size)
+// CashAddr, right or wrong, and in URIs of other coins, which makes the address invalid.
+static size_t scheme_size(const struct chain_params *params, const char *text, size_t size)
 {
     const struct chain_params *coin;
     size_t word = 0;
-    bool is_known = false;
+    bool is_own = false;
     while (word < size && (is_letter_or_digit(text[word]) || text[word] == '+'))
         word++;
     if (word == size || text[word] != ':')
@@ -52,12 +52,12 @@ static size_t scheme_size(const char *text, size_t size)
         if (coin->cashaddr_prefix != NULL &&
             cashaddr_has_prefix(coin->cashaddr_prefix, text, word + 1))
             return 0;
-        is_known |= coin->title != NULL && strlen(coin->title) == word &&
-                    begins_with(text, size, coin->title);
+        const char *scheme = (params != NULL ? params : coin)->uri_scheme;
+        is_own |= scheme != NULL && strlen(scheme) == word && begins_with(text, size, scheme);
     }
     if (begins_with(rest, rest_size, "//"))
-        return word + 3;
-    return is_known && !cashaddr_has_shape(rest, word_size(rest, rest_size)) ? word + 1 : 0;
+        return is_own || params == NULL || begins_with(text, size, "stratum") ? word + 3 : 0;
+    return is_own && !cashaddr_has_shape(rest, word_size(rest, rest_size)) ? word + 1 : 0;
 }
 
 size_t address_typed_character(const char *text, size_t size, uint32_t *code)
@@ -112,12 +112,13 @@ static size_t skip_after_prefix(const char *text, size_t size)
     return begins_with(text, size, "//") ? 2 : skip_wrapping(text, size);
 }
 
-void address_typed_read(const char *text, size_t size, struct address_typed *typed)
+void address_typed_read(const struct chain_params *params, const char *text, size_t size,
+                        struct address_typed *typed)
 {
     size_t at = skip_wrapping(text, size);
     bool is_grouped = false; // "bc1q w508 d6qe", a format that some wallets display
     *typed = (struct address_typed){.rest = size};
-    at += scheme_size(text + at, size - at);
+    at += scheme_size(params, text + at, size - at);
     while (at < size) {
         uint32_t code, next = '.';
         // The common case; a proxy submits shares under many names
@@ -315,12 +316,15 @@ static const char *reason_of_other_text(const struct chain_params *params, const
 
 static void explain_reason(const struct chain_params *params, const char *text, struct buffer *out)
 {
-    struct address_typed typed;
+    struct address_typed typed, with_scheme;
     struct script script;
-    address_typed_read(text, strlen(text), &typed);
+    address_typed_read(NULL, text, strlen(text), &typed);
+    address_typed_read(params, text, strlen(text), &with_scheme);
     struct text_span address = without_prefix(params, &typed);
     enum address_result result = address_decode(params, typed.text, typed.size, &script);
     enum address_result bare = address_decode(params, address.at, address.size, &script);
+    if (address_is_old_form(params, address.at, address.size))
+        bare = ADDRESS_OLD_STYLE;
     const char *reason = reason_of_other_text(params, text, &typed);
     bool is_known = is_foreign(bare) && address_find_coin(address.at, address.size) != NULL &&
                     !address_typed_is_secret(typed.text, typed.size);
@@ -328,6 +332,10 @@ static void explain_reason(const struct chain_params *params, const char *text, 
         write_text(out, reason);
     else if (is_foreign(bare) || memchr(address.at, ':', address.size) != NULL)
         explain_foreign(params, address, bare, out);
+    else if (result == ADDRESS_OK && with_scheme.size > typed.size)
+        write_format(
+            out, "the word before the colon names another coin: copy the address from a %s wallet",
+            chain_title(params));
     else if (result == ADDRESS_BAD_CHARACTER)
         explain_character(params, address, out);
     else
@@ -348,9 +356,20 @@ bool address_typed_decode(const struct chain_params *params, const char *text,
                           struct script *script, struct error *why)
 {
     struct address_typed typed;
-    address_typed_read(text, strlen(text), &typed);
+    address_typed_read(params, text, strlen(text), &typed);
     if (address_decode(params, typed.text, typed.size, script) == ADDRESS_OK)
         return true;
+    address_typed_explain(params, text, why);
+    return false;
+}
+
+bool address_typed_decode_new(const struct chain_params *params, const char *text,
+                              struct script *script, struct error *why)
+{
+    struct address_typed typed;
+    address_typed_read(params, text, strlen(text), &typed);
+    if (!address_is_old_form(params, typed.text, typed.size))
+        return address_typed_decode(params, text, script, why);
     address_typed_explain(params, text, why);
     return false;
 }

@@ -15,11 +15,12 @@ struct address_typed {
     size_t rest;    // offset of the text after the separator
 };
 
-// Reads the address at the start of a text. Ignores what pasting adds: "bitcoin:" and other URI
-// schemes with their query, blanks, quotes, brackets and invisible characters; fullwidth letters
-// count as ASCII. The prefix of a CashAddr stays. The address ends at ".", "_", "/" or "@", or at a
-// blank after a complete address.
-void address_typed_read(const char *text, size_t size, struct address_typed *typed);
+// Reads the address at the start of a text. Ignores what pasting adds: the chain's URI scheme
+// and a query, blanks, quotes, brackets and invisible characters; fullwidth letters count as ASCII.
+// The prefix of a CashAddr stays, and so does the scheme of another coin unless `params` is NULL.
+// The address ends at ".", "_", "/" or "@", or at a blank after a complete address.
+void address_typed_read(const struct chain_params *params, const char *text, size_t size,
+                        struct address_typed *typed);
 
 // Reads the next character and returns its size. Fullwidth forms, as typed with a Chinese or
 // Japanese input method, count as ASCII, invalid UTF-8 as U+FFFD.
@@ -32,6 +33,9 @@ void address_typed_explain(const struct chain_params *params, const char *text, 
 // paid.
 bool address_typed_decode(const struct chain_params *params, const char *text,
                           struct script *script, struct error *why);
+// The same for an address that is to begin mining, which must not have the old form.
+bool address_typed_decode_new(const struct chain_params *params, const char *text,
+                              struct script *script, struct error *why);
 // False with the reason if this script of the auxiliary chain `params` is unsafe beside the payout
 // script.
 bool address_typed_check_aux(const struct chain_params *params, const struct script *payout,

@@ -46,6 +46,7 @@ static const struct chain_params chains[] = {
         .p2sh_versions = {0x05, 0x05},
         .secret_version = 0x80,
         .bech32_prefix = "bc",
+        .uri_scheme = "bitcoin",
         .address_beginnings = "bc1q, bc1p, 1 or 3",
         BITCOIN_CORE,
         .daemon_prune_mib = 10000,
@@ -70,6 +71,7 @@ static const struct chain_params chains[] = {
         .p2sh_versions = {0xc4, 0xc4},
         .secret_version = 0xef,
         .bech32_prefix = "tb",
+        .uri_scheme = "bitcoin",
         .address_beginnings = "tb1q, tb1p, m, n or 2",
         BITCOIN_CORE,
         .daemon_prune_mib = 10000,
@@ -95,6 +97,7 @@ static const struct chain_params chains[] = {
         .p2sh_versions = {0xc4, 0xc4},
         .secret_version = 0xef,
         .bech32_prefix = "bcrt",
+        .uri_scheme = "bitcoin",
         .address_beginnings = "bcrt1q, bcrt1p, m, n or 2",
         BITCOIN_CORE,
         .daemon_has_cookie_perms = true,
@@ -125,6 +128,7 @@ static const struct chain_params chains[] = {
         .p2sh_versions = {0x32, 0x05},
         .secret_version = 0xb0,
         .bech32_prefix = "ltc",
+        .uri_scheme = "litecoin",
         .address_beginnings = "ltc1q, ltc1p, L or M",
         .has_mweb = true,
         LITECOIN_CORE,
@@ -152,6 +156,7 @@ static const struct chain_params chains[] = {
         .p2sh_versions = {0x3a, 0xc4},
         .secret_version = 0xef,
         .bech32_prefix = "rltc",
+        .uri_scheme = "litecoin",
         .address_beginnings = "rltc1q, rltc1p, m, n or Q",
         .has_mweb = true,
         LITECOIN_CORE,
@@ -174,6 +179,7 @@ static const struct chain_params chains[] = {
         .p2sh_versions = {0xc4, 0xc4},
         .secret_version = 0xef,
         .bech32_prefix = "bcrt",
+        .uri_scheme = "bitcoin",
         .address_beginnings = "bcrt1q, bcrt1p, m, n or 2",
         DEVCHAIN,
         .rpc_port = 18643,
@@ -192,6 +198,7 @@ static const struct chain_params chains[] = {
         .p2sh_versions = {0x3a, 0xc4},
         .secret_version = 0xef,
         .bech32_prefix = "rltc",
+        .uri_scheme = "litecoin",
         .address_beginnings = "rltc1q, rltc1p, m, n or Q",
         DEVCHAIN,
         .rpc_port = 19643,
@@ -327,6 +334,11 @@ bool chain_has_segwit(const struct chain_params *params)
     return params->bech32_prefix != NULL;
 }
 
+bool chain_has_old_form(const struct chain_params *params)
+{
+    return params->p2sh_versions[1] != params->p2sh_versions[0];
+}
+
 uint64_t chain_subsidy(const struct chain_params *params, struct pace pace, int64_t height)
 {
     assert(height >= 0);
@@ -406,6 +418,7 @@ static const struct aux_chain aux_chains[] = {
                 .p2pkh_version = 0x1e,
                 .p2sh_versions = {0x16, 0x16},
                 .secret_version = 0x9e,
+                .uri_scheme = "dogecoin",
                 .address_beginnings = "D, 9 or A",
                 DOGECOIN_CORE,
                 .daemon_prune_mib = 5000,
@@ -430,6 +443,7 @@ static const struct aux_chain aux_chains[] = {
                 .p2pkh_version = 0x6f,
                 .p2sh_versions = {0xc4, 0xc4},
                 .secret_version = 0xef,
+                .uri_scheme = "dogecoin",
                 .address_beginnings = "m, n or 2",
                 DOGECOIN_CORE,
                 .daemon_has_one_prevblk = true,
@@ -453,6 +467,7 @@ static const struct aux_chain aux_chains[] = {
                 .p2pkh_version = 0x6f,
                 .p2sh_versions = {0xc4, 0xc4},
                 .secret_version = 0xef,
+                .uri_scheme = "dogecoin",
                 .address_beginnings = "m, n or 2",
                 DEVCHAIN,
                 .daemon_has_one_prevblk = true,

@@ -82,13 +82,15 @@ struct chain_params {
     uint32_t anchor_height_min; // bits_rule and the last fork block hold from here on
     uint16_t usual_outputs;     // "outputs" of new pools; 0: the default of a pool file
     uint8_t p2pkh_version;
-    uint8_t p2sh_versions[2]; // both are accepted, the first is written; equal if there is only one
-    uint8_t secret_version;   // of private keys (WIF), which are never logged
+    // The first is written. A different second one is Bitcoin's: see address_is_old_form.
+    uint8_t p2sh_versions[2];
+    uint8_t secret_version; // of private keys (WIF), which are never logged
     // NULL: the chain has no segwit. Only P2PKH and P2SH are paid, and blocks have no witness data.
     const char *bech32_prefix;
     // Not NULL: addresses are CashAddr. The Base58 versions then only serve to recognise old-style
     // addresses, which are refused.
     const char *cashaddr_prefix;
+    const char *uri_scheme; // as in BIP 21, without the colon; NULL with a CashAddr prefix
     // For messages: first characters of the addresses that can be paid
     const char *address_beginnings;
     bool has_mweb; // getblocktemplate needs the rule "mweb", and blocks have the extension
@@ -145,6 +147,8 @@ bool chain_allows_empty_blocks(const struct chain_params *params);
 bool chain_has_cheap_blocks(const struct chain_params *params);
 // False if the chain pays only P2PKH and P2SH, and its blocks have no witness data.
 bool chain_has_segwit(const struct chain_params *params);
+// True if its script hashes have an old form beside the present one.
+bool chain_has_old_form(const struct chain_params *params);
 // subsidy(height) of protocol section 0, in satoshi.
 uint64_t chain_subsidy(const struct chain_params *params, struct pace pace, int64_t height);
 // The pace of a header with this height and median time, given that of its parent.

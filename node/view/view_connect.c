@@ -17,7 +17,7 @@ static_assert(VIEW_CERTIFICATE_SIZE >= MINERS_TLS_PEM_SIZE, "the certificate mus
 static bool read_address(const struct chain_params *params, const char *given,
                          struct script *script, struct error *why)
 {
-    return given != NULL && address_typed_decode(params, given, script, why);
+    return given != NULL && address_typed_decode_new(params, given, script, why);
 }
 
 static void check_addresses(const struct pool *pool, struct view_connect *page)

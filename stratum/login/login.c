@@ -28,6 +28,16 @@ static bool has_address(const struct channel *channel, const struct user_name *n
                           payout) == ADDRESS_OK;
 }
 
+// The old form of a script that has mined here stays valid: its device may be unattended.
+static bool may_be_paid(const struct channel *channel, const struct user_name *name,
+                        struct script *payout)
+{
+    const struct stratum *stratum = channel->session->engine;
+    return has_address(channel, name, payout) &&
+           (!address_is_old_form(stratum->config.chain, name->text, name->address_size) ||
+            stratum->events.has_mined(stratum->events.context, payout));
+}
+
 // A refused login delays only this connection, with a time that doubles. The address is not
 // penalised, so corrected miners and all others behind it are served at once. The log repeats the
 // reason rarely: a whole farm can have the same typing error.
@@ -208,8 +218,9 @@ bool login_read(struct channel *channel, const struct line_value *name,
     struct error why;
     memset(login, 0, sizeof(*login));
     struct login_cuts cuts = login_cut_find(channel->session->user_agent, name, password);
-    login_fields_parse(name, password, config->aux_chain, cuts, fields);
-    if (!has_address(channel, &fields->name, &login->payee.payout)) {
+    login_fields_parse(name, password, (struct login_chains){config->chain, config->aux_chain},
+                       cuts, fields);
+    if (!may_be_paid(channel, &fields->name, &login->payee.payout)) {
         address_typed_explain(config->chain, fields->name.text, &why);
         explain_cut(&cuts, &why);
         error_set(message, "Invalid user name: %s. Optional worker name: ADDRESS.rig1", why.text);

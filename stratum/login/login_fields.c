@@ -22,6 +22,7 @@ struct mode {
 };
 
 struct parser {
+    const struct chain_params *chain; // as in struct login_chains
     const struct aux_chain *aux;
     struct login_fields *out;
     // Of the field that is being read.
@@ -130,7 +131,7 @@ static bool is_team(const struct option_item *item)
 
 static bool is_address(struct text_span text, struct address_typed *address)
 {
-    address_typed_read(text.at, text.size, address);
+    address_typed_read(NULL, text.at, text.size, address);
     return option_guess_has_address(text_span_of(address->text));
 }
 
@@ -221,7 +222,7 @@ static bool read_aux(struct parser *parser, struct text_span value)
 {
     char *aux = parser->out->aux;
     struct address_typed address;
-    address_typed_read(value.at, value.size, &address);
+    address_typed_read(&parser->aux->params, value.at, value.size, &address);
     check_rest(parser, value, &address);
     if (address.size == 0)
         return false;
@@ -434,7 +435,7 @@ static bool is_second_address(const struct option_text *text, const struct name_
     if (aux == NULL || !item->has_comma || item->has_plus || item->has_at ||
         parts->comma != NOWHERE)
         return false;
-    address_typed_read(text->plain + parts->begin, item->begin - parts->begin, &address);
+    address_typed_read(NULL, text->plain + parts->begin, item->begin - parts->begin, &address);
     if (address.separator != '\0')
         return false;
     if (key_of(aux, item) != KEY_UNKNOWN)
@@ -512,7 +513,7 @@ static struct text_span read_name(struct parser *parser, const struct option_tex
             write_typed(text, item.end - item.suffix.size, item.end, &out);
     }
     return user_name_read((struct text_span){joined, out.size},
-                          parser->aux != NULL ? &parser->aux->params : NULL, &parser->out->name,
+                          (struct login_chains){parser->chain, parser->aux}, &parser->out->name,
                           parser->out->aux);
 }
 
@@ -588,13 +589,14 @@ static void list_cut(const struct parser *parser)
 }
 
 void login_fields_parse(const struct line_value *user, const struct line_value *password,
-                        const struct aux_chain *aux, struct login_cuts cuts,
+                        struct login_chains chains, struct login_cuts cuts,
                         struct login_fields *fields)
 {
+    const struct aux_chain *aux = chains.aux;
     static const struct line_value absent = {.kind = LINE_ABSENT};
     struct option_text name, text;
     char joined[sizeof(name.typed)];
-    struct parser parser = {.aux = aux, .out = fields, .cut = cuts.user};
+    struct parser parser = {.chain = chains.own, .aux = aux, .out = fields, .cut = cuts.user};
     option_text_read(user, &name);
     option_text_read(password != NULL ? password : &absent, &text);
     struct text_span worker = read_user(&parser, &name, joined);

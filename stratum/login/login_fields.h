@@ -34,12 +34,12 @@ struct login_fields {
     char ignored[MINER_OPTIONS_IGNORED_SIZE];
 };
 
-// `password` is NULL if the protocol has none, `aux` without an auxiliary chain. Where both fields
-// set a difficulty, a team or a percentage, the password has priority.
+// `password` is NULL if the protocol has none. Where both fields set a difficulty, a team or a
+// percentage, the password has priority.
 // Firmware may have cut the fields, which the list of ignored options then says.
 // After a likely cut, a last option that could have been longer does not take effect.
 void login_fields_parse(const struct line_value *user, const struct line_value *password,
-                        const struct aux_chain *aux, struct login_cuts cuts,
+                        struct login_chains chains, struct login_cuts cuts,
                         struct login_fields *fields);
 // The same for the user name of a share, without the check of the worker name.
 void login_fields_parse_name(const struct line_value *user, const struct aux_chain *aux,

@@ -102,30 +102,29 @@ static bool is_payable(const struct chain_params *params, const struct address_t
 }
 
 // Reads the address at the start of a name, or one of each chain.
-static void read_addresses(const char *raw, size_t size, const struct chain_params *aux,
+static void read_addresses(const char *raw, size_t size, struct login_chains chains,
                            struct address_typed *address, char aux_address[ADDRESS_SIZE_MAX + 1])
 {
-    struct address_typed second;
+    struct address_typed first, second;
+    const struct chain_params *aux = chains.aux != NULL ? &chains.aux->params : NULL;
     const char *comma = aux != NULL ? memchr(raw, ',', size) : NULL;
     size_t first_size = comma != NULL ? (size_t)(comma - raw) : size;
-    address_typed_read(raw, first_size, address);
+    address_typed_read(chains.own, raw, first_size, address);
     if (comma == NULL || address->separator != '\0') {
-        address_typed_read(raw, size, address); // a comma of the worker name
+        address_typed_read(chains.own, raw, size, address); // a comma of the worker name
         return;
     }
-    address_typed_read(comma + 1, size - first_size - 1, &second);
-    char separator = second.separator;
-    size_t rest = first_size + 1 + second.rest;
-    bool is_swapped = is_payable(aux, address) && !is_payable(aux, &second);
-    const struct address_typed *other = is_swapped ? address : &second;
-    memcpy(aux_address, other->text, sizeof(other->text));
+    address_typed_read(aux, raw, first_size, &first);
+    address_typed_read(aux, comma + 1, size - first_size - 1, &second);
+    bool is_swapped = is_payable(aux, &first) && !is_payable(aux, &second);
+    memcpy(aux_address, is_swapped ? first.text : second.text, sizeof(first.text));
     if (is_swapped)
-        *address = second;
-    address->separator = separator;
-    address->rest = rest;
+        address_typed_read(chains.own, comma + 1, size - first_size - 1, address);
+    address->separator = second.separator;
+    address->rest = first_size + 1 + second.rest;
 }
 
-struct text_span user_name_read(struct text_span typed, const struct chain_params *aux,
+struct text_span user_name_read(struct text_span typed, struct login_chains chains,
                                 struct user_name *name, char aux_address[ADDRESS_SIZE_MAX + 1])
 {
     struct address_typed address;
@@ -133,7 +132,7 @@ struct text_span user_name_read(struct text_span typed, const struct chain_param
     char text[LIMIT_USER_NAME + USER_NAME_SLACK + 1];
     memset(name, 0, sizeof(*name));
     aux_address[0] = '\0';
-    read_addresses(typed.at, typed.size, aux, &address, aux_address);
+    read_addresses(typed.at, typed.size, chains, &address, aux_address);
     buffer_init_fixed(&out, text, sizeof(text));
     user_name_write_safe((struct text_span){address.text, address.size}, ADDRESS_SIZE_MAX, &out);
     name->address_size = (uint8_t)out.size;

@@ -23,10 +23,15 @@ struct user_name {
     char text[LIMIT_USER_NAME + 1];
 };
 
+struct login_chains {
+    const struct chain_params *own; // NULL: the URI scheme of any coin is ignored
+    const struct aux_chain *aux;    // NULL: no merged mining
+};
+
 // Reads a name without options; "address/worker" becomes "address.worker". With an auxiliary chain,
-// it can begin with an address of each chain, in either order: "address,address.worker". `aux` is
-// NULL without one. Returns the worker name as typed.
-struct text_span user_name_read(struct text_span typed, const struct chain_params *aux,
+// it can begin with an address of each chain, in either order: "address,address.worker".
+// Returns the worker name as typed.
+struct text_span user_name_read(struct text_span typed, struct login_chains chains,
                                 struct user_name *name, char aux_address[ADDRESS_SIZE_MAX + 1]);
 
 #define USER_NAME_SLACK (3 * UTF8_SIZE_MAX) // one character in hex, as in =E2=80=AE

@@ -21,7 +21,7 @@ static void check_typed(const struct chain_params *params, const char *text, siz
     struct address_typed typed;
     char copy[200] = "";
     struct error why;
-    address_typed_read(text, size, &typed);
+    address_typed_read(params, text, size, &typed);
     if (typed.size > ADDRESS_SIZE_MAX || typed.rest > size || typed.text[typed.size] != '\0')
         abort();
     memcpy(copy, text, size < sizeof(copy) ? size : sizeof(copy) - 1);
@@ -35,7 +35,7 @@ static void check_typed(const struct chain_params *params, const char *text, siz
 static bool is_read_whole(const char *text, size_t size)
 {
     struct address_typed typed;
-    address_typed_read(text, size, &typed);
+    address_typed_read(NULL, text, size, &typed);
     return typed.size == size && memcmp(typed.text, text, size) == 0;
 }
 

@@ -26,7 +26,8 @@ static void check_canonical(const struct miner_options *options)
     buffer_init_fixed(&out, text, sizeof(text));
     miner_options_write(options, NULL, &out);
     struct line_value user = text_of("a", 1), password = text_of(text, out.size);
-    login_fields_parse(&user, &password, NULL, (struct login_cuts){0}, &again);
+    login_fields_parse(&user, &password, (struct login_chains){.aux = NULL}, (struct login_cuts){0},
+                       &again);
     assert(again.fault == LOGIN_FIELDS_OK && again.ignored[0] == '\0');
     assert(again.options.solo_percent == options->solo_percent);
     assert(strcmp(again.options.team.name, options->team.name) == 0);
@@ -44,9 +45,11 @@ static void check_solo(const struct line_value *field, const struct aux_chain *a
     write_bytes(&text, field->text, field->size < 2000 ? field->size : 2000);
     write_text(&text, ",solo");
     struct line_value value = text_of(bytes, text.size), user = text_of("a", 1);
-    login_fields_parse(&value, NULL, aux, (struct login_cuts){0}, &read);
+    login_fields_parse(&value, NULL, (struct login_chains){.aux = aux}, (struct login_cuts){0},
+                       &read);
     assert(read.fault != LOGIN_FIELDS_OK || read.options.solo_percent > 0);
-    login_fields_parse(&user, &value, aux, (struct login_cuts){0}, &read);
+    login_fields_parse(&user, &value, (struct login_chains){.aux = aux}, (struct login_cuts){0},
+                       &read);
     assert(read.fault != LOGIN_FIELDS_OK || read.options.solo_percent > 0);
 }
 
@@ -56,7 +59,8 @@ static void check_cut(const struct line_value *user, const struct line_value *pa
 {
     const struct login_cut likely = {.size = 1, .is_likely = true};
     struct login_fields cut;
-    login_fields_parse(user, password, aux, (struct login_cuts){likely, likely}, &cut);
+    login_fields_parse(user, password, (struct login_chains){.aux = aux},
+                       (struct login_cuts){likely, likely}, &cut);
     check_shown(cut.ignored);
     if (cut.fault != LOGIN_FIELDS_OK)
         return;
@@ -76,7 +80,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     const struct aux_chain *chains[] = {NULL, aux_chain_by_name("dogecoin")};
     for (size_t i = 0; i < 2; i++) {
         struct login_fields login, share;
-        login_fields_parse(&user, &password, chains[i], (struct login_cuts){0}, &login);
+        login_fields_parse(&user, &password, (struct login_chains){.aux = chains[i]},
+                           (struct login_cuts){0}, &login);
         login_fields_parse_name(&user, chains[i], &share);
         assert(strcmp(login.name.text, share.name.text) == 0);
         check_shown(login.name.text);

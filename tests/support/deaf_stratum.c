@@ -99,6 +99,13 @@ static void on_device_refused(void *context, const struct stratum_refused_device
     (void)device;
 }
 
+static bool has_mined(void *context, const struct script *payout)
+{
+    (void)context;
+    (void)payout;
+    return false;
+}
+
 static double on_worker_rate_find(void *context, struct channel_id channel)
 {
     (void)context;
@@ -130,6 +137,7 @@ struct stratum_events deaf_stratum_events(void)
         .session_authorized = on_session_authorized,
         .session_closed = on_session_closed,
         .device_refused = on_device_refused,
+        .has_mined = has_mined,
         .worker_rate_find = on_worker_rate_find,
         .worker_rate_changed = on_worker_rate_changed,
     };

@@ -38,11 +38,10 @@ static bool choose_coin(const struct report_sources *sources, struct report_call
     struct script scripts[COINS_RECORDED_MAX];
     enum coin valid[COINS_RECORDED_MAX];
     size_t count = 0, chosen = 0;
-    struct address_typed typed;
-    address_typed_read(text, strlen(text), &typed);
+    struct error ignored;
     for (enum coin each = COIN_OWN; each < COINS_RECORDED_MAX; each++) {
-        if (allowed[each] && address_decode(report_chain_params(sources, each), typed.text,
-                                            typed.size, &scripts[count]) == ADDRESS_OK)
+        if (allowed[each] && address_typed_decode(report_chain_params(sources, each), text,
+                                                  &scripts[count], &ignored))
             valid[count++] = each;
     }
     if (count == 0)

@@ -61,7 +61,7 @@ bool command_worker_read(struct node_client *client, const char *typed,
         return error_set(error, "the argument is empty; name a worker or a payout address");
     if (begins_with_address(client, typed)) {
         struct address_typed address;
-        address_typed_read(typed, strlen(typed), &address);
+        address_typed_read(NULL, typed, strlen(typed), &address);
         set_worker(worker, address.text, address.separator == 0 ? "" : typed + address.rest);
         return true;
     }

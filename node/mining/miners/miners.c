@@ -5,6 +5,7 @@
 #include <string.h>
 #include "node/mining/miners/v2_keys.h"
 #include "node/base/memory.h"
+#include "node/books/miners/mined_scripts.h"
 #include "node/mining/devices/devices.h"
 #include "node/mining/miners/handshakes.h"
 #include "node/mining/hasher.h"
@@ -519,7 +520,7 @@ static struct feeds *make_feeds(struct node_miners *miners)
                                               .stratum = miners->stratum,
                                               .store = miners->core->store,
                                               .efficiency = miners->efficiency,
-                                              .pow = miners->core->pool->chain->pow,
+                                              .chain = miners->core->pool->chain,
                                               .aux_chain = miners->core->pool->aux_chain,
                                               .find_node = find_other_node,
                                               .find_context = miners};
@@ -586,6 +587,9 @@ bool miners_open(struct node_miners *miners, struct error *error)
     miners_set_limits(miners);
     if (!restore_bans(miners, error))
         return false;
+    if (chain_has_old_form(miners->core->pool->chain) &&
+        !mined_scripts_load(&miners->mined_scripts, miners->core->env, miners->core->store))
+        return error_set(error, "the work of miners" RECORD_UNREADABLE);
     miners_configure_devices(miners);
     feeds_start(miners->feeds);
     return miners_listen(miners, error);
@@ -613,6 +617,7 @@ void miners_close(struct node_miners *miners)
     feeds_free(miners->feeds);
     stratum_free(miners->stratum);
     map_free(miners->sockets);
+    hash_set_clear(&miners->mined_scripts);
     free(miners->addresses.items);
     net_timer_free(miners->timer);
     devices_free(miners->devices);

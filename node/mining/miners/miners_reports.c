@@ -1,6 +1,7 @@
 // What the Stratum engine reports about miners: to the log, as events, and to
 // node/mining/devices.
 #include "node/books/books.h"
+#include "node/books/miners/mined_scripts.h"
 #include "node/mining/devices/devices.h"
 #include "node/mining/miners/miners.h"
 #include "node/io/net/tls_stream.h"
@@ -78,6 +79,17 @@ static void on_device_refused(void *context, const struct stratum_refused_device
               LOG_U64("coinbase_max", device->coinbase_max), LOG_TEXT("reason", device->reason));
 }
 
+// The book has the work since the start, and that which the statements still lacked then.
+static bool has_mined(void *context, const struct script *payout)
+{
+    const struct node_miners *miners = context;
+    struct now now = net_loop_now(miners->core->loop);
+    struct miner_view miner;
+    return mined_scripts_has(&miners->mined_scripts, payout) ||
+           (miner_book_find(miners->books->miner_book, payout, now, &miner) &&
+            miner.figures.work_accepted > 0);
+}
+
 static double on_worker_rate_find(void *context, struct channel_id channel)
 {
     const struct node_miners *miners = context;
@@ -96,6 +108,7 @@ void miners_fill_reports(struct stratum_events *events)
     events->session_authorized = on_session_authorized;
     events->session_closed = on_session_closed;
     events->device_refused = on_device_refused;
+    events->has_mined = has_mined;
     events->worker_rate_find = on_worker_rate_find;
     events->worker_rate_changed = on_worker_rate_changed;
 }

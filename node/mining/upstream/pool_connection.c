@@ -27,6 +27,7 @@
 #include <string.h>
 #include "node/base/memory.h"
 #include "node/books/efficiency.h"
+#include "node/coin/address.h"
 #include "node/mining/upstream/foreign_work.h"
 #include "node/mining/upstream/pool_logins_state.h"
 
@@ -288,8 +289,8 @@ static void on_job(void *context, const struct upstream_job *job)
     if (is_first)
         begin_work(connection, job);
     pool_logins_store_room(logins, job->extranonce2_size);
-    foreign_work_set(logins->options->stratum, connection->feed, &passed, logins->options->pow,
-                     pool_logins_now(logins));
+    foreign_work_set(logins->options->stratum, connection->feed, &passed,
+                     logins->options->chain->pow, pool_logins_now(logins));
     pool_logins_schedule(logins);
 }
 
@@ -515,8 +516,13 @@ struct pool_connection *pool_connection_open(struct pool_logins *logins,
     bool has_url =
         url->host[0] != '\0' ||
         (whole->find_node != NULL && whole->find_node(whole->find_context, url->host, &url->port));
-    if (url->is_own_pool)
-        credentials_write(NULL, &names->profile.miner, &credentials);
+    if (url->is_own_pool) {
+        struct credentials_miner miner = names->profile.miner;
+        // The other node would refuse the old form, because the address has not mined there.
+        if (address_is_old_form(whole->chain, miner.address, strlen(miner.address)))
+            address_encode(whole->chain, &names->profile.payout, miner.address);
+        credentials_write(NULL, &miner, &credentials);
+    }
     bool is_reduced = (names->reduced >> route->pool & 1) != 0;
     connection->difficulty_wished =
         pool_login_update_needs(names, pool_logins_now(logins)).difficulty_wished;

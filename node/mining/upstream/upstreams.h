@@ -28,7 +28,7 @@ struct upstreams_options {
     struct stratum *stratum;
     struct store *store;
     struct efficiency_tally *efficiency; // counts the pools' answers to the owner's miners
-    enum pow_kind pow;                   // of the pool's coin
+    const struct chain_params *chain;    // of the pool
     const struct aux_chain *aux_chain;   // of the pool; NULL: no merged mining
     // Finds a node of the same pool that serves miners, for the URL "pool". `host` has room for 46
     // characters. False if there is none. NULL: not available.

@@ -244,6 +244,39 @@ static void each_wrong_address_has_a_reason_of_its_own(void **state)
     rig_free(scene.rig);
 }
 
+static void each_address_takes_only_the_uri_scheme_of_its_coin(void **state)
+{
+    (void)state;
+    static const char *const refused[][2] = {
+        {"bitcoin:%L", "doge=%D"},   {"DOGECOIN://%L", "doge=%D"}, {"solo:bitcoin:%L", "doge=%D"},
+        {"%L", "doge=litecoin:%D"},  {"%L", "x,Bitcoin:%D"},       {"%L+doge=bitcoin:%D", "x"},
+        {"%L,litecoin:%D.rig", "x"}, {"litecoin:%D,%L", "x"},      {"%D,dogecoin:%L", "x"},
+    };
+    struct scene scene = open_scene(true);
+    for (size_t i = 0; i < sizeof(refused) / sizeof(refused[0]); i++)
+        assert_refused(&scene, refused[i][0], refused[i][1], "");
+    assert_accepted(&scene, "Litecoin:%L.rig", "x,DOGECOIN:%D", &scene.script);
+    assert_accepted(&scene, "litecoin:%L,dogecoin:%D.rig", "x", &scene.script);
+    assert_accepted(&scene, "dogecoin:%D,litecoin:%L.rig", "x", &scene.script);
+    rig_free(scene.rig);
+}
+
+static void old_form_logs_in_only_if_its_script_has_mined_here(void **state)
+{
+    (void)state;
+    struct scene scene = open_scene(false);
+    const struct script script = script_p2sh(hash);
+    assert_true(address_encode(chain_params_by_name("bitcoin"), &script, scene.litecoin));
+    scene.rig->mined = script_p2sh(other_hash);
+    assert_refused(&scene, "%L.rig", "doge=%D", "a Litecoin wallet");
+    assert_refused(&scene, "%D,litecoin:%L", "x", "a Litecoin wallet");
+    scene.rig->mined = script;
+    assert_refused(&scene, "bitcoin:%L", "doge=%D", "a Litecoin wallet");
+    assert_non_null(strstr(log_in(&scene, "%L.rig", "doge=%D"), "\"result\":true"));
+    assert_true(script_equal(rig_view(scene.rig, scene.session).payout, &script));
+    rig_free(scene.rig);
+}
+
 // The P2SH address of a wallet with segwit, with the version byte of Dogecoin.
 static void converted_script_address_is_refused(void **state)
 {
@@ -375,6 +408,8 @@ int main(void)
         cmocka_unit_test(password_names_the_address_of_the_auxiliary_chain),
         cmocka_unit_test(user_name_may_have_both_addresses_in_either_order),
         cmocka_unit_test(each_wrong_address_has_a_reason_of_its_own),
+        cmocka_unit_test(each_address_takes_only_the_uri_scheme_of_its_coin),
+        cmocka_unit_test(old_form_logs_in_only_if_its_script_has_mined_here),
         cmocka_unit_test(converted_script_address_is_refused),
         cmocka_unit_test(mistyped_address_of_a_farm_bans_no_miner),
         cmocka_unit_test(all_workers_of_a_connection_have_the_same_two_addresses),

@@ -136,7 +136,8 @@ static struct login_fields read_fields(const char *user, const char *password)
 {
     struct login_fields fields;
     struct line_value values[] = {text_value(user), text_value(password)};
-    login_fields_parse(&values[0], &values[1], NULL, (struct login_cuts){0}, &fields);
+    login_fields_parse(&values[0], &values[1], (struct login_chains){.aux = NULL},
+                       (struct login_cuts){0}, &fields);
     assert_int_equal(fields.fault, LOGIN_FIELDS_OK);
     return fields;
 }
@@ -296,7 +297,8 @@ static void name_that_is_no_text_is_refused(void **state)
     (void)state;
     struct login_fields fields;
     struct line_value number = {.kind = LINE_NUMBER, .text = "1", .size = 1};
-    login_fields_parse(&number, &number, NULL, (struct login_cuts){0}, &fields);
+    login_fields_parse(&number, &number, (struct login_chains){.aux = NULL}, (struct login_cuts){0},
+                       &fields);
     assert_int_equal(fields.name.size, 0);
     assert_int_equal(read_fields(" \u200b ", "").name.size, 0);
 }

@@ -193,6 +193,12 @@ static void on_device_refused(void *context, const struct stratum_refused_device
     rig->refused = *device;
 }
 
+static bool has_mined(void *context, const struct script *payout)
+{
+    const struct rig *rig = context;
+    return script_equal(payout, &rig->mined);
+}
+
 static double on_worker_rate_find(void *context, struct channel_id channel)
 {
     const struct rig *rig = context;
@@ -250,6 +256,7 @@ static struct stratum *new_engine(struct rig *rig)
         .session_authorized = on_session_authorized,
         .session_closed = on_session_closed,
         .device_refused = on_device_refused,
+        .has_mined = has_mined,
         .worker_rate_find = on_worker_rate_find,
         .worker_rate_changed = on_worker_rate_changed,
     };

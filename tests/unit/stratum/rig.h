@@ -80,6 +80,7 @@ struct rig {
     bool is_stuck;           // the transport sends nothing, and queues what rig_take has not taken
     bool is_work_left;       // rig_work does not tick until all miners have their jobs
     double worker_rate;
+    struct script mined;               // the only one that has mined at the node
     void (*on_share)(struct rig *rig); // called inside share_found
     bool are_handshakes_late;          // a test calls stratum_handshaken
     bool are_handshakes_refused;       // the node has too many of them

@@ -4,6 +4,7 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
+#include "node/coin/address.h"
 #include "tests/world/actors/foreign_pool.h"
 #include "tests/world/actors/inbox.h"
 #include "tests/world/client.h"
@@ -184,6 +185,80 @@ WORLD_TEST(block_that_is_orphaned_after_the_change_pays_in_no_later_pool)
         if (i == 0)
             change(&owner, third, scrypt);
     }
+}
+
+// The address of a script hash. That of "devchain" is the old form on "devchain-scrypt".
+static const char *wrapped(struct world *world, const char *chain, uint8_t number)
+{
+    char text[ADDRESS_SIZE_MAX];
+    const struct script script = script_p2sh((const uint8_t[20]){number});
+    assert_true(address_encode(chain_params_by_name(chain), &script, text));
+    return world_text(world, "%s", text);
+}
+
+// The miner has a job, or NULL if its login is refused.
+static struct rig *log_in(struct shoal *node, const struct coin_daemon *daemon, const char *address,
+                          enum rig_protocol protocol)
+{
+    struct world *world = shoal_world(node);
+    const struct pool pool = coin_daemon_pool(daemon); // a miner gets its algorithm from a pool
+    const char *name = world_text(world, "unused-%lld", (long long)world_elapsed(world));
+    struct rig *rig =
+        rig_new(shoal_new(world, name, &pool),
+                &(struct rig_options){.name = "old", .address = address, .protocol = protocol});
+    rig_move(rig, node);
+    if (!rig_connect(rig))
+        return NULL;
+    world_until(world, rig_has_job(rig), MINUTE);
+    return rig;
+}
+
+WORLD_TEST(old_form_mines_after_its_script_has_and_is_always_looked_up)
+{
+    struct owner owner = begin(scene_prepare_merged(world));
+    struct shoal *node = owner.scene.node;
+    struct coin_daemon *daemon = coin_daemon_new(world, "scrypt", "devchain-scrypt");
+    const char *old = wrapped(world, "devchain", 1);
+    const char *present = wrapped(world, "devchain-scrypt", 1);
+    change(&owner, add_pool(world, daemon, "second"), daemon);
+    struct rig *rig = log_in(node, daemon, present, RIG_ANY); // a login is no work
+    for (enum rig_protocol protocol = RIG_V1; protocol <= RIG_V2_EXTENDED; protocol++)
+        assert_null(log_in(node, daemon, old, protocol));
+    rig_submit(rig, SHARE_BLOCK);
+    world_advance(world, MINUTE);
+    for (enum rig_protocol protocol = RIG_V1; protocol <= RIG_V2_EXTENDED; protocol++)
+        rig_submit(log_in(node, daemon, old, protocol), SHARE_GRAIN);
+
+    assert_true(
+        json_is_null(value_at(client_read(owner.admin, "connect?address=%s", old), "address")));
+    assert_string_equal(text_at(payments_of(&owner, old), "address"), present);
+    assert_int_equal(integer_at(payments_of(&owner, old), "total"), 1);
+    assert_true(work_of(&owner, old) > 0);
+    assert_contains(shoal_run(node, "payouts --csv %s", old), present);
+    const char *receiver = world_text(world, "{'url':'%s http://hook/y'}", old);
+    assert_int_equal(client_post(owner.admin, "notifications/add", receiver).status, 200);
+    shoal_kill(node);
+    shoal_start(node);
+    scene_await_work(node);
+    assert_non_null(log_in(node, daemon, old, RIG_ANY));
+}
+
+WORLD_TEST(old_form_counts_work_in_earlier_pools_of_its_own_coin_only)
+{
+    struct owner owner = begin(scene_prepare(world));
+    struct shoal *node = owner.scene.node;
+    struct coin_daemon *scrypt = coin_daemon_new(world, "scrypt", "devchain-scrypt");
+    const char *of_bitcoin = wrapped(world, "devchain", 1), *old = wrapped(world, "devchain", 2);
+    rig_submit(log_in(node, owner.scene.daemon, of_bitcoin, RIG_ANY), SHARE_GRAIN);
+    change(&owner, add_pool(world, scrypt, "second"), scrypt);
+    assert_null(log_in(node, scrypt, of_bitcoin, RIG_ANY));
+    rig_submit(log_in(node, scrypt, wrapped(world, "devchain-scrypt", 2), RIG_ANY), SHARE_GRAIN);
+    shoal_delay_reads(node, SHOAL_ALL_LATE);
+    change(&owner, add_pool(world, scrypt, "third"), scrypt);
+    assert_non_null(log_in(node, scrypt, old, RIG_ANY));
+    assert_null(log_in(node, scrypt, of_bitcoin, RIG_ANY));
+    assert_true(shoal_upgrade(node));
+    assert_non_null(log_in(node, scrypt, old, RIG_ANY));
 }
 
 WORLD_TEST(coins_of_an_earlier_pool_keep_their_unit_and_price)

@@ -97,6 +97,24 @@ static void second_script_hash_version_of_litecoin_is_read_but_not_written(void 
     assert_decodes("devchain-scrypt", "2N3vVYSK5XRgVSGWy21PnsRmBUywSQNdCsf", P2SH);
 }
 
+static void only_the_form_that_litecoin_shares_with_bitcoin_is_old(void **state)
+{
+    (void)state;
+    static const char bitcoin[] = "3CNHUhP3uyB9EUtRLsmvFUmvGdjGdkTxJw";
+    static const char test[] = "2N3vVYSK5XRgVSGWy21PnsRmBUywSQNdCsf";
+    const struct chain_params *params;
+    for (size_t i = 0; (params = address_known_coin(i)) != NULL; i++) {
+        bool is_test =
+            params->code == CHAIN_LITECOIN_REGTEST || params->code == CHAIN_DEVCHAIN_SCRYPT;
+        assert_int_equal(address_is_old_form(params, bitcoin, strlen(bitcoin)),
+                         params->code == CHAIN_LITECOIN);
+        assert_int_equal(address_is_old_form(params, test, strlen(test)), is_test);
+    }
+    for (size_t i = 0; i < sizeof canonical / sizeof canonical[0]; i++)
+        assert_false(address_is_old_form(chain_params_by_name(canonical[i].chain),
+                                         canonical[i].address, strlen(canonical[i].address)));
+}
+
 static void valid_addresses_of_bip_350_decode_where_they_can_be_paid(void **state)
 {
     (void)state;
@@ -349,6 +367,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(addresses_of_every_chain_and_kind_convert_both_ways),
+        cmocka_unit_test(only_the_form_that_litecoin_shares_with_bitcoin_is_old),
         cmocka_unit_test(second_script_hash_version_of_litecoin_is_read_but_not_written),
         cmocka_unit_test(valid_addresses_of_bip_350_decode_where_they_can_be_paid),
         cmocka_unit_test(invalid_addresses_of_bip_350_are_refused_for_what_is_wrong),

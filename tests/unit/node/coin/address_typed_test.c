@@ -1,10 +1,12 @@
 #include "node/coin/address_typed.h"
 
 #include <stdio.h>
+#include <strings.h>
 #include "tests/unit/node/coin/support.h"
 
-#define SEGWIT "bc1qw508d6qejxtdg4y5r3zarvary0c5xw7kv8f3t4"
-#define LEGACY "1BgGZ9tcN4rm9KBzDn7KprQz87SZ26SAMH"
+#define SEGWIT  "bc1qw508d6qejxtdg4y5r3zarvary0c5xw7kv8f3t4"
+#define LEGACY  "1BgGZ9tcN4rm9KBzDn7KprQz87SZ26SAMH"
+#define WRAPPED "3CNHUhP3uyB9EUtRLsmvFUmvGdjGdkTxJw"
 // The example of the CashAddr specification.
 #define BARE  "qr6m7j9njldwwzlg9v7v53unlr4jkmx6eylep8ekg2"
 #define CASH  "bitcoincash:" BARE
@@ -13,7 +15,7 @@
 static void assert_read(const char *text, const char *address, char separator, const char *rest)
 {
     struct address_typed typed;
-    address_typed_read(text, strlen(text), &typed);
+    address_typed_read(chain_params_by_name("bitcoin"), text, strlen(text), &typed);
     assert_string_equal(typed.text, address);
     assert_int_equal(typed.size, strlen(address));
     assert_int_equal(typed.separator, separator);
@@ -53,7 +55,7 @@ static void what_is_longer_than_any_address_stays_too_long(void **state)
     struct script script;
     memset(text, 'q', sizeof(text));
     memcpy(text + 250, ".rig", 4);
-    address_typed_read(text, sizeof(text), &typed);
+    address_typed_read(chain_params_by_name("bitcoin"), text, sizeof(text), &typed);
     assert_int_equal(typed.size, ADDRESS_SIZE_MAX);
     assert_int_equal(typed.rest, 251);
     assert_int_equal(
@@ -244,6 +246,56 @@ static void refusal_on_bitcoin_cash_names_coin_and_reason(void **state)
     assert_explained("bitcoin", SEGWIT ":rig", "write a dot before a worker name");
 }
 
+static void old_form_is_looked_up_but_begins_no_mining(void **state)
+{
+    (void)state;
+    static const char *const texts[] = {WRAPPED, "litecoin:" WRAPPED, " '" WRAPPED "'.rig"};
+    const struct chain_params *litecoin = chain_params_by_name("litecoin");
+    char present[ADDRESS_SIZE_MAX];
+    struct script script;
+    struct error why;
+    for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
+        assert_false(address_typed_decode_new(litecoin, texts[i], &script, &why));
+        assert_non_null(strstr(why.text, "a Litecoin wallet"));
+        assert_true(address_typed_decode(litecoin, texts[i], &script, &why));
+    }
+    assert_true(address_encode(litecoin, &script, present));
+    assert_null(strstr(why.text, present)); // its owner may have no key on Litecoin
+    assert_true(address_typed_decode_new(litecoin, present, &script, &why));
+    assert_true(address_typed_decode_new(chain_params_by_name("bitcoin"), WRAPPED, &script, &why));
+}
+
+static void check_schemes(const struct chain_params *params, const char *own)
+{
+    static const char *const schemes[] = {"bitcoin",  "BITCOIN",  "litecoin", "LiteCoin",
+                                          "dogecoin", "Dogecoin", "dash",     "ecash"};
+    char address[ADDRESS_SIZE_MAX], text[200];
+    struct script script = script_p2sh((const uint8_t[20]){7});
+    struct error why;
+    assert_true(address_encode(params, &script, address));
+    for (size_t i = 0; i < 2 * sizeof(schemes) / sizeof(schemes[0]); i++) {
+        snprintf(text, sizeof(text), "%s:%s%s?amount=1", schemes[i / 2], i % 2 == 0 ? "" : "//",
+                 address);
+        bool is_accepted = address_typed_decode(params, text, &script, &why);
+        if (is_accepted != (strcasecmp(schemes[i / 2], own) == 0))
+            fail_msg("%s on %s", text, params->name);
+        if (!is_accepted)
+            assert_null(strstr(why.text, address_result_text(ADDRESS_OK)));
+    }
+}
+
+static void each_chain_accepts_only_the_uri_scheme_of_its_coin(void **state)
+{
+    (void)state;
+    const struct chain_params *params;
+    for (size_t i = 0; (params = chain_params_row(i)) != NULL; i++)
+        check_schemes(params, params->cashaddr_prefix != NULL ? ""
+                              : params->pow == POW_SCRYPT     ? "litecoin"
+                                                              : "bitcoin");
+    for (size_t i = 0; aux_chain_row(i) != NULL; i++)
+        check_schemes(&aux_chain_row(i)->params, "dogecoin");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -257,6 +309,8 @@ int main(void)
         cmocka_unit_test(pasted_cashaddr_keeps_its_prefix),
         cmocka_unit_test(cashaddr_is_named_on_other_chains),
         cmocka_unit_test(refusal_on_bitcoin_cash_names_coin_and_reason),
+        cmocka_unit_test(old_form_is_looked_up_but_begins_no_mining),
+        cmocka_unit_test(each_chain_accepts_only_the_uri_scheme_of_its_coin),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -401,7 +401,8 @@ static void assert_parsed(const char *user, const char *password,
     struct login_fields read;
     struct line_value values[] = {{LINE_TEXT, (uint32_t)strlen(user), user, false},
                                   {LINE_TEXT, (uint32_t)strlen(password), password, false}};
-    login_fields_parse(&values[0], &values[1], aux_chain_by_name("dogecoin"),
+    login_fields_parse(&values[0], &values[1],
+                       (struct login_chains){.aux = aux_chain_by_name("dogecoin")},
                        (struct login_cuts){0}, &read);
     const struct miner_options *options = &read.options;
     if (read.fault != LOGIN_FIELDS_OK || strcmp(read.name.text, name) != 0 ||

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <cmocka.h>
+#include "node/coin/address.h"
 #include "node/base/hex.h"
 #include "node/io/http/client_stream.h"
 #include "node/io/net/tcp.h"
@@ -199,7 +200,7 @@ static void set_urls(struct site *site, size_t count)
                  (unsigned)site->mocks[i].port);
 }
 
-static int set_up(void **state)
+static int set_up_on(void **state, const char *chain)
 {
     struct site *site = calloc(1, sizeof(*site));
     site->loop = test_loop_new(LIMIT_MS);
@@ -210,7 +211,7 @@ static int set_up(void **state)
     set_urls(site, POOLS_MAX);
     snprintf(site->config.upstream_user, sizeof(site->config.upstream_user), "{address}.{worker}");
     site->config.stratum_version_mask = 0x1fffe000;
-    site->rig = rig_new("regtest");
+    site->rig = rig_new(chain);
     site->rig->now = net_loop_now(site->loop);
     rig_start(site->rig);
     stratum_hold(site->rig->stratum, "no daemon", site->rig->now);
@@ -220,12 +221,22 @@ static int set_up(void **state)
                                               .config = &site->config,
                                               .stratum = site->rig->stratum,
                                               .store = site->store,
-                                              .pow = POW_SHA256D,
+                                              .chain = site->rig->config.chain,
                                               .find_node = find_node,
                                               .find_context = site};
     site->upstreams = upstreams_new(&options, on_changed, NULL);
     *state = site;
     return site->upstreams == NULL;
+}
+
+static int set_up(void **state)
+{
+    return set_up_on(state, "regtest");
+}
+
+static int set_up_litecoin(void **state)
+{
+    return set_up_on(state, "litecoin");
 }
 
 static int tear_down(void **state)
@@ -482,6 +493,21 @@ static void own_pool_pays_addresses_whatever_the_account(void **state)
     assert_non_null(strstr(site->mocks[2].received, "[\"" BOB ".rig\","));
 }
 
+// The other node would refuse the old form.
+static void own_pool_gets_the_present_form_of_an_old_address(void **state)
+{
+    static const char old[] = "3CNHUhP3uyB9EUtRLsmvFUmvGdjGdkTxJw";
+    struct site *site = *state;
+    const struct chain_params *chain = site->rig->config.chain;
+    char present[ADDRESS_SIZE_MAX];
+    site->has_node = true;
+    prefer_own_pool(site);
+    assert_int_equal(address_decode(chain, old, strlen(old), &site->rig->mined), ADDRESS_OK);
+    assert_true(address_encode(chain, &site->rig->mined, present));
+    await_work(site, open_miner(site, old), 0);
+    assert_non_null(strstr(site->mocks[2].received, present));
+}
+
 // Its blocks would else be shared.
 static void solo_miner_stays_solo_at_the_own_pool(void **state)
 {
@@ -629,6 +655,8 @@ int main(void)
         TEST(new_configuration_connects_to_the_new_pools),
         TEST(miners_of_an_account_are_separated_when_addresses_are_paid),
         TEST(own_pool_pays_addresses_whatever_the_account),
+        cmocka_unit_test_setup_teardown(own_pool_gets_the_present_form_of_an_old_address,
+                                        set_up_litecoin, tear_down),
         TEST(solo_miner_stays_solo_at_the_own_pool),
         TEST(own_pool_is_passed_over_if_no_node_serves_miners),
         TEST(other_nodes_of_the_own_pool_are_tried_before_the_next_pool),
