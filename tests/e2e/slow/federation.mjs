@@ -47,6 +47,8 @@ class Operator {
             'sudo ': '', '/etc/shoal': this.home, '/var/backups': this.home,
             '--chain litecoin --hashrate 500G': RULES, 'http://127.0.0.1:9332': url,
             '~/.litecoin/.cookie': cookie, 'reef.example.org': '127.0.0.1',
+            '-u shoal-litecoin /opt/shoal-litecoin/bin/': '',
+            ' -datadir=/var/lib/shoal-litecoin': '',
             'litecoin-cli': `litecoin-cli -regtest -datadir=${data} -rpcport=${port}`,
         }).reduce((adapted, [from, to]) => adapted.replaceAll(from, to), text);
     }
