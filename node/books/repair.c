@@ -23,7 +23,6 @@ void repair_note(struct repair *repair, uint8_t lost_tables)
     else if (repair->step != REPAIR_READ_MARKS)
         repair->step = REPAIR_RENEW;
     repair->lost_tables |= lost_tables;
-    repair->marks[lost_tables] = true;
 }
 
 static bool read_mark(void *repair, struct bytes_view key, struct bytes_view value)
@@ -96,12 +95,9 @@ void repair_follow(struct repair *repair, struct ledger *ledger, int64_t now_s)
         renew(repair, ledger, now_s);
     if (repair->step != REPAIR_REMOVE_MARKS || ledger_has_late_payments(ledger))
         return;
-    for (unsigned i = 0; i <= UINT8_MAX; i++) {
-        if (repair->marks[i])
-            record_remove(repair->store, RECORD_DAMAGE,
-                          (struct bytes_view){&(uint8_t){(uint8_t)i}, 1});
-        repair->marks[i] = false;
-    }
+    for (unsigned key = 0; key <= UINT8_MAX; key++)
+        record_remove(repair->store, RECORD_DAMAGE,
+                      (struct bytes_view){&(uint8_t){(uint8_t)key}, 1});
     store_flush(repair->store);
     repair->step = REPAIR_DONE;
 }

@@ -26,8 +26,7 @@ struct repair {
     bool has_old_file; // STORE_KEPT_NAME exists
     // State
     enum repair_step step;
-    uint8_t lost_tables;       // for which the steps are still due
-    bool marks[UINT8_MAX + 1]; // by their keys
+    uint8_t lost_tables; // for which the steps are still due
 };
 
 // Loads the last repair and finds the marks. It must precede intake_run. False if the store cannot

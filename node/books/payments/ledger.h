@@ -194,9 +194,6 @@ bool ledger_unread_block(struct ledger *ledger, enum coin coin, const uint8_t *b
 bool ledger_seek_txid(struct ledger *ledger, enum coin coin);
 bool ledger_txid_height(const struct ledger *ledger, enum coin coin, int64_t *height);
 void ledger_txid_block(struct ledger *ledger, enum coin coin, const uint8_t *bytes, size_t size);
-// The same for the blocks that an earlier release has read without looking for solo blocks.
-bool ledger_backlog_height(const struct ledger *ledger, enum coin coin, int64_t *height);
-void ledger_backlog_block(struct ledger *ledger, enum coin coin, const uint8_t *bytes, size_t size);
 // Makes the ledger request the blocks again that no daemon has supplied.
 void ledger_retry(struct ledger *ledger, enum coin coin);
 // True if no daemon works, or if more than its newest block is unread.

@@ -15,7 +15,7 @@ static void renew_book(struct ledger *ledger, struct coin_book *book, int64_t no
     // A scan that has lost its position must not take its next start for the node's first one.
     if (book->scan.height < 0)
         book->scan.waits_since_s = genesis_s;
-    book->backlog = (struct solo_backlog){.is_planned = false}; // the gap includes it
+    book->backlog.is_planned = false; // so that its record is written again
     ledger_add_gap(ledger, book->coin, &gap);
     ledger_store_progress(ledger, book, PROGRESS_SCAN);
     ledger_scan_reopen(ledger, book);

@@ -334,7 +334,6 @@ bool ledger_unread_block(struct ledger *ledger, enum coin coin, const uint8_t *b
 void ledger_retry(struct ledger *ledger, enum coin coin)
 {
     unread_retry(&ledger->books[coin].unread);
-    ledger->books[coin].backlog.is_refused = false;
     ledger_retry_txids(&ledger->books[coin]);
 }
 

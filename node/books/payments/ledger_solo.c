@@ -2,8 +2,7 @@
 // source if the find is lost, as after a restore, or was made at another node.
 //
 // Earlier releases skipped these blocks. The *backlog* is the part of the chain that they have
-// scanned. It is read once more, the newest block first, and is a gap until then. A block that no
-// daemon supplies stops that until the next ledger_retry.
+// scanned. It becomes a gap, whose blocks are read once more.
 #include "node/books/payments/ledger_state.h"
 #include "node/coin/block_payouts.h"
 
@@ -32,48 +31,33 @@ void ledger_recognise_solo(struct ledger *ledger, enum coin coin, int64_t height
     ledger_adopt(ledger, &facts);
 }
 
-void ledger_plan_backlog(struct ledger *ledger, struct coin_book *book)
+static struct solo_backlog find_backlog(const struct ledger *ledger, const struct coin_book *book)
 {
-    struct solo_backlog *backlog = &book->backlog;
-    if (backlog->is_planned || book->scan.height < 0)
-        return;
-    *backlog = (struct solo_backlog){.since_s = sharechain_pool(ledger->chain)->genesis_time,
-                                     .until_s = book->scan.until_s};
+    struct solo_backlog backlog = {.since_s = sharechain_pool(ledger->chain)->genesis_time,
+                                   .until_s = book->scan.until_s};
     // The blocks before the first one that the release has read are a gap already.
     struct gaps gaps = book->gaps;
-    unread_add_gaps(&book->unread, backlog->until_s, &gaps);
-    for (size_t i = 0; i < gaps.count && gaps.items[i].since_s <= backlog->since_s; i++) {
-        if (gaps.items[i].until_s > backlog->since_s)
-            backlog->since_s = gaps.items[i].until_s;
+    unread_add_gaps(&book->unread, backlog.until_s, &gaps);
+    for (size_t i = 0; i < gaps.count && gaps.items[i].since_s <= backlog.since_s; i++) {
+        if (gaps.items[i].until_s > backlog.since_s)
+            backlog.since_s = gaps.items[i].until_s;
     }
     bool has_read = !book->scan.has_skipped || book->scan.cause != GAP_JOINED_LATER;
     if (book->scan.height > ledger_lowest_height(ledger, book->coin) && has_read)
-        backlog->height = book->scan.height;
-    ledger_store_progress(ledger, book, PROGRESS_BACKLOG);
+        backlog.height = book->scan.height;
+    return backlog;
 }
 
-bool ledger_backlog_height(const struct ledger *ledger, enum coin coin, int64_t *height)
+void ledger_plan_backlog(struct ledger *ledger, struct coin_book *book)
 {
-    const struct coin_book *book = &ledger->books[coin];
-    // If the scan has stepped back, it reads the higher blocks itself.
-    *height = book->backlog.height < book->scan.height ? book->backlog.height : book->scan.height;
-    return book->has_tip && !book->backlog.is_refused && *height > 0 && *height <= book->tip.height;
-}
-
-void ledger_backlog_block(struct ledger *ledger, enum coin coin, const uint8_t *bytes, size_t size)
-{
-    struct coin_book *book = &ledger->books[coin];
     struct solo_backlog *backlog = &book->backlog;
-    struct header header;
-    int64_t height;
-    backlog->is_refused = bytes == NULL;
-    if (bytes == NULL || !ledger_backlog_height(ledger, coin, &height))
+    if (book->scan.height < 0 || (backlog->is_planned && backlog->height == 0))
         return;
-    ledger_recognise_solo(ledger, coin, height, (struct bytes_view){bytes, size});
-    header_decode(bytes, &header);
-    bool is_done = height - 1 <= ledger_lowest_height(ledger, coin) ||
-                   header.time + DISORDER_S < backlog->since_s;
-    backlog->height = is_done ? 0 : height - 1;
-    backlog->until_s = header.time;
+    if (!backlog->is_planned)
+        *backlog = find_backlog(ledger, book);
+    if (backlog->height > 0 && backlog->until_s >= backlog->since_s)
+        ledger_add_gap(ledger, book->coin,
+                       &(struct gap){GAP_NO_SOLO, backlog->since_s, backlog->until_s});
+    backlog->height = 0;
     ledger_store_progress(ledger, book, PROGRESS_BACKLOG);
 }

@@ -38,13 +38,12 @@ struct txid_work {
     bool has_refusal;  // the work begins again at the next ledger_retry
 };
 
-// The blocks that are still to be searched for solo blocks (ledger_solo.c).
+// The blocks that an earlier release has yet to search for solo blocks (ledger_solo.c).
 struct solo_backlog {
     int64_t height; // of the highest one; 0: there is none
     int64_t since_s, until_s;
     // Not stored
     bool is_planned; // the store has this record, which those of earlier releases lack
-    bool is_refused; // no daemon has supplied the next block
 };
 
 enum chain_witness { WITNESS_NONE, WITNESS_DAEMON, WITNESS_HEADERS, WITNESS_LENDER };
@@ -217,7 +216,7 @@ bool ledger_recognise(struct ledger *ledger, struct coin_book *book, int64_t hei
 // Adds a block of the daemon's chain if it is a solo block.
 void ledger_recognise_solo(struct ledger *ledger, enum coin coin, int64_t height,
                            struct bytes_view block);
-// Makes all that the scan has read the backlog, if the store is that of an earlier release.
+// Turns the backlog into a gap, if the store is that of an earlier release.
 void ledger_plan_backlog(struct ledger *ledger, struct coin_book *book);
 
 // ledger_txids.c

@@ -68,8 +68,7 @@ static bool next_height(struct chain_reader *reader, enum block_need need, int64
     struct ledger *ledger = reader->books->ledger;
     return need == NEED_SCAN     ? ledger_scan_height(ledger, reader->coin, height)
            : need == NEED_UNREAD ? ledger_unread_height(ledger, reader->coin, height)
-           : need == NEED_TXID   ? ledger_txid_height(ledger, reader->coin, height)
-                                 : ledger_backlog_height(ledger, reader->coin, height);
+                                 : ledger_txid_height(ledger, reader->coin, height);
 }
 
 // Gives the ledger the wanted block, or NULL. True if that begins a gap.
@@ -83,10 +82,6 @@ static bool deliver(struct chain_reader *reader, const uint8_t *bytes, size_t si
         return ledger_scan_block(ledger, reader->coin, bytes, size);
     if (reader->need == NEED_UNREAD)
         return ledger_unread_block(ledger, reader->coin, bytes, size);
-    if (reader->need == NEED_BACKLOG) {
-        ledger_backlog_block(ledger, reader->coin, bytes, size);
-        return false;
-    }
     ledger_txid_block(ledger, reader->coin, bytes, size);
     reader->seek_at = mono_after(net_loop_now(reader->core->loop).mono, SEEK_MS);
     return false;
@@ -172,7 +167,7 @@ static bool choose_block(struct chain_reader *reader)
     enum block_need need = NEED_SCAN;
     int64_t height;
     for (; !next_height(reader, need, &height); need++) {
-        if (need == NEED_BACKLOG)
+        if (need == NEED_TXID)
             return false;
     }
     if (need != reader->need || height != reader->wanted_height) {

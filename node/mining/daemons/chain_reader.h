@@ -20,7 +20,7 @@
 struct node_daemons;
 
 // Why the ledger wants a block, the most urgent reason first.
-enum block_need { NEED_SCAN, NEED_UNREAD, NEED_TXID, NEED_BACKLOG };
+enum block_need { NEED_SCAN, NEED_UNREAD, NEED_TXID };
 
 struct chain_reader {
     // Borrowed

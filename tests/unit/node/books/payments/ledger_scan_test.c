@@ -382,7 +382,21 @@ static void many_refused_blocks_are_all_read_later(void **state)
     assert_all_read(test, 1, 199);
 }
 
-// The bytes that b0f5d6d9 writes for its scan.
+// The bytes that 5206a2ce writes for its backlog of solo blocks. Height 0: it has none.
+static void put_released_backlog(const struct test *test, int64_t height)
+{
+    uint8_t bytes[1 + 3 * 8];
+    struct buffer value;
+    buffer_init_fixed(&value, bytes, sizeof(bytes));
+    write_u8(&value, 1);
+    write_u64(&value, (uint64_t)height);
+    write_u64(&value, time_at(test, 0));
+    write_u64(&value, time_at(test, height + 1));
+    record_put(test->node.store, RECORD_SCAN, (struct bytes_view){(const uint8_t *)"\1", 2},
+               (struct bytes_view){bytes, sizeof(bytes)});
+}
+
+// The bytes that b0f5d6d9 writes for its scan. The backlog has tests of its own.
 static void put_released_scan(const struct test *test, int64_t height, int64_t last_read)
 {
     uint8_t bytes[19 + 4 * 256] = {0};
@@ -393,6 +407,7 @@ static void put_released_scan(const struct test *test, int64_t height, int64_t l
     write_u64(&value, time_at(test, last_read));
     write_u8(&value, last_read < height); // has_skipped
     write_u8(&value, GAP_NO_BLOCKS);
+    put_released_backlog(test, 0);
     record_put(test->node.store, RECORD_SCAN, (struct bytes_view){(const uint8_t *)"\1", 1},
                (struct bytes_view){bytes, sizeof(bytes)});
 }
@@ -873,7 +888,7 @@ static void start_migrates_nothing_without_a_released_gap(void **state)
     uint64_t written = store_durable(test->node.store);
     restart(test, 30);
     restart(test, 30);
-    assert_int_equal(store_durable(test->node.store), written + 1); // the backlog of solo blocks
+    assert_int_equal(store_durable(test->node.store), written);
 }
 
 // Confirms all blocks, and returns the number of payments to the solo miner.
@@ -891,17 +906,6 @@ static size_t count_solo_payments(struct test *test)
 }
 
 // Returns the number of requests.
-static size_t supply_backlog(struct test *test)
-{
-    size_t count = 0;
-    for (int64_t height; ledger_backlog_height(test->ledger, COIN_AUX, &height); count++) {
-        const struct made_block made = block_at(test, height);
-        ledger_backlog_block(test->ledger, COIN_AUX,
-                             height < test->pruned_below ? NULL : made.bytes, made.size);
-    }
-    return count;
-}
-
 static void blocks_that_a_release_has_scanned_are_searched_once_for_solo_blocks(void **state)
 {
     struct test *test = *state;
@@ -910,25 +914,39 @@ static void blocks_that_a_release_has_scanned_are_searched_once_for_solo_blocks(
     restart(test, 50);
     supply_all(test);
     restart(test, 50);
-    assert_int_equal(supply_backlog(test), 0);
+    assert_int_equal(supply_all(test), 0);
     // The scan has now passed two solo blocks, and its store has no backlog.
     record_remove(test->node.store, RECORD_SCAN, (struct bytes_view){key, sizeof(key)});
     test->solo_from = 19;
     test->solo_until = test->pruned_below = 20;
     make_chain(test);
     restart(test, 50);
-    assert_int_equal(supply_backlog(test), 32);
+    assert_int_equal(supply_all(test), 31 + REFUSALS_MAX);
     assert_int_equal(count_solo_payments(test), 1);
     restart(test, 50);
-    assert_int_equal(supply_backlog(test), 1);
+    assert_int_equal(supply_all(test), REFUSALS_MAX);
     assert_int_equal(count_gaps(test, GAP_NO_SOLO, &gap), 1);
     assert_true(gap.since_s == time_at(test, 0) && gap.until_s == time_at(test, 20));
     test->pruned_below = 0;
     ledger_retry(test->ledger, COIN_AUX);
-    assert_int_equal(supply_backlog(test), 19);
+    assert_int_equal(supply_all(test), 19);
     assert_int_equal(count_solo_payments(test), 2);
     restart(test, 50);
-    assert_int_equal(supply_backlog(test) + count_gaps(test, GAP_NO_SOLO, NULL), 0);
+    assert_int_equal(supply_all(test) + count_gaps(test, GAP_NO_SOLO, NULL), 0);
+}
+
+static void backlog_that_a_release_has_begun_is_finished(void **state)
+{
+    struct test *test = *state;
+    put_released_scan(test, 1000, 1000);
+    put_released_backlog(test, 300);
+    restart(test, 1000);
+    restart(test, 1000);
+    assert_gap(test, GAP_NO_SOLO, 0, 301);
+    assert_in_range(supply_all(test), 300, 500);
+    assert_all_read(test, 1, 300);
+    restart(test, 1000);
+    assert_int_equal(supply_all(test) + count_gaps(test, GAP_NO_SOLO, NULL), 0);
 }
 
 static void solo_blocks_have_their_own_limit_and_keep_their_payments(void **state)
@@ -1112,6 +1130,7 @@ int main(void)
         SCAN_TEST(range_ends_with_a_block_that_is_hours_older_than_the_pool),
         SCAN_TEST(start_migrates_nothing_without_a_released_gap),
         SCAN_TEST(blocks_that_a_release_has_scanned_are_searched_once_for_solo_blocks),
+        SCAN_TEST(backlog_that_a_release_has_begun_is_finished),
         SCAN_TEST(solo_blocks_have_their_own_limit_and_keep_their_payments),
         SCAN_TEST(gap_of_a_block_that_a_release_has_left_out_is_read_again),
         SCAN_TEST(renewal_takes_payments_from_memory_and_then_from_the_chain),
