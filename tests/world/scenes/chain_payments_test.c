@@ -73,6 +73,27 @@ WORLD_TEST(solo_block_after_a_backup_is_paid_to_a_miner_that_returns_when_it_is_
     assert_solo_is_paid(&scene, scene.node, start_solo(scene.node));
 }
 
+// No peer has the miner's share, and it finds no other one.
+WORLD_TEST(login_after_a_restore_brings_the_payments_of_both_coins)
+{
+    struct scene scene = scene_prepare_merged(world);
+    scene_start(&scene);
+    shoal_run(scene.node, "backup %s/saved", world_folder(world));
+    rig_submit(rig_start(scene.node, "cho"), SHARE_BLOCK);
+    const char *txid = coin_daemon_tip(scene.aux_daemon).txid;
+    shoal_stop(scene.node);
+    shoal_run(scene.node, "restore %s/saved --replace", world_folder(world));
+    shoal_start(scene.node);
+    world_advance(world, 10 * SECOND);
+    assert_int_equal(count_in_file(scene.node, txid), 0);
+    assert_int_equal(count_in_file(scene.node, FORGOTTEN), 1);
+    rig_start(scene.node, "cho");
+    world_advance(world, 10 * SECOND);
+    assert_int_equal(count_in_file(scene.node, txid), 1);
+    assert_int_equal(count_in_file(scene.node, coin_daemon_tip(scene.daemon).txid), 1);
+    assert_int_equal(count_in_file(scene.node, "Note:"), 1); // its scope
+}
+
 WORLD_TEST(solo_block_on_a_full_disk_is_paid_after_a_crash)
 {
     struct scene scene = scene_prepare_merged(world);

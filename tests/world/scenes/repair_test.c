@@ -1,0 +1,225 @@
+// After a repair of the store, the owner is told, and the tax files are whole or state a gap.
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+#include "tests/world/actors/inbox.h"
+#include "tests/world/command.h"
+#include "tests/world/scenes/cluster.h"
+
+#define PAYMENT_KEY "payment"
+#define WORKER      "cellar"
+#define ALERT       "\"store_repaired\""
+#define FORGOTTEN   "has not logged in again"
+
+struct owner {
+    struct scene scene;
+    struct inbox *hook;
+    const char *txids[2]; // of a block of each coin
+};
+
+static struct owner begin(struct world *world)
+{
+    struct owner owner = {scene_prepare_merged(world), .hook = inbox_new(world, "hook")};
+    struct scene *scene = &owner.scene;
+    shoal_configure(scene->node, "notify = http://hook/");
+    scene_start(scene);
+    rig_submit(rig_start(scene->node, "ana." WORKER), SHARE_BLOCK);
+    owner.txids[0] = coin_daemon_tip(scene->daemon).txid;
+    owner.txids[1] = coin_daemon_tip(scene->aux_daemon).txid;
+    world_advance(world, 2 * MINUTE);
+    return owner;
+}
+
+// Each record with this text then has a wrong checksum.
+static void damage(const struct shoal *node, const char *text)
+{
+    static char bytes[1 << 21];
+    size_t count = 0, length = strlen(text);
+    FILE *file = fopen(world_text(shoal_world(node), "%s/chain/store.mdb", shoal_data(node)), "r+");
+    assert_non_null(file);
+    size_t size = fread(bytes, 1, sizeof(bytes), file);
+    for (char *at = bytes; (at = memmem(at, size - (size_t)(at - bytes), text, length)); count++)
+        at[length - 1]++;
+    rewind(file);
+    assert_true(count > 0 && fwrite(bytes, 1, size, file) == size && fclose(file) == 0);
+}
+
+static void start(struct shoal *node)
+{
+    shoal_start(node);
+    world_advance(shoal_world(node), 2 * MINUTE);
+}
+
+static void restart_damaged(struct shoal *node, const char *text)
+{
+    shoal_stop(node);
+    damage(node, text);
+    start(node);
+}
+
+static bool has_alert(struct shoal *node)
+{
+    return strstr(shoal_run(node, "status --json"), ALERT) != NULL;
+}
+
+static struct json_value gaps_of(const struct scene *scene)
+{
+    return value_at(shoal_ask(scene->node, "{\"command\":\"payments\",\"address\":\"%s\"}",
+                              rig_address(scene->rig)),
+                    "gaps");
+}
+
+static bool has_gap(const struct scene *scene, const char *cause)
+{
+    return strstr(json_as_text(scene->world, gaps_of(scene)), cause) != NULL;
+}
+
+static void assert_paid(const struct owner *owner)
+{
+    const char *file = shoal_run(owner->scene.node, "payouts --csv");
+    assert_contains(file, owner->txids[0]);
+    assert_contains(file, owner->txids[1]);
+}
+
+WORLD_TEST(repair_is_told_once_and_is_a_problem_for_a_week)
+{
+    struct owner owner = begin(world);
+    struct shoal *node = owner.scene.node;
+    assert_false(has_alert(node));
+    restart_damaged(node, PAYMENT_KEY);
+    assert_paid(&owner);
+    assert_int_equal(json_size(gaps_of(&owner.scene)), 0);
+    shoal_stop(node);
+    world_advance(world, 6 * DAY);
+    start(node);
+    assert_true(has_alert(node));
+    assert_int_equal(inbox_count(owner.hook, ALERT), 1);
+    shoal_stop(node);
+    world_advance(world, DAY);
+    start(node);
+    assert_false(has_alert(node));
+}
+
+WORLD_TEST(blocks_that_no_daemon_has_are_a_gap_in_each_file)
+{
+    struct owner owner = begin(world);
+    const struct scene *scene = &owner.scene;
+    coin_daemon_prune(scene->daemon, coin_daemon_height(scene->daemon) + 1);
+    restart_damaged(scene->node, PAYMENT_KEY);
+    assert_paid(&owner); // from the records of their blocks
+    assert_true(has_gap(scene, "\"damaged\""));
+    const char *text = text_at(json_first(gaps_of(scene)), "text");
+    const char *const files[] = {"--no-guests", "--all", rig_address(scene->rig)};
+    for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++)
+        assert_contains(shoal_try(scene->node, "payouts --csv --format koinly %s", files[i]).error,
+                        text);
+    coin_daemon_prune(scene->daemon, 0);
+    world_until(world, json_size(gaps_of(scene)) == 0, 10 * MINUTE);
+}
+
+WORLD_TEST(repair_by_a_backup_reaches_the_node_and_a_restored_one)
+{
+    struct owner owner = begin(world);
+    struct shoal *node = owner.scene.node;
+    shoal_stop(node);
+    damage(node, PAYMENT_KEY);
+    shoal_run(node, "backup %s/saved --config %s.conf", world_folder(world), shoal_data(node));
+    for (int i = 0; i < 2; i++) {
+        start(node);
+        assert_true(has_alert(node));
+        assert_paid(&owner);
+        shoal_stop(node);
+        shoal_run(node, "restore %s/saved --replace", world_folder(world));
+    }
+}
+
+WORLD_TEST(crash_after_a_repair_does_not_hide_it)
+{
+    struct owner owner = begin(world);
+    struct shoal *node = owner.scene.node;
+    shoal_stop(node);
+    damage(node, PAYMENT_KEY);
+    shoal_fill_disk(node, true);
+    start(node);
+    shoal_kill(node);
+    shoal_fill_disk(node, false);
+    start(node);
+    assert_int_equal(shoal_logged(node, "damaged file repaired"), 1);
+    assert_true(has_alert(node));
+    assert_paid(&owner);
+}
+
+WORLD_TEST(loss_among_the_miners_is_no_gap_but_may_hide_an_address)
+{
+    struct owner owner = begin(world);
+    const struct scene *scene = &owner.scene;
+    struct shoal *peer = scene_add_node(scene, "peer");
+    shoal_seed(peer, scene->node);
+    shoal_start(peer);
+    scene_await_work(peer);
+    rig_submit(rig_start(peer, "ben"), SHARE_BLOCK);
+    world_advance(world, MINUTE);
+    assert_null(strstr(shoal_run(scene->node, "payouts --csv"), FORGOTTEN));
+    coin_daemon_prune(scene->daemon, coin_daemon_height(scene->daemon) + 1);
+    restart_damaged(scene->node, WORKER);
+    assert_true(has_alert(scene->node));
+    assert_false(has_gap(scene, "\"damaged\""));
+    assert_contains(shoal_run(scene->node, "payouts --csv"), FORGOTTEN);
+}
+
+// Returns the file of the first pool's store.
+static const char *change_pool(struct owner *owner)
+{
+    struct scene *scene = &owner->scene;
+    struct pool_error error;
+    const char *id = text_at(shoal_ask(scene->node, "status"), "pool.id");
+    const char *path = world_text(scene->world, "%s/second.conf", world_folder(scene->world));
+    struct buffer text;
+    coin_daemon_mine(scene->daemon, 1);
+    coin_daemon_mine(scene->aux_daemon, 1);
+    world_advance(scene->world, MINUTE);
+    shoal_stop(scene->node);
+    world_advance(scene->world, DAY);
+    coin_daemon_mine(scene->daemon, 20);
+    coin_daemon_mine(scene->aux_daemon, 20);
+    struct pool pool = coin_daemon_pool(scene->daemon);
+    pool.aux_chain = scene->pool.aux_chain;
+    assert_true(pool_set(&pool, "name", "second", &error) && pool_finish(&pool, &error));
+    buffer_init(&text, SIZE_MAX);
+    pool_write_text(&pool, &text);
+    FILE *file = fopen(path, "w");
+    assert_true(fwrite(text.data, text.size, 1, file) == 1 && fclose(file) == 0);
+    buffer_clear(&text);
+    shoal_configure(scene->node, "pool = %s\nleave-pool = %s", path, id);
+    return world_text(scene->world, "%s/chain/%.16s.mdb", shoal_data(scene->node), id);
+}
+
+WORLD_TEST(payments_of_an_earlier_pool_are_taken_in_again_or_are_a_gap)
+{
+    struct owner owner = begin(world);
+    struct shoal *node = owner.scene.node;
+    const char *kept = change_pool(&owner);
+    start(node);
+    shoal_stop(node);
+    damage(node, "paid"); // the records of their blocks
+    damage(node, PAYMENT_KEY);
+    start(node);
+    assert_paid(&owner);
+    assert_false(has_gap(&owner.scene, "\"not_taken\""));
+    assert_int_equal(unlink(kept), 0);
+    restart_damaged(node, PAYMENT_KEY);
+    assert_true(has_gap(&owner.scene, "\"not_taken\""));
+}
+
+WORLD_TEST(damaged_store_of_an_earlier_pool_is_read_again_from_the_chain)
+{
+    struct owner owner = begin(world);
+    struct shoal *node = owner.scene.node;
+    change_pool(&owner);
+    damage(node, "paid");
+    damage(node, PAYMENT_KEY);
+    start(node);
+    assert_true(has_alert(node));
+    assert_paid(&owner);
+    assert_false(has_gap(&owner.scene, "\"damaged\""));
+}
