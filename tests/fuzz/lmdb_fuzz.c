@@ -125,7 +125,9 @@ static bool check_record(void *context, const void *key, size_t key_size, const 
 {
     const struct reading *reading = context;
     uint8_t expected[VALUE_MAX], n = *(const uint8_t *)key;
-    if (reading->is_sealed && !store_is_schema_record(reading->table, key, key_size))
+    bool is_mark = reading->table == STORE_META && key_size == sizeof STORE_DAMAGE_KEY &&
+                   memcmp(key, STORE_DAMAGE_KEY, key_size - 1) == 0;
+    if (reading->is_sealed && !is_mark && !store_is_schema_record(reading->table, key, key_size))
         assert(key_size == 1 && table_of(n) == reading->table &&
                make_value(n, expected) == value_size && memcmp(value, expected, value_size) == 0);
     if (((const uint8_t *)key)[key_size - 1] % 16 != 0) // each read waits for another thread
