@@ -28,7 +28,7 @@ set(SLOW_TESTS dht_test dht_mend_test dht_network_mend_test dht_gossip_mesh_test
   miner_v2_test stratum_memory_test stratum_share_test sharechain_base_test sharechain_beside_test
   sharechain_prune_test sharechain_repair_test sharechain_replace_test sharechain_restart_test
   standings_test standings_bounds_test store_chore_test store_copy_test store_fault_test
-  world_breakdown world_dead_board
+  store_sector_test world_breakdown world_dead_board
   world_upgrade.standard world_upgrade.extended world_late_daemon
   world_guests_logins world_ledger world_lending_window world_search_1 world_search_16
   world_search_devices_9 world_search_devices_11 world_search_failing world_search_rest
