@@ -201,7 +201,7 @@ static void make_mining(struct node *node)
                                  .loop = options->loop,
                                  .store = store,
                                  .sharechain = sharechain,
-                                 .repair = {store, options->pool}};
+                                 .repair = {.store = store, .pool = options->pool}};
     mining_init(&node->mining, &node->core, &node->books);
     node->upgrade =
         (struct node_upgrade){.mining = &node->mining,
