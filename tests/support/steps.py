@@ -184,12 +184,14 @@ SEARCHES = [
     scenarios("seeds-homes", ["stall", "thermostat", "homes"], "--small", *seeds_of(VERSION, 3)),
     # The same seeds in each version, because a rare kind of event could miss others by chance.
     Step("search-effects", ["tools-build"],
-         [[SEARCH, "--effects", "--jobs", "1", "--last-seed", "56"]], is_patient=True),
+         [[SEARCH, "--effects", "--jobs", "1", "--last-seed", "72"]], is_patient=True),
     stories("seeds-world", 90),
     stories("seeds-fast", 10, "--fast-blocks", "during"),
     stories("seeds-devices", 30, "--devices", "real"),
     stories("seeds-failing", 10, "--devices", "failing"),
     stories("seeds-rest", 10, "--rest"),
+    stories("seeds-outdated", 10, "--store", "outdated"),
+    stories("seeds-damaged", 10, "--store", "damaged"),
 ]
 RELEASE = [
     *INSTALLED,
@@ -224,6 +226,10 @@ ALL = [
     Step("search-failing", ["unit-build"], [[SEARCH, "--devices", "failing", "--last-seed", "40"]],
          is_patient=True),
     Step("search-rest", ["unit-build"], [[SEARCH, "--rest", "--last-seed", "50"]], is_patient=True),
+    Step("search-outdated", ["unit-build"], [[SEARCH, "--store", "outdated", "--last-seed", "50"]],
+         is_patient=True),
+    Step("search-damaged", ["unit-build"], [[SEARCH, "--store", "damaged", "--last-seed", "100"]],
+         is_patient=True),
     Step("tidy-all", ["build"], [[TIDY]], is_patient=True, packages=["lint"]),
     ctest("unit-long", "tools-build", "dev", "-L", "long"),
     ctest("world-v2", "tools-build", "dev", "-C", "all", "-L", "v2", "-E", V2_CORE),

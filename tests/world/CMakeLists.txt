@@ -144,3 +144,16 @@ add_test(NAME world_search_failing
   COMMAND world_search --devices failing --seed 8 --cuts 3e2000000400000000)
 set_tests_properties(world_search_failing PROPERTIES COST 100)
 shoal_label_test(world_search_failing world_search)
+
+# Kept stories in which a store lacks payments that the node's daemon has.
+function(add_store_story name store seed cuts)
+  add_test(NAME world_search_${name}
+    COMMAND world_search --store ${store} --seed ${seed} --cuts ${cuts})
+  shoal_label_test(world_search_${name} world_search)
+endfunction()
+# A block that mostly pays a visitor stays a gap after an absence beyond pruning, or such a restore.
+add_store_story(long_absence outdated 3 3fe7fffffe00000018)
+add_store_story(old_backup outdated 1 3fe7fffffe00000018)
+# A repair loses payments without a gap, at a start or while the node runs.
+add_store_story(damage damaged 50 7ac07ffbe62004400)
+add_store_story(live_damage damaged 46 20081f7afe6002460c)

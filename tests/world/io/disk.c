@@ -19,6 +19,7 @@
 #define READ_MS_MAX   20
 #define FETCHED_MS    10000 // the real store keeps them for longer
 #define REAL_WAIT_MS  120000
+#define UNUSED_KEY    "world"
 
 struct disk {
     struct store_kind kind; // first: the store points to it
@@ -32,6 +33,7 @@ struct disk {
     uint64_t sequence, durable;
     int64_t hangs_since_ms; // WORLD_NEVER: no commit hangs
     bool is_full;           // the last commit found no room
+    bool needs_repair;      // a read has met a damaged page
     struct net_timer *read_timer;
     int64_t waits_since_ms; // WORLD_NEVER: no read waits
     uint64_t answers;       // each is for all reads that waited
@@ -98,7 +100,21 @@ static bool commit(struct disk *disk)
 static void on_commit_due(void *context, struct now now)
 {
     (void)now;
-    commit(context);
+    struct disk *disk = context;
+    // The held writer thread does no chores, but each commit begins with the repair.
+    if (disk->needs_repair)
+        store_remove(disk->store, STORE_META, UNUSED_KEY, strlen(UNUSED_KEY));
+    disk->needs_repair = false;
+    commit(disk);
+}
+
+// The real reader always waits, so only damage makes its answer late.
+static enum found note_damage(struct disk *disk, enum found found)
+{
+    disk->needs_repair |= found == FOUND_LATER;
+    if (found == FOUND_LATER)
+        timer_hasten(disk->timer, COMMIT_MS);
+    return found;
 }
 
 static uint64_t disk_add(struct store *store, struct store_entry *entry)
@@ -189,7 +205,7 @@ static enum found disk_get(struct store *store, enum store_table table, const vo
     if (!disk->loop->is_disk_held &&
         is_late_at_first(disk, table, (struct bytes_view){key, key_size}, 2))
         return FOUND_LATER;
-    return disk->real->get(store, table, key, key_size, out);
+    return note_damage(disk, disk->real->get(store, table, key, key_size, out));
 }
 
 struct late_walk {
@@ -224,7 +240,7 @@ static enum found disk_each(struct store *store, const struct store_range *range
     struct store_range watched = *range;
     watched.visitor = visit_unless_late;
     watched.context = &walk;
-    enum found found = disk->real->each(store, &watched);
+    enum found found = note_damage(disk, disk->real->each(store, &watched));
     return walk.is_late ? FOUND_LATER : found;
 }
 

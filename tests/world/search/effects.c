@@ -170,6 +170,12 @@ static int64_t outweighs_others(const struct subject *subject)
     return own >= MAJORITY_FINDS_MIN && others > 0 && own > 3 * others;
 }
 
+// pruning.c has asked the nodes for the link.
+static int64_t has_pruned(const struct subject *subject)
+{
+    return subject->stage->has_pruned;
+}
+
 // A sign is a function, an alert of the site's node, or the number of such lines in its log.
 static const struct {
     const char *name;
@@ -208,6 +214,8 @@ static const struct {
     [CLOCK_IS_WRONG] = {"a wrong clock", .read = doubts_clock},
     [NODE_RESTS] = {"a rest", .read = rests},
     [NODE_HAS_MAJORITY] = {"a node has the majority", .read = outweighs_others},
+    [POOL_PRUNES] = {"the pool prunes", .read = has_pruned},
+    [STORE_IS_DAMAGED] = {"a damaged page", .line = STAGE_REPAIR_LINE, .after_ms = 30 * MINUTE},
 };
 
 static int64_t read_sign(const struct judge *judge, size_t slot)

@@ -5,12 +5,13 @@
 #include "node/io/private_file.h"
 #include "tests/world/client.h"
 #include "tests/world/command.h"
+#include "tests/world/io/damage.h"
 #include "tests/world/search/delays.h"
 #include "tests/world/search/hashing.h"
 #include "tests/world/search/holdings.h"
+#include "tests/world/search/pruning.h"
 #include "tests/world/search/rest.h"
 
-enum { OFF_KILLED, OFF_STOPPED };
 enum {
     RELOAD_DAEMON,
     RELOAD_AUX_DAEMON,
@@ -146,11 +147,14 @@ static void back_up(struct stage *stage, struct site *site, const struct plan_ev
 {
     const char *path =
         world_text(stage->world, "%s-%lld.backup", shoal_data(site->node), (long long)event->at_ms);
-    site->backup = (struct site_backup){.at_ms = stage_now(stage)};
+    site->backup = (struct site_backup){.at_ms = stage_now(stage),
+                                        .is_of_damaged_store = site->damaged_ms > site->started_ms};
     if (site->is_elsewhere || !shoal_is_running(site->node))
         return;
     site->backup.before = holdings_read(stage, site, site->backup.at_ms);
-    bool is_excused = may_refuse(stage, site);
+    // storage.md: a backup fails if it is the first to find the damage.
+    bool is_excused = may_refuse(stage, site) || (site->backup.is_of_damaged_store &&
+                                                  shoal_logged(site->node, STAGE_REPAIR_LINE) == 0);
     struct command_output output = shoal_try(site->node, "backup %s", path);
     if (output.status == 0)
         site->backup.path = path;
@@ -170,8 +174,24 @@ static void restore(struct stage *stage, struct site *site, const struct plan_ev
             stage->devices[i].tried_ms = 0;
     }
     site->restored = site->backup;
+    site->restored_ms = stage_now(stage);
     forget(stage, site, site->backup.at_ms);
     start_node(stage, site, event);
+}
+
+// The page may have had records of any age.
+static void damage(struct stage *stage, struct site *site, const struct plan_event *event)
+{
+    bool restarts = event->way < DAMAGE_RUNNING;
+    bool is_any = event->way == DAMAGE_ANY_KILLED || event->way == DAMAGE_ANY_RUNNING;
+    if (restarts)
+        end_node(stage, site, event);
+    if (damage_store(site->node, is_any ? DAMAGE_ANY_PAGE : DAMAGE_PAYMENTS, stage->plan->seed)) {
+        site->damaged_ms = stage_now(stage);
+        forget(stage, site, 0);
+    }
+    if (restarts)
+        start_node(stage, site, event);
 }
 
 // A request has no room for the comments of a pool file.
@@ -365,18 +385,10 @@ static void change_terms(struct stage *stage, struct site *site, const struct pl
     foreign_pool_change_extranonce(stage->fall_backs[event->part]);
 }
 
-static struct device *device_of(struct stage *stage, const struct site *site, unsigned part)
-{
-    struct device *device = stage->devices;
-    while (device->site != site || device->part != part)
-        device++;
-    return device;
-}
-
 static void refuse_name(struct stage *stage, struct site *site, const struct plan_event *event)
 {
     foreign_pool_settings(stage->fall_backs[0])->refused_user =
-        lasts(stage, event) ? rig_user(device_of(stage, site, event->part)->rig) : NULL;
+        lasts(stage, event) ? rig_user(stage_get_device(stage, site, event->part)->rig) : NULL;
 }
 
 static void claim_too_much(struct block_template *block_template)
@@ -426,7 +438,7 @@ static void grow(struct stage *stage, struct site *site, const struct plan_event
 // The choice applies to all devices of the site that have this user agent.
 static void try_anyway(struct stage *stage, struct site *site, const struct plan_event *event)
 {
-    const struct device *tried = device_of(stage, site, event->part);
+    const struct device *tried = stage_get_device(stage, site, event->part);
     if (!shoal_is_running(site->node))
         return;
     bool is_excused = may_refuse(stage, site);
@@ -446,24 +458,24 @@ static void try_anyway(struct stage *stage, struct site *site, const struct plan
 
 static void disturb(struct stage *stage, struct site *site, const struct plan_event *event)
 {
-    device_of(stage, site, event->part)->disturbed_ms = stage_now(stage);
+    stage_get_device(stage, site, event->part)->disturbed_ms = stage_now(stage);
 }
 
 static void disconnect(struct stage *stage, struct site *site, const struct plan_event *event)
 {
     disturb(stage, site, event);
-    rig_disconnect(device_of(stage, site, event->part)->rig);
+    rig_disconnect(stage_get_device(stage, site, event->part)->rig);
 }
 
 static void switch_off(struct stage *stage, struct site *site, const struct plan_event *event)
 {
-    note_departure(stage, device_of(stage, site, event->part), DEPARTURE_OWN);
+    note_departure(stage, stage_get_device(stage, site, event->part), DEPARTURE_OWN);
     disconnect(stage, site, event);
 }
 
 static void find_block(struct stage *stage, struct site *site, const struct plan_event *event)
 {
-    hashing_find_block(stage, device_of(stage, site, event->part));
+    hashing_find_block(stage, stage_get_device(stage, site, event->part));
 }
 
 static const struct event_type types[PLAN_EVENT_KINDS] = {
@@ -599,6 +611,16 @@ static const struct event_type types[PLAN_EVENT_KINDS] = {
                     .end = rest_end,
                     .ways = {"loses its credit twice, and its node rests"}},
     [NODE_HAS_MAJORITY] = {.ways = {"has most of the hashrate"}},
+    [POOL_PRUNES] = {.part = PART_DEVICE,
+                     .each_step = pruning_step,
+                     .end = pruning_end,
+                     .ways = {"shares a block with a visitor, and the pool prunes its links"}},
+    [STORE_IS_DAMAGED] = {.begin = damage,
+                          .ways = {"is killed, and loses a page of payments",
+                                   "is stopped, and loses a page of payments",
+                                   "is killed, and loses any page",
+                                   "loses a page of payments while it runs",
+                                   "loses any page while it runs"}},
 };
 
 const struct event_type *event_type(enum plan_event_kind kind)

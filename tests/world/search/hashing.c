@@ -129,6 +129,7 @@ static void submit(struct stage *stage, struct device *device, uint32_t met_bits
                         .at_ms = stage_now(stage),
                         .prev_height = height_of(stage, &rig_job(device->rig)->prev),
                         .best_link = text_at(status, "tip.id"),
+                        .best_link_height = integer_at(status, "tip.height"),
                         .share = rig_find_bits(device->rig, met_bits, missed_bits)};
     describe(stage, job, &find);
     size_t logged = strlen(shoal_log(device->site->node));
@@ -182,13 +183,7 @@ static void hash_steadily(struct stage *stage, struct device *device)
 
 void hashing_add_newcomer(struct stage *stage)
 {
-    assert_true(stage->newcomers_count < STAGE_NEWCOMERS_MAX);
-    const struct rig_options options = {
-        .name = world_text(stage->world, "newcomer%zu", stage->newcomers_count),
-        .port = SHOAL_PEER_PORT,
-        .protocol = RIG_V1};
-    struct rig *rig = rig_new(stage->sites[0].node, &options);
-    stage->newcomers[stage->newcomers_count++] = rig;
+    struct rig *rig = stage_add_newcomer(stage);
     rig_dial(rig);
     world_advance(stage->world, SECOND / 10);
     if (rig_has_job(rig)) {
@@ -206,6 +201,11 @@ static uint32_t link_bits_of(const struct stage *stage)
 {
     return stage->plan->events[PLAN_SLOT_REST].kind == NODE_RESTS ? BURST_LINK_BITS
                                                                   : stage->pool.easiest_bits;
+}
+
+void hashing_find_link(struct stage *stage, struct device *device)
+{
+    submit(stage, device, link_bits_of(stage), bits_of(stage, stage->coins - 1));
 }
 
 // The smaller of two canonical bits is the harder target.
@@ -285,7 +285,7 @@ void hashing_step(struct stage *stage, uint64_t step)
         if (device->kind != NULL)
             hash_steadily(stage, device);
         if (step % steps == 0 && device == choose_finder(stage, step / steps))
-            submit(stage, device, link_bits_of(stage), bits_of(stage, stage->coins - 1));
+            hashing_find_link(stage, device);
     }
     for (enum coin coin = 0; coin < stage->coins; coin++) {
         if (is_block_due(stage, coin, step) || is_outgrown(stage, coin))

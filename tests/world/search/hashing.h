@@ -11,6 +11,8 @@ enum { PAUSE_OF_OWN_COIN, PAUSE_OF_BOTH_COINS };
 
 // Runs the actions that are due in the step of this number.
 void hashing_step(struct stage *stage, uint64_t step);
+// The device finds a link, if it has a job. That is a block only on a regtest.
+void hashing_find_link(struct stage *stage, struct device *device);
 // The device finds a hash that is a block of each coin, if it has a job.
 void hashing_find_block(struct stage *stage, struct device *device);
 // One more address sends a share at site 0, if that node has work for it.

@@ -131,6 +131,15 @@ void judge_look(struct judge *judge)
         rules[i]->look(judge, judge->memories[i]);
 }
 
+void judge_conclude(struct judge *judge)
+{
+    update_sources(judge);
+    for (size_t i = 0; i < RULES_COUNT && judge_holds(judge->verdict); i++) {
+        if (rules[i]->conclude != NULL)
+            rules[i]->conclude(judge, judge->memories[i]);
+    }
+}
+
 bool judge_holds(const struct judge_verdict *verdict)
 {
     return verdict->check[0] == '\0';
@@ -214,6 +223,7 @@ struct judge_miner judge_miner(const struct judge *judge, size_t i, enum coin co
     if (i < stage->devices_count)
         return (struct judge_miner){stage->devices[i].site,
                                     judge_address(&stage->devices[i], coin)};
+    const struct rig *rig = stage->newcomers[i - stage->devices_count];
     return (struct judge_miner){&stage->sites[0],
-                                rig_address(stage->newcomers[i - stage->devices_count])};
+                                coin == COIN_AUX ? rig_aux_address(rig) : rig_address(rig)};
 }

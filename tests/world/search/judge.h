@@ -41,6 +41,7 @@ struct judge {
 struct judge_rule {
     size_t memory_size; // it begins as zeros
     void (*look)(struct judge *judge, void *memory);
+    void (*conclude)(struct judge *judge, void *memory); // may be NULL
 };
 
 extern const struct judge_rule rule_needs, rule_work, rule_blocks, rule_problems, rule_figures,
@@ -55,6 +56,9 @@ void judge_note_finds(struct judge *judge);
 void judge_note_event(struct judge *judge);
 // Applies all rules. Call it every STAGE_STEP_MS.
 void judge_look(struct judge *judge);
+// Applies the rules for the end of a story. The nodes must have had the time to read the last
+// blocks.
+void judge_conclude(struct judge *judge);
 bool judge_holds(const struct judge_verdict *verdict);
 
 // For rules.

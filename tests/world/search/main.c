@@ -15,7 +15,7 @@
 
 struct wishes {
     uint64_t seed, last_seed, jobs;
-    const char *cuts, *activation, *devices;
+    const char *cuts, *activation, *devices, *store;
     bool has_rest, needs_effects, shrinks;
 };
 
@@ -33,6 +33,9 @@ static const struct option options[] = {
      "off around an outage of its node."},
     {"rest", OPTION_FLAG, offsetof(struct wishes, has_rest), 0, 0, NULL, NULL, NULL,
      "Stories in a public pool, which drops the shares of a node until that rests."},
+    {"store", OPTION_CHOICE, offsetof(struct wishes, store), 0, 0, "usual",
+     "usual|outdated|damaged", NULL,
+     "One node returns with a store that is older than its peers' pruning, or loses a page of it."},
     {"effects", OPTION_FLAG, offsetof(struct wishes, needs_effects), 0, 0, NULL, NULL, NULL,
      "Seeds take the kinds of stories in turn. Fail if a kind of event has no effect in any."},
     {"jobs", OPTION_COUNT, offsetof(struct wishes, jobs), 0, JOBS_MAX, "0", NULL, "N",
@@ -56,7 +59,9 @@ static struct plan_origin origin_of(const struct wishes *wishes, uint64_t seed)
                                                {.has_failing_device = true},
                                                {.has_real_devices = true},
                                                {.activation = ACTIVATION_DURING},
-                                               {.has_rest = true}};
+                                               {.has_rest = true},
+                                               {.store = PLAN_STORE_OUTDATED},
+                                               {.store = PLAN_STORE_DAMAGED}};
     struct plan_origin origin =
         turns[wishes->needs_effects ? seed % (sizeof(turns) / sizeof(turns[0])) : 0];
     origin.seed = seed;
@@ -67,6 +72,10 @@ static struct plan_origin origin_of(const struct wishes *wishes, uint64_t seed)
         origin.activation = ACTIVATION_DURING;
     if (strcmp(wishes->activation, "before") == 0)
         origin.activation = ACTIVATION_BEFORE;
+    if (strcmp(wishes->store, "outdated") == 0)
+        origin.store = PLAN_STORE_OUTDATED;
+    if (strcmp(wishes->store, "damaged") == 0)
+        origin.store = PLAN_STORE_DAMAGED;
     return origin;
 }
 
@@ -84,9 +93,9 @@ static void report(const struct wishes *wishes, uint64_t seed, u128 cuts,
     if (!wishes->shrinks)
         return;
     const struct plan plan = shrink_apply(origin_of(wishes, seed), cuts);
-    printf("  world_search --fast-blocks %s --devices %s%s%s --seed %" PRIu64
+    printf("  world_search --fast-blocks %s --devices %s --store %s%s%s --seed %" PRIu64
            " --cuts %x%016" PRIx64 "\n",
-           wishes->activation, wishes->devices, wishes->has_rest ? " --rest" : "",
+           wishes->activation, wishes->devices, wishes->store, wishes->has_rest ? " --rest" : "",
            wishes->needs_effects ? " --effects" : "", seed, (unsigned)(cuts >> 64), (uint64_t)cuts);
     story_print(&plan);
 }
@@ -131,10 +140,10 @@ int main(int argc, char **argv)
     if (result != OPTIONS_OK)
         return options_end(&option_set, result, error.text);
     if ((strcmp(wishes.activation, "never") != 0) + (strcmp(wishes.devices, "plain") != 0) +
-            wishes.has_rest + wishes.needs_effects >
+            (strcmp(wishes.store, "usual") != 0) + wishes.has_rest + wishes.needs_effects >
         1)
         return options_end(&option_set, OPTIONS_BAD,
-                           "choose one of --fast-blocks, --devices, --rest and --effects");
+                           "choose one of --fast-blocks, --devices, --store, --rest and --effects");
     uint64_t cores = (uint64_t)sysconf(_SC_NPROCESSORS_ONLN);
     if (wishes.jobs == 0)
         wishes.jobs = cores < JOBS_MAX ? cores : JOBS_MAX;

@@ -4,6 +4,7 @@
 #include "tests/world/search/plan.h"
 #include "tests/support/seeded.h"
 #include "tests/world/search/events.h"
+#include "tests/world/search/pruning.h"
 #include "tests/world/search/rest.h"
 
 #define EVENTS_MIN 10
@@ -294,6 +295,71 @@ static void draw_rest(struct seeded *rng, struct plan *plan, unsigned sites)
     plan->events[PLAN_SLOT_REST] = rest;
 }
 
+static void draw_block(struct seeded *rng, struct plan *plan, size_t slot, int64_t before_ms)
+{
+    plan->events[slot] = (struct plan_event){.is_present = true, .kind = DEVICE_FINDS_BLOCK};
+    plan->events[slot].at_ms = before_ms - 1 - below(rng, STARTS_MS / 3);
+    plan->sites[0].devices[0].is_present = true;
+}
+
+// Two blocks give the store payments to lose. These three events take the places of the last ones
+// before the move.
+static void draw_damage(struct seeded *rng, struct plan *plan, unsigned sites)
+{
+    struct plan_event damage = {.is_present = true, .kind = STORE_IS_DAMAGED};
+    plan->age_ms = 25 * MINUTE;
+    damage.site = below(rng, sites);
+    damage.way = below(rng, event_ways(damage.kind));
+    damage.at_ms = draw_start(rng, plan, EVENTS_MIN);
+    plan->sites[damage.site].devices[0].is_present = true;
+    // On a full disk, a running node could neither repair nor read the page, and would answer late.
+    for (struct plan_event *at = plan->events; at < plan->events + PLAN_EVENTS_MAX; at++) {
+        if (at->kind == DISK_IS_FULL && at->site == damage.site && damage.way >= DAMAGE_RUNNING &&
+            at->at_ms + at->lasts_ms >= damage.at_ms)
+            at->is_present = false;
+    }
+    plan->events[EVENTS_MAX - 1] = damage;
+    draw_block(rng, plan, EVENTS_MAX - 2, damage.at_ms);
+    draw_block(rng, plan, EVENTS_MAX - 3, 0);
+}
+
+// The first device of the site mines in the pool, on the work of its own daemons.
+static void make_steady(struct plan *plan, unsigned number)
+{
+    struct plan_site *site = &plan->sites[number];
+    site->settings.has_daemon[COIN_OWN] = true;
+    site->settings.has_daemon[COIN_AUX] = plan_coins(plan) == 2;
+    site->settings.split_percent = 0;
+    site->devices[0].is_present = true;
+    site->devices[0].is_solo = false;
+}
+
+// The node is off, or has a backup, from before the pruning until some time among the other events.
+// These two events take the places of the last ones before the move. On a regtest, each of their
+// many links would be a block.
+static void draw_pruning(struct seeded *rng, struct plan *plan, unsigned sites)
+{
+    struct plan_event pruning = {.is_present = true, .site = 1 + below(rng, sites - 1)};
+    struct plan_event absence = pruning;
+    plan->pool = plan->pool == PLAN_PUBLIC ? PLAN_CLUB : plan->pool;
+    plan->age_ms = 10 * MINUTE + PRUNING_DONE_MS; // the nodes meet first
+    make_steady(plan, 0);
+    make_steady(plan, pruning.site);
+    pruning.kind = POOL_PRUNES;
+    pruning.at_ms = -PRUNING_DONE_MS;
+    pruning.lasts_ms = PRUNING_DONE_MS;
+    absence.kind = chance(rng, 50) ? NODE_IS_OFF : NODE_IS_RESTORED;
+    absence.way = below(rng, event_ways(absence.kind));
+    absence.at_ms = pruning.at_ms + PRUNING_ABSENCE_MS;
+    absence.lasts_ms = -absence.at_ms + 1 + draw_start(rng, plan, EVENTS_MIN);
+    for (struct plan_event *at = plan->events; at < plan->events + PLAN_EVENTS_MAX; at++) {
+        if (at->at_ms <= absence.at_ms + absence.lasts_ms && events_exclude(at, &absence))
+            at->is_present = false;
+    }
+    plan->events[EVENTS_MAX - 2] = absence;
+    plan->events[EVENTS_MAX - 1] = pruning;
+}
+
 // Open firmware has the habits of its model. Only a known ASIC gets a mask or fails below
 // difficulty 1, because a story runs on a test chain.
 static void draw_habits(struct seeded *rng, struct plan_device *device)
@@ -380,17 +446,18 @@ struct plan plan_draw(struct plan_origin origin)
     struct seeded rng = {origin.seed};
     struct plan plan = {.seed = origin.seed,
                         .activation = origin.activation,
+                        .store = origin.store,
                         .terms = {{8, 1, 0, 0}, {8, 1, 0, 0}}};
     plan.coin = PICK(&rng, coins);
     if (plan.activation != ACTIVATION_NEVER)
         plan.coin = PLAN_CASH;
-    if (origin.has_real_devices)
+    if (origin.has_real_devices || (plan.store == PLAN_STORE_OUTDATED && plan.coin == PLAN_CASH))
         plan.coin = PLAN_BITCOIN;
     plan.pool = PICK(&rng, pools);
     if (chance(&rng, 50))
         plan.age_ms = chance(&rng, 96) ? 25 * MINUTE : 9 * HOUR;
     unsigned sites = PICK(&rng, counts);
-    if (origin.has_rest && sites == 1)
+    if ((origin.has_rest || plan.store == PLAN_STORE_OUTDATED) && sites == 1)
         sites = 2;
     for (unsigned i = 0; i < sites; i++)
         draw_site(&rng, &plan, i, sites);
@@ -413,6 +480,10 @@ struct plan plan_draw(struct plan_origin origin)
     plan.events[PLAN_SLOT_CLOCK] = draw_condition(&rng, &plan, CLOCK_IS_WRONG, sites);
     if (origin.has_rest)
         draw_rest(&rng, &plan, sites);
+    if (plan.store == PLAN_STORE_OUTDATED)
+        draw_pruning(&rng, &plan, sites);
+    if (plan.store == PLAN_STORE_DAMAGED)
+        draw_damage(&rng, &plan, sites);
     draw_retarget(&rng, &plan);
     if (sites > 1 && !origin.has_rest)
         draw_majority(&rng, &plan, sites);

@@ -29,6 +29,8 @@ enum plan_coin { PLAN_BITCOIN, PLAN_LITECOIN, PLAN_CASH };
 enum plan_pool { PLAN_CLUB, PLAN_PRIVATE, PLAN_PUBLIC };
 // When the blocks of Bitcoin Cash become fast: not in this story, during it, or before it.
 enum plan_activation { ACTIVATION_NEVER, ACTIVATION_DURING, ACTIVATION_BEFORE };
+// What happens to the store of one node. An outdated one ends before the links that the peers keep.
+enum plan_store { PLAN_STORE_USUAL, PLAN_STORE_OUTDATED, PLAN_STORE_DAMAGED };
 
 // All that a plan is drawn from. With an activation, the coin is always Bitcoin Cash. Real devices
 // mine in a club or private pool on Bitcoin: only that test chain has room for shares below a
@@ -39,6 +41,7 @@ struct plan_origin {
     bool has_real_devices;
     bool has_failing_device;
     bool has_rest; // in a public pool
+    enum plan_store store;
 };
 
 // The part of a node's configuration that a reload can change.
@@ -109,6 +112,8 @@ enum plan_event_kind {
     CLOCK_IS_WRONG,
     NODE_RESTS,
     NODE_HAS_MAJORITY,
+    POOL_PRUNES,
+    STORE_IS_DAMAGED,
     PLAN_EVENT_KINDS
 };
 
@@ -131,6 +136,7 @@ struct plan {
     enum plan_activation activation;
     int64_t activation_ms; // the world's time at CASH_ACTIVATION_TIME
     bool has_real_devices;
+    enum plan_store store;
     bool has_rendezvous;     // the nodes have no seed, and meet in the world's DHT
     unsigned retarget_block; // the first one of the story with other bits; 0: none
     bool is_retarget_easier;

@@ -91,4 +91,4 @@ static void look(struct judge *judge, void *memory)
     }
 }
 
-const struct judge_rule rule_absence = {sizeof(struct absence_memory), look};
+const struct judge_rule rule_absence = {sizeof(struct absence_memory), .look = look};

@@ -37,10 +37,11 @@ static void look(struct judge *judge, void *context)
     const char **compared = context;
     const struct stage *stage = judge->stage;
     for (const struct site *site = stage->sites; site < stage->sites + stage->sites_count; site++) {
-        if (site->restored.after != NULL && site->restored.after != compared[site->number])
+        if (site->restored.after != NULL && !site->restored.is_of_damaged_store &&
+            site->restored.after != compared[site->number])
             compare(judge, site);
         compared[site->number] = site->restored.after;
     }
 }
 
-const struct judge_rule rule_backup = {PLAN_SITES_MAX * sizeof(const char *), look};
+const struct judge_rule rule_backup = {PLAN_SITES_MAX * sizeof(const char *), .look = look};

@@ -231,4 +231,4 @@ static void look(struct judge *judge, void *context)
     }
 }
 
-const struct judge_rule rule_blocks = {sizeof(struct blocks_memory), look};
+const struct judge_rule rule_blocks = {sizeof(struct blocks_memory), .look = look};

@@ -148,4 +148,5 @@ static void look(struct judge *judge, void *context)
     }
 }
 
-const struct judge_rule rule_figures = {sizeof(struct device_figures[STAGE_DEVICES_MAX]), look};
+const struct judge_rule rule_figures = {sizeof(struct device_figures[STAGE_DEVICES_MAX]),
+                                        .look = look};

@@ -219,4 +219,4 @@ static void look(struct judge *judge, void *context)
     }
 }
 
-const struct judge_rule rule_needs = {sizeof(struct device_needs[STAGE_DEVICES_MAX]), look};
+const struct judge_rule rule_needs = {sizeof(struct device_needs[STAGE_DEVICES_MAX]), .look = look};

@@ -237,4 +237,4 @@ static void look(struct judge *judge, void *context)
     }
 }
 
-const struct judge_rule rule_news = {sizeof(struct news_memory), look};
+const struct judge_rule rule_news = {sizeof(struct news_memory), .look = look};

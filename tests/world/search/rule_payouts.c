@@ -154,7 +154,14 @@ static double window_work(const struct payout_check *check, const struct judged_
            1000;
 }
 
-// Returns the sum. No story is as long as `window_blocks`.
+static bool is_too_old(const struct payout_check *check, const struct judged_link *link,
+                       const struct judged_link *epoch)
+{
+    return level_of(check, link->tip_height) + check->judge->stage->pool.window_blocks <
+           level_of(check, epoch->tip_height);
+}
+
+// Returns the sum.
 static int64_t add_window(const struct payout_check *check, const struct judged_link *anchor,
                           int64_t weights[MINERS_MAX])
 {
@@ -165,8 +172,9 @@ static int64_t add_window(const struct payout_check *check, const struct judged_
     while (epoch != NULL && level_of(check, epoch->tip_height) + EPOCH_LEVELS >
                                 level_of(check, check->find->prev_height))
         epoch = epoch->anchor;
-    for (const struct judged_link *link = epoch;
-         link != NULL && (double)own_sum < window_work(check, epoch); link = link->anchor) {
+    for (const struct judged_link *link = epoch; link != NULL && !is_too_old(check, link, epoch) &&
+                                                 (double)own_sum < window_work(check, epoch);
+         link = link->anchor) {
         for (size_t i = 0; i < MINERS_MAX; i++) {
             own_sum += link->credits[COIN_OWN][i];
             sum += link->credits[check->coin][i];
@@ -327,6 +335,10 @@ static void look(struct judge *judge, void *context)
                                      .pace = stage_pace(stage->networks[COIN_OWN])};
         if (stage_now(stage) - check.find->at_ms < SECOND)
             break;
+        // Links are read before the nodes prune them.
+        if (stage->plan->store == PLAN_STORE_OUTDATED &&
+            shoal_is_running(check.find->device->site->node))
+            (void)read_link(&check, check.find->best_link);
         for (; check.coin < stage->coins; check.coin++) {
             check.network = stage->networks[check.coin];
             check.block = check.find->is_block[check.coin]
@@ -338,4 +350,4 @@ static void look(struct judge *judge, void *context)
     }
 }
 
-const struct judge_rule rule_payouts = {sizeof(struct payouts_memory), look};
+const struct judge_rule rule_payouts = {sizeof(struct payouts_memory), .look = look};

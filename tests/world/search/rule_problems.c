@@ -1,7 +1,7 @@
-// The owner learns of every lasting loss of work or credit, by a banner and a notification. And
-// each problem that the owner sees has a cause, so a healthy node raises none. Only a node that has
-// never mined in its pool may show a step of its checklist instead. Red means a loss, and the
-// reverse.
+// The owner learns of every lasting loss of work or credit, and of each repair of the store, by a
+// banner and a notification. And each problem that the owner sees has a cause, so a healthy node
+// raises none. Only a node that has never mined in its pool may show a step of its checklist
+// instead. Red means a loss, and the reverse.
 #include <stdlib.h>
 #include <string.h>
 #include "tests/world/client.h"
@@ -33,6 +33,7 @@ enum cause {
     CAUSE_SOLO,   // the same, or a rest
     CAUSE_CREDIT, // the site has lost some, before its rest or by a clock that is far ahead
     CAUSE_DISK,
+    CAUSE_DAMAGE, // its store has lost a page, at any time
     CAUSE_DRAIN,
     CAUSE_NO_LENDING,
     CAUSE_WASTE,    // devices have hashed in vain for the time that an alert needs
@@ -76,6 +77,7 @@ static const struct {
     {"solo", CAUSE_SOLO, false},
     {"not_credited", CAUSE_CREDIT, false},
     {"disk", CAUSE_DISK, false},
+    {"store_repaired", CAUSE_DAMAGE, true},
     {"drained", CAUSE_DRAIN, false},
     {"work_wasted", CAUSE_WASTE, true},
     {"daemon_late", CAUSE_LATENESS, true},
@@ -87,7 +89,14 @@ static const struct {
 
 // Problems that begin together share one message, which has the code of the first. So a word of its
 // text shows whether it tells of a trouble.
-enum trouble { TROUBLE_DAEMON, TROUBLE_AUX_DAEMON, TROUBLE_DISK, TROUBLE_LOSS, TROUBLES_COUNT };
+enum trouble {
+    TROUBLE_DAEMON,
+    TROUBLE_AUX_DAEMON,
+    TROUBLE_DISK,
+    TROUBLE_REPAIR,
+    TROUBLE_LOSS,
+    TROUBLES_COUNT
+};
 
 struct site_problems {
     struct spell causes[COINS_COUNT][CAUSES_COUNT];
@@ -200,6 +209,7 @@ static void update_causes(const struct judge *judge, const struct site *site,
         [CAUSE_PEER] = !spell_has_lasted(&own->has_peer, DELAY_LOOK) || is_reconnecting ||
                        stage_now(stage) < stage->clocks_differ_until_ms,
         [CAUSE_DISK] = stage_find_event(stage, DISK_IS_FULL, site->number, 0) != NULL,
+        [CAUSE_DAMAGE] = site->damaged_ms > 0,
         [CAUSE_NO_LENDING] = !site->settings.lends && stage->plan->pool != PLAN_PUBLIC,
         [CAUSE_CLOCK] = llabs(site->clock_ahead_ms) > DELAY_CLOCK,
         [CAUSE_DRAIN] = site->is_drained,
@@ -239,6 +249,12 @@ static bool reports_loss(const char *code)
     return kind < KINDS_COUNT && !kinds[kind].is_standing;
 }
 
+static bool tells_of(struct json_value body, const char *code, const char *words)
+{
+    return json_text_equals(json_get(body, "code"), code) ||
+           strstr(text_at(body, "message"), words) != NULL;
+}
+
 static void read_message(struct judge *judge, const struct site *site,
                          struct site_problems *problems, struct json_value body)
 {
@@ -255,14 +271,9 @@ static void read_message(struct judge *judge, const struct site *site,
     problems->has_late_message |=
         strstr(code, "daemon_late") != NULL || strstr(text, " late") != NULL;
     problems->is_notified[TROUBLE_DISK] |= strstr(text, "disk is full") != NULL;
+    problems->is_notified[TROUBLE_REPAIR] |= tells_of(body, "store_repaired", "repaired");
     problems->is_notified[TROUBLE_LOSS] |=
         reports_loss(code) || problems->is_shown[TROUBLE_LOSS].is_on;
-}
-
-static bool tells_of(struct json_value body, const char *code, const char *words)
-{
-    return json_text_equals(json_get(body, "code"), code) ||
-           strstr(text_at(body, "message"), words) != NULL;
 }
 
 static void read_inbox(struct judge *judge, const struct site *site, struct site_problems *problems)
@@ -316,12 +327,23 @@ static bool shows_other_activation(const struct coin_daemon *daemon)
            chain_median_time(chain_tip(coin_daemon_chain(daemon))) < CASH_ACTIVATION_TIME;
 }
 
+// A start checks the whole file, but a running node finds damage only by chance. A restore replaces
+// the store, and with it the record of its repair.
+static bool must_report_repair(const struct site *site)
+{
+    return site->damaged_ms > site->restored_ms &&
+           (site->started_ms >= site->damaged_ms ||
+            shoal_logged(site->node, STAGE_REPAIR_LINE) > 0);
+}
+
 // NULL if the site does not have this trouble.
 static const char *find_trouble(const struct judge *judge, const struct site *site,
                                 const struct site_problems *problems, enum trouble trouble)
 {
     if (trouble == TROUBLE_LOSS)
         return find_loss(judge, site, problems, false);
+    if (trouble == TROUBLE_REPAIR)
+        return must_report_repair(site) ? "its store is damaged" : NULL;
     if (trouble == TROUBLE_DISK) {
         bool has_unsaved = integer_at(judge->statuses[site->number], "store.pending_bytes") > 0;
         return problems->causes[COIN_OWN][CAUSE_DISK].is_on && has_unsaved ? "its disk is full"
@@ -352,6 +374,7 @@ static void read_alerts(struct judge *judge, const struct site *site,
         if (strcmp(code, "starting") != 0)
             check_cause(judge, site, problems, code, text_at(alert, "text"));
         shown[TROUBLE_DAEMON] |= strcmp(code, "daemon_late") == 0 && own->lags.is_on;
+        shown[TROUBLE_REPAIR] |= strcmp(code, "store_repaired") == 0;
         shown[TROUBLE_LOSS] |= strcmp(code, "miner_unserved") == 0 || strcmp(code, "old_tips") == 0;
     }
 }
@@ -441,7 +464,8 @@ static void check_site(struct judge *judge, const struct site *site, struct site
     // While these last, a trouble that comes and goes needs only one message.
     const struct spell *const episodes[TROUBLES_COUNT] = {
         &problems->causes[COIN_OWN][CAUSE_DAEMON], &problems->causes[COIN_AUX][CAUSE_DAEMON],
-        &problems->causes[COIN_OWN][CAUSE_DISK], &problems->lists_loss};
+        &problems->causes[COIN_OWN][CAUSE_DISK], &problems->causes[COIN_OWN][CAUSE_DAMAGE],
+        &problems->lists_loss};
     const struct spell *runs = &judge->sources.sites[site->number].runs;
     const char *text = judge_banner(judge, site, "text");
     bool serves = spell_has_lasted(runs, DELAY_LOOK) && !site->is_drained;
@@ -492,6 +516,8 @@ static void check_credit(const struct judge *judge, const struct find *find,
             continue;
         long long from = integer_at(judge->statuses[peer->number], "tip.height") - PLAN_SITES_MAX -
                          (stage_now(stage) - find->at_ms) / DELAY_LOOK;
+        if (from > find->best_link_height) // links come faster during POOL_PRUNES
+            from = find->best_link_height;
         struct json_value credits =
             shoal_ask(peer->node, "{\"command\":\"credits\",\"from\":%lld}", from > 0 ? from : 0);
         bool is_credited = mentions(credits, find->share.id) ||
@@ -583,4 +609,4 @@ static void look(struct judge *judge, void *context)
     }
 }
 
-const struct judge_rule rule_problems = {sizeof(struct problems_memory), look};
+const struct judge_rule rule_problems = {sizeof(struct problems_memory), .look = look};

@@ -45,4 +45,4 @@ static void look(struct judge *judge, void *context)
     }
 }
 
-const struct judge_rule rule_rest = {sizeof(size_t), look};
+const struct judge_rule rule_rest = {sizeof(size_t), .look = look};

@@ -5,6 +5,10 @@
 //                coin has left its block, the row is gone.
 //   each output  has a row, or a note names a gap of its coin around the time of its block.
 //                For a device that the node can have forgotten, the note on that is enough.
+//
+// The file without an address is read all the time. At the end of a story, so is that of each of
+// the site's addresses, in which the node has nothing to forget. With a current daemon, no gap may
+// then be left that its blocks can close.
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/text/calendar.h"
@@ -16,9 +20,10 @@
 
 // The file is judged by the chains as they were one round before. That leaves the node the time to
 // notice a daemon's failure or return, and to meet its peers.
-#define ROUND_MS  (DELAY_DAEMON_SILENT + DELAY_ALONE + DELAY_LOOK)
-#define ID_SIZE   65
-#define FORGOTTEN "has not logged in again"
+#define ROUND_MS   (DELAY_DAEMON_SILENT + DELAY_ALONE + DELAY_LOOK)
+#define ID_SIZE    65
+#define ALL_MINERS SIZE_MAX
+#define FORGOTTEN  "has not logged in again"
 
 enum { CELL_COIN = 1, CELL_HASH = 3, CELL_AMOUNT, CELL_ADDRESS };
 
@@ -32,9 +37,26 @@ struct tax_check {
     struct judge *judge;
     const struct site *site;
     enum coin coin;
+    size_t miner;               // whose file it is; ALL_MINERS: it has no address
     struct command_output file; // rows, and notes on the standard error
     const struct block_entry *old_tip;
 };
+
+static bool is_in_scope(const struct tax_check *check, size_t miner)
+{
+    return check->miner == ALL_MINERS
+               ? judge_miner(check->judge, miner, COIN_OWN).site == check->site
+               : check->miner == miner;
+}
+
+static const char *name_file(const struct tax_check *check)
+{
+    const char *address = check->miner == ALL_MINERS
+                              ? "all addresses"
+                              : judge_miner(check->judge, check->miner, COIN_OWN).address;
+    return world_text(check->judge->stage->world, "the tax file of node %s for %s",
+                      check->site->name, address);
+}
 
 static const char *find_cell(const char *row, unsigned column)
 {
@@ -80,7 +102,7 @@ static bool must_know_loss(const struct tax_check *check, const struct hash256 *
 static void check_row(const struct tax_check *check, const char *row)
 {
     const struct coin_daemon *daemon = check->site->daemons[check->coin];
-    const char *fault = "no chain pays it to a device of this node";
+    const char *fault = "no chain pays it to a miner of that file";
     char text[ID_SIZE] = "";
     struct hash256 id;
     memcpy(text, find_cell(row, CELL_HASH), ID_SIZE - 1);
@@ -90,19 +112,18 @@ static void check_row(const struct tax_check *check, const char *row)
         block = chain_find(stage_chain_of(check->site, check->coin, i), &id);
     int64_t sats = (int64_t)(strtod(find_cell(row, CELL_AMOUNT), NULL) * 1e8 + 0.5);
     for (size_t i = 0; block != NULL && i < judge_miners_count(check->judge); i++) {
-        const struct judge_miner miner = judge_miner(check->judge, i, check->coin);
-        const char *address = miner.address;
+        const char *address = judge_miner(check->judge, i, check->coin).address;
         // A note names each Dogecoin address whose miner is unknown.
-        if (cell_is(row, CELL_ADDRESS, address) &&
-            (miner.site == check->site || strstr(check->file.error, address) != NULL) &&
+        bool is_noted = check->miner == ALL_MINERS && strstr(check->file.error, address) != NULL;
+        if (cell_is(row, CELL_ADDRESS, address) && (is_in_scope(check, i) || is_noted) &&
             coin_daemon_paid_by(daemon, block, address) == sats)
             fault = count_rows(check, block, address) > 1 ? "it is there twice" : NULL;
     }
     if (fault == NULL && must_know_loss(check, &id))
         fault = "the coin has left its block";
     if (fault != NULL)
-        judge_fail(check->judge, "false payment", "the tax file of node %s has \"%.*s\", but %s",
-                   check->site->name, (int)strcspn(row, "\r\n"), row, fault);
+        judge_fail(check->judge, "false payment", "%s has \"%.*s\", but %s", name_file(check),
+                   (int)strcspn(row, "\r\n"), row, fault);
 }
 
 // A gap that still lasts ends at the present time of the node's clock, and so includes a block that
@@ -127,21 +148,28 @@ static bool states_gap(const struct tax_check *check, int64_t time_s)
     return false;
 }
 
+static bool may_leave_out(const struct tax_check *check, size_t miner)
+{
+    const struct stage *stage = check->judge->stage;
+    if (check->miner != ALL_MINERS)
+        return false;
+    return miner >= stage->devices_count ||
+           (stage->devices[miner].known_ms == 0 && strstr(check->file.error, FORGOTTEN) != NULL);
+}
+
 static void check_outputs(const struct tax_check *check, const struct block_entry *block)
 {
     const struct stage *stage = check->judge->stage;
-    for (size_t i = 0; i < stage->devices_count; i++) {
-        const struct device *device = &stage->devices[i];
-        const char *address = judge_address(device, check->coin);
-        bool is_noted = device->known_ms == 0 && strstr(check->file.error, FORGOTTEN) != NULL;
-        if (device->site == check->site && !is_noted &&
+    for (size_t i = 0; i < judge_miners_count(check->judge); i++) {
+        const char *address = judge_miner(check->judge, i, check->coin).address;
+        if (is_in_scope(check, i) && !may_leave_out(check, i) &&
             coin_daemon_paid_by(stage->networks[check->coin], block, address) > 0 &&
             count_rows(check, block, address) == 0 && !states_gap(check, block->block.header.time))
             judge_fail(check->judge, "missing payment",
-                       "the tax file of node %s has no row and no gap for the payment of %s block "
-                       "%lld to device %s",
-                       check->site->name, chain_label(judge_chain(check->judge, check->coin)),
-                       (long long)block->height, device->name);
+                       "%s has no row and no gap for the payment of %s block %lld to %s",
+                       name_file(check), chain_label(judge_chain(check->judge, check->coin)),
+                       (long long)block->height,
+                       i < stage->devices_count ? stage->devices[i].name : "a guest");
     }
 }
 
@@ -161,20 +189,60 @@ static void check_coin(const struct tax_check *check, const struct spell *is_mis
     }
 }
 
-static void check_site(struct judge *judge, const struct site *site,
+static bool is_settled(const struct judge *judge, const struct site *site)
+{
+    return spell_has_lasted(&judge->sources.sites[site->number].runs, ROUND_MS) &&
+           stage_now(judge->stage) - site->changed_ms >= DELAY_DAEMON_SILENT + DELAY_LOOK;
+}
+
+static void check_file(struct judge *judge, const struct site *site, size_t miner,
                        const struct tax_memory *memory)
 {
-    if (!spell_has_lasted(&judge->sources.sites[site->number].runs, ROUND_MS) ||
-        stage_now(judge->stage) - site->changed_ms < DELAY_DAEMON_SILENT + DELAY_LOOK)
-        return;
-    struct tax_check check = {judge, site,
-                              .file = shoal_try(site->node, "payouts --csv --format plain")};
+    struct tax_check check = {judge, site, .miner = miner};
+    check.file = miner == ALL_MINERS ? shoal_try(site->node, "payouts --csv --format plain")
+                                     : shoal_try(site->node, "payouts %s --csv --format plain",
+                                                 judge_miner(judge, miner, COIN_OWN).address);
     if (check.file.status != 0)
         judge_fail(judge, "no tax file", "node %s: %s", site->name, check.file.error);
     for (; check.coin < judge->stage->coins; check.coin++) {
         check.old_tip = memory->tips[check.coin];
         check_coin(&check, &memory->is_misled[site->number][check.coin]);
     }
+}
+
+// The unread time of a pool that the node has left stays a gap, even if it lasted only seconds.
+static bool must_close(const struct site *site, struct json_value cause)
+{
+    return json_text_equals(cause, "no_shares") || json_text_equals(cause, "damaged") ||
+           (json_text_equals(cause, "no_daemon") && site->moved_ms == 0);
+}
+
+// The gaps are the same for any address. A node uses its Dogecoin daemon only beside the other one.
+static void check_gaps(struct judge *judge, const struct site *site, enum coin coin)
+{
+    const struct coin_sources *own = judge->sources.sites[site->number].coins;
+    struct world *world = judge->stage->world;
+    if (!spell_has_lasted(&own[coin].is_current, ROUND_MS) || !site->settings.has_daemon[COIN_OWN])
+        return;
+    struct json_value gaps = json_get(
+        shoal_ask(site->node, "{\"command\":\"payments\",\"address\":\"%s\",\"coin\":\"%s\"}",
+                  owner_address(world, judge_chain(judge, coin)->name, site->name),
+                  coin == COIN_AUX ? "aux" : "own"),
+        "gaps");
+    assert_true(json_exists(gaps));
+    for (struct json_value gap = json_first(gaps); json_exists(gap); gap = json_next(gap)) {
+        if (truth_at(gap, "is_aux") == (coin == COIN_AUX) &&
+            must_close(site, json_get(gap, "cause")))
+            judge_fail(judge, world_text(world, "lasting gap %s", text_at(gap, "cause")),
+                       "the daemon of node %s has the blocks, but: \"%s\"", site->name,
+                       text_at(gap, "text"));
+    }
+}
+
+static void note_tips(const struct stage *stage, struct tax_memory *memory)
+{
+    for (enum coin coin = 0; coin < stage->coins; coin++)
+        memory->tips[coin] = chain_tip(coin_daemon_chain(stage->networks[coin]));
 }
 
 static void look(struct judge *judge, void *context)
@@ -188,11 +256,23 @@ static void look(struct judge *judge, void *context)
             spell_set(&memory->is_misled[site->number][coin],
                       own->is_astray.is_on && !own->is_behind.is_on, stage_now(stage));
         }
-        if (is_due && memory->tips[COIN_OWN] != NULL)
-            check_site(judge, site, memory);
+        if (is_due && memory->tips[COIN_OWN] != NULL && is_settled(judge, site))
+            check_file(judge, site, ALL_MINERS, memory);
     }
-    for (enum coin coin = 0; is_due && coin < stage->coins; coin++)
-        memory->tips[coin] = chain_tip(coin_daemon_chain(stage->networks[coin]));
+    if (is_due)
+        note_tips(stage, memory);
 }
 
-const struct judge_rule rule_tax = {sizeof(struct tax_memory), look};
+static void conclude(struct judge *judge, void *memory)
+{
+    const struct stage *stage = judge->stage;
+    note_tips(stage, memory);
+    for (size_t i = 0; i < judge_miners_count(judge); i++)
+        check_file(judge, judge_miner(judge, i, COIN_OWN).site, i, memory);
+    for (const struct site *site = stage->sites; site < stage->sites + stage->sites_count; site++) {
+        for (enum coin coin = 0; coin < stage->coins; coin++)
+            check_gaps(judge, site, coin);
+    }
+}
+
+const struct judge_rule rule_tax = {sizeof(struct tax_memory), look, conclude};

@@ -96,4 +96,4 @@ static void look(struct judge *judge, void *context)
     }
 }
 
-const struct judge_rule rule_verdict = {sizeof(const char *[PLAN_SITES_MAX]), look};
+const struct judge_rule rule_verdict = {sizeof(const char *[PLAN_SITES_MAX]), .look = look};

@@ -60,4 +60,4 @@ static void look(struct judge *judge, void *context)
         check_device(judge, &judge->stage->devices[i], &all[i]);
 }
 
-const struct judge_rule rule_waste = {sizeof(struct device_waste[STAGE_DEVICES_MAX]), look};
+const struct judge_rule rule_waste = {sizeof(struct device_waste[STAGE_DEVICES_MAX]), .look = look};

@@ -126,4 +126,4 @@ static void look(struct judge *judge, void *context)
     }
 }
 
-const struct judge_rule rule_work = {sizeof(struct work_memory), look};
+const struct judge_rule rule_work = {sizeof(struct work_memory), .look = look};

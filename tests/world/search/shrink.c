@@ -83,8 +83,9 @@ static bool apply_cut(struct plan *plan, unsigned cut)
     if (cut != CUT_AGE)
         return cut_site(plan, (cut - FIRST_SITE_CUT) % PLAN_SITES_MAX,
                         (cut - FIRST_SITE_CUT) / PLAN_SITES_MAX);
-    // In that time, a pool grows or a rest begins.
-    if (plan->has_real_devices || plan->events[PLAN_SLOT_REST].kind == NODE_RESTS)
+    // In that time, a pool grows, earns payments or prunes, or a rest begins.
+    if (plan->has_real_devices || plan->store != PLAN_STORE_USUAL ||
+        plan->events[PLAN_SLOT_REST].kind == NODE_RESTS)
         return false;
     bool was_old = plan->age_ms > 0;
     plan->activation_ms -= plan->age_ms;
@@ -103,9 +104,10 @@ struct plan shrink_apply(struct plan_origin origin, u128 cuts)
         const struct plan_site *site = &plan.sites[event->site];
         const struct plan_site *rival = &plan.sites[rest_rival(event)];
         bool needs_device = event_type(event->kind)->part == PART_DEVICE;
+        bool needs_rival = event->kind == NODE_RESTS || event->kind == POOL_PRUNES;
         if (!site->is_present || (needs_device && !site->devices[event->part].is_present) ||
             (event->kind == NODE_CHANGES_ADDRESS && !plan.has_rendezvous) ||
-            (event->kind == NODE_RESTS && !(rival->is_present && rival->devices[0].is_present)))
+            (needs_rival && !(rival->is_present && rival->devices[0].is_present)))
             event->is_present = false;
     }
     return plan;

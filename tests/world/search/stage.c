@@ -10,6 +10,7 @@
 #include "tests/world/actors/coin_retarget.h"
 #include "tests/world/actors/mainline_dht.h"
 #include "tests/world/scale.h"
+#include "tests/world/search/pruning.h"
 
 // Scrypt takes most of a story's time, so these are as cheap as three different targets can be.
 #define SCRYPT_LINK_BITS   0x207fffffu // 2 hashes
@@ -63,6 +64,8 @@ static void found_club(struct stage *stage)
     stage->pool.window_multiple = 1000000000; // of a block's work, which is tiny here
     if (stage->plan->has_real_devices)
         stage->pool.easiest_bits = REAL_LINK_BITS;
+    if (stage->plan->store == PLAN_STORE_OUTDATED)
+        pruning_shorten_history(&stage->pool);
     if (stage->coins == 2) {
         stage->pool.aux_chain = aux_chain_by_name("devchain-aux");
         stage->pool.easiest_bits = SCRYPT_LINK_BITS;
@@ -293,6 +296,30 @@ struct stage *stage_new(struct world *world, const struct plan *plan)
     return stage;
 }
 
+struct rig *stage_add_newcomer(struct stage *stage)
+{
+    assert_true(stage->newcomers_count < STAGE_NEWCOMERS_MAX);
+    const struct rig_options options = {
+        .name = world_text(stage->world, "newcomer%zu", stage->newcomers_count),
+        .port = SHOAL_PEER_PORT,
+        .protocol = RIG_V1,
+        // Among plain devices, its links weigh as much as theirs.
+        .password = stage->plan->has_real_devices
+                        ? NULL
+                        : world_text(stage->world, "d=%.12f", difficulty(stage))};
+    struct rig *rig = rig_new(stage->sites[0].node, &options);
+    stage->newcomers[stage->newcomers_count++] = rig;
+    return rig;
+}
+
+struct device *stage_get_device(struct stage *stage, const struct site *site, unsigned part)
+{
+    struct device *device = stage->devices;
+    while (device->site != site || device->part != part)
+        device++;
+    return device;
+}
+
 int64_t stage_now(const struct stage *stage)
 {
     return world_elapsed(stage->world);
@@ -352,14 +379,17 @@ const struct block_entry *stage_find_block(const struct coin_daemon *daemon,
     return NULL;
 }
 
+bool stage_has_link(const struct site *site, const char *id)
+{
+    if (!shoal_is_running(site->node))
+        return false;
+    struct json_value link = shoal_ask(site->node, "{\"command\":\"link\",\"id\":\"%s\"}", id);
+    return json_is_present(json_get(link, "height"));
+}
+
 bool stage_is_link(const struct find *find)
 {
-    struct shoal *node = find->device->site->node;
-    if (!shoal_is_running(node))
-        return false;
-    struct json_value link =
-        shoal_ask(node, "{\"command\":\"link\",\"id\":\"%s\"}", find->share.id);
-    return json_is_present(json_get(link, "height"));
+    return stage_has_link(find->device->site, find->share.id);
 }
 
 bool stage_has_new_address(const struct stage *stage, const struct site *site, int64_t within_ms)

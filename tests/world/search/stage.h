@@ -17,10 +17,12 @@
 #define STAGE_SHARE_HASHES  1024 // the difficulty that a real device asks for
 
 #define STAGE_FAILING_WORKER "frail" // messages tell it from the others by this name
+#define STAGE_REPAIR_LINE    "damaged file repaired" // in a node's log
 
 struct site_backup {
     const char *path; // NULL: none
     int64_t at_ms;
+    bool is_of_damaged_store; // the process may still have had records that its file had lost
     // The node's holdings before the backup, and at its start after the restore; NULL: not yet.
     const char *before, *after;
 };
@@ -48,6 +50,8 @@ struct site {
     int64_t remembers_ms;   // it has kept those up to this time
     int64_t moved_ms;       // of its last change of pool
     int64_t readdressed_ms; // when it got a new address; 0: never
+    int64_t restored_ms;    // of its last restore; 0: never
+    int64_t damaged_ms;     // when its store lost a page; 0: never
     int64_t dropped_ms;     // when NODE_RESTS began; 0: never
     int64_t cut_until_ms;   // that event keeps it from the other nodes
     int64_t rejoined_ms;    // when the owner ended that rest; 0: never
@@ -91,8 +95,9 @@ struct find {
     bool has_other_rules;           // its site's daemon had another activation
     int64_t prev_height;            // of the block below its job
     const char *best_link;          // of its node before the find
-    int64_t aux_height;             // of its job; 0: none
-    int64_t clock_ahead_ms;         // of its node
+    int64_t best_link_height;
+    int64_t aux_height;     // of its job; 0: none
+    int64_t clock_ahead_ms; // of its node
     bool do_clocks_differ;
     bool may_be_cut_off; // a new address has just stalled its node's connections
     bool is_job_listed;  // in the node's status
@@ -113,9 +118,11 @@ struct stage {
     struct site sites[PLAN_SITES_MAX]; // the present ones
     struct device devices[STAGE_DEVICES_MAX];
     size_t sites_count, devices_count;
-    // Guests of site 0, who send one share each to be paid.
+    // Guests of site 0, who send shares to be paid.
     struct rig *newcomers[STAGE_NEWCOMERS_MAX];
     size_t newcomers_count;
+    const char *pruned_link; // the block of POOL_PRUNES
+    bool has_pruned;
     struct find *finds;
     size_t finds_count, finds_capacity;
     // Until then, a wrong clock can make a node hold back or ignore the links of another one.
@@ -129,6 +136,9 @@ struct stage *stage_new(struct world *world, const struct plan *plan);
 void stage_apply_settings(const struct stage *stage, struct site *site);
 // Writes the keys by which the site joins the pool to the file that Settings can change.
 void stage_write_setup(const struct stage *stage, const struct site *site);
+// Returns a further guest of site 0, which is not connected yet.
+struct rig *stage_add_newcomer(struct stage *stage);
+struct device *stage_get_device(struct stage *stage, const struct site *site, unsigned part);
 int64_t stage_now(const struct stage *stage);
 // The id of the daemon's best block.
 const struct hash256 *stage_tip(const struct coin_daemon *daemon);
@@ -144,7 +154,9 @@ struct json_value stage_find_refusal(const struct device *device);
 // none.
 const struct block_entry *stage_find_block(const struct coin_daemon *daemon,
                                            const struct find *find, enum coin coin);
-// True if the finder's node runs, and has the share as a link.
+// True if the site's node runs, and has the share with this id as a link.
+bool stage_has_link(const struct site *site, const char *id);
+// The same for the finder's node.
 bool stage_is_link(const struct find *find);
 bool stage_has_new_address(const struct stage *stage, const struct site *site, int64_t within_ms);
 bool stage_is_off(const struct stage *stage, const struct device *device);

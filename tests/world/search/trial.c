@@ -6,6 +6,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 #include "tests/world/io/internal.h"
+#include "tests/world/search/delays.h"
 #include "tests/world/search/events.h"
 #include "tests/world/search/hashing.h"
 
@@ -65,6 +66,8 @@ static void play(struct world *world, const struct plan *plan, struct trial_resu
         hashing_step(stage, (uint64_t)(ms / STAGE_STEP_MS));
         judge_note_finds(judge);
     }
+    world_advance(world, DELAY_LOOK);
+    judge_conclude(judge);
 }
 
 struct trial trial_begin(const struct plan *plan)
