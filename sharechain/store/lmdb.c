@@ -303,6 +303,11 @@ static bool lmdb_next_commit(struct store *store, struct store_commit *commit)
     return lmdb_writer_next_commit(lmdb_of(store)->writer, commit);
 }
 
+static bool lmdb_has_damage(struct store *store)
+{
+    return lmdb_committer_has_damage(lmdb_of(store)->committer);
+}
+
 static bool lmdb_next_notice(struct store *store, struct store_notice *notice)
 {
     return lmdb_committer_next_notice(lmdb_of(store)->committer, notice);
@@ -382,6 +387,7 @@ static const struct store_kind lmdb_kind = {
     .pending_bytes = lmdb_pending_bytes,
     .is_nearly_full = lmdb_is_nearly_full,
     .next_commit = lmdb_next_commit,
+    .has_damage = lmdb_has_damage,
     .next_notice = lmdb_next_notice,
     .flush = lmdb_flush,
     .settle = lmdb_settle,

@@ -109,7 +109,7 @@ struct lmdb_committer {
 
     // The writer thread sets these for the event loop.
     _Atomic uint64_t rescue_bytes;
-    atomic_bool is_nearly_full;
+    atomic_bool is_nearly_full, has_damage;
     pthread_mutex_t notices_mutex;
     struct notices notices;
 };
@@ -187,6 +187,9 @@ static void publish_notices(struct lmdb_committer *committer)
     for (size_t kind = 0; kind < STORE_NOTICE_KINDS; kind++) {
         if (!committer->unpublished.has[kind])
             continue;
+        if (committer->notices.has[kind]) // its loss must not be forgotten
+            committer->unpublished.latest[kind].lost_tables |=
+                committer->notices.latest[kind].lost_tables;
         committer->unpublished.has[kind] = false;
         committer->notices.has[kind] = true;
         committer->notices.latest[kind] = committer->unpublished.latest[kind];
@@ -208,6 +211,7 @@ static void publish(struct lmdb_committer *committer, const struct store_entry *
     else if (snapshot->error == 0)
         committer->rescue_bytes = lmdb_snapshot_used_bytes(snapshot) + 1;
     publish_notices(committer);
+    committer->has_damage = committer->damage != DAMAGE_NONE;
     // Closing a replaced file frees its space, which can take seconds, so it comes last.
     if (committer->published_fd >= 0 && committer->published_fd != snapshot->pages.fd)
         close(committer->published_fd);
@@ -408,6 +412,9 @@ static int rescue(struct lmdb_committer *committer)
 // already, so such a report waits for the end of the pass, and then starts another one.
 static void take_found_damage(struct lmdb_committer *committer)
 {
+    if (!lmdb_view_has_new_damage(committer->view))
+        return;
+    committer->has_damage = true;
     if (lmdb_view_take_damaged_page(committer->view)) {
         committer->damage = DAMAGE_PAGES;
         publish(committer, NULL, NULL); // the health text then names the repair while it runs
@@ -791,6 +798,17 @@ uint64_t lmdb_committer_rescue_bytes(const struct lmdb_committer *committer)
 bool lmdb_committer_is_nearly_full(const struct lmdb_committer *committer)
 {
     return committer->is_nearly_full;
+}
+
+// Damage passes these three places in this order, and reaches each before it leaves the last one.
+bool lmdb_committer_has_damage(struct lmdb_committer *committer)
+{
+    if (lmdb_view_has_new_damage(committer->view) || committer->has_damage)
+        return true;
+    pthread_mutex_lock(&committer->notices_mutex);
+    bool has_notice = committer->notices.has[STORE_REPAIRED];
+    pthread_mutex_unlock(&committer->notices_mutex);
+    return has_notice;
 }
 
 bool lmdb_committer_next_notice(struct lmdb_committer *committer, struct store_notice *notice)

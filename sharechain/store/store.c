@@ -201,6 +201,11 @@ bool store_next_commit(struct store *store, struct store_commit *commit)
     return store->kind->next_commit != NULL && store->kind->next_commit(store, commit);
 }
 
+bool store_has_damage(struct store *store)
+{
+    return store->kind->has_damage != NULL && store->kind->has_damage(store);
+}
+
 bool store_next_notice(struct store *store, struct store_notice *notice)
 {
     return store->kind->next_notice != NULL && store->kind->next_notice(store, notice);

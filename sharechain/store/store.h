@@ -157,6 +157,7 @@ struct store_kind {
     uint64_t (*pending_bytes)(const struct store *store);
     bool (*is_nearly_full)(const struct store *store);
     bool (*next_commit)(struct store *store, struct store_commit *commit);
+    bool (*has_damage)(struct store *store);
     bool (*next_notice)(struct store *store, struct store_notice *notice);
     uint64_t (*flush)(struct store *store);
     bool (*settle)(struct store *store, unsigned timeout_ms);
@@ -254,6 +255,9 @@ bool store_is_nearly_full(const struct store *store);
 // STORE_COMMITS_KEPT are kept. The memory store has none.
 #define STORE_COMMITS_KEPT 64
 bool store_next_commit(struct store *store, struct store_commit *commit);
+// True from the read that meets damage until store_next_notice has reported its repair. Reads may
+// lack records meanwhile.
+bool store_has_damage(struct store *store);
 // Returns the latest notice of each kind once; false if there is none.
 bool store_next_notice(struct store *store, struct store_notice *notice);
 // Waits until all puts are on disk, for a stop or a hand-over. Returns false after timeout_ms; the
