@@ -95,7 +95,6 @@ static void pass_on_repair(struct node *node)
     struct data_store *data = &node->data;
     if (data->is_repaired)
         repair_note(&node->books.repair, data->lost_tables);
-    node->books.repair.has_old_file = data->has_old_file;
     data->is_repaired = false;
     data->lost_tables = 0;
 }
@@ -243,8 +242,8 @@ static bool open_swarm_and_take_in(struct node *node, struct error *error)
     if (!intake_run(&node->intake, now_s, error))
         return false;
     if (node->intake.has_met_damage)
-        repair_note(&node->books.repair, 0);
-    net_loop_renew_now(loop); // this may have taken minutes
+        repair_note(&node->books.repair, 1u << STORE_BLOCKS); // so that the advice names the backup
+    net_loop_renew_now(loop);                                 // this may have taken minutes
     return true;
 }
 

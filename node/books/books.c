@@ -59,7 +59,6 @@ bool books_open(struct books *books, struct error *error)
     books->credited_days = credited_days_new(books->store, books->standings, books->miner_book);
     books->ledger = ledger_new(books->env, books->sharechain, books->store,
                                wall_seconds(net_loop_now(books->loop).wall));
-    repair_follow(&books->repair, books->ledger, wall_seconds(now_of(books).wall));
     books->aux_book = aux_book_new(books->env, books->sharechain, books->store);
     books->breakdowns = breakdowns_new();
     books->own_breakdowns =
@@ -150,8 +149,7 @@ void books_follow(struct books *books, const struct books_tips *tips, struct now
         next = mono_after(now.mono, STEP_MS);
     credited_days_follow(books->credited_days, book_clock_now(&books->clock, now));
     follow_efficiency(books, book_clock_now(&books->clock, now));
-    repair_follow(&books->repair, books->ledger,
-                  wall_seconds(book_clock_now(&books->clock, now).wall));
+    repair_follow(&books->repair, books->ledger, book_clock_now(&books->clock, now));
     bool has_more = ledger_follow(books->ledger);
     aux_book_follow(books->aux_book, tips->aux_prev);
     has_more |= own_breakdowns_follow(books->own_breakdowns, books->ledger,

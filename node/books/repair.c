@@ -1,11 +1,13 @@
 //   RECORD_REPAIRED   -> version || time || whether own records were lost
 #include "node/books/repair.h"
+#include <stdlib.h>
 #include "node/books/intake.h"
 #include "node/books/payments/earlier_gaps.h"
 #include "node/books/payments/forgotten.h"
 
 #define VERSION    1
 #define VALUE_SIZE 16
+#define SHOWN_S    (INT64_C(7) * 86400)
 
 static void repair_fields(struct codec *codec, struct repair *repair)
 {
@@ -17,12 +19,12 @@ static void repair_fields(struct codec *codec, struct repair *repair)
 
 void repair_note(struct repair *repair, uint8_t lost_tables)
 {
-    // Without a loss, the intake of this start must not be undone.
-    if (lost_tables != 0)
+    if ((lost_tables >> STORE_META & 1) != 0)
         repair->step = REPAIR_READ_MARKS;
     else if (repair->step != REPAIR_READ_MARKS)
         repair->step = REPAIR_RENEW;
     repair->lost_tables |= lost_tables;
+    repair->marks[lost_tables] = true;
 }
 
 static bool read_mark(void *repair, struct bytes_view key, struct bytes_view value)
@@ -64,20 +66,23 @@ bool repair_open(struct repair *repair, int64_t now_s)
     return found != FOUND_LATER && read_marks(repair, now_s);
 }
 
-static void renew(struct repair *repair, struct ledger *ledger, int64_t now_s)
+static void renew(struct repair *repair, struct ledger *ledger, struct now now)
 {
     uint8_t bytes[VALUE_SIZE];
     struct buffer value;
     // A machine without a battery starts in the past after a power cut.
-    int64_t chains_s = ledger_newest_time(ledger), at_s = now_s > chains_s ? now_s : chains_s;
+    int64_t now_s = wall_seconds(now.wall), chains_s = ledger_newest_time(ledger);
+    int64_t at_s = now_s > chains_s ? now_s : chains_s;
     if (has_lost(repair, STORE_META) && !ledger_renew(ledger, at_s))
         return;
     if (has_lost(repair, STORE_WORKERS))
-        forgotten_add(repair->store, 0, at_s + earlier_gaps_window_s(repair->pool));
-    // A second repair must not hide what the first one has lost from an owner who is yet to look.
+        forgotten_add(repair->store, repair->pool->genesis_time,
+                      at_s + earlier_gaps_window_s(repair->pool));
+    // The advice on a second repair includes the loss of the first one.
     repair->has_lost_own = (repair->lost_tables & STORE_OWN_TABLES) != 0 ||
-                           (repair->has_lost_own && at_s - repair->at_s < REPAIR_SHOWN_S);
+                           (repair->has_lost_own && repair_is_recent(repair, now));
     repair->at_s = at_s;
+    repair->shown_until = mono_after(now.mono, 1000 * SHOWN_S);
     buffer_init_fixed(&value, bytes, sizeof(bytes));
     struct codec codec = codec_writer(CODEC_PACKED, &value);
     repair_fields(&codec, repair);
@@ -87,17 +92,34 @@ static void renew(struct repair *repair, struct ledger *ledger, int64_t now_s)
     repair->step = REPAIR_REMOVE_MARKS;
 }
 
-void repair_follow(struct repair *repair, struct ledger *ledger, int64_t now_s)
+void repair_follow(struct repair *repair, struct ledger *ledger, struct now now)
 {
     if (repair->step == REPAIR_READ_MARKS)
-        read_marks(repair, now_s);
+        read_marks(repair, wall_seconds(now.wall));
     if (repair->step == REPAIR_RENEW)
-        renew(repair, ledger, now_s);
+        renew(repair, ledger, now);
     if (repair->step != REPAIR_REMOVE_MARKS || ledger_has_late_payments(ledger))
         return;
-    for (unsigned key = 0; key <= UINT8_MAX; key++)
-        record_remove(repair->store, RECORD_DAMAGE,
-                      (struct bytes_view){&(uint8_t){(uint8_t)key}, 1});
+    // Any other mark is that of a repair whose notice is still to come.
+    for (unsigned key = 0; key <= UINT8_MAX; key++) {
+        if (repair->marks[key])
+            record_remove(repair->store, RECORD_DAMAGE,
+                          (struct bytes_view){&(uint8_t){(uint8_t)key}, 1});
+        repair->marks[key] = false;
+    }
     store_flush(repair->store);
     repair->step = REPAIR_DONE;
+}
+
+bool repair_is_due(const struct repair *repair)
+{
+    return repair->step == REPAIR_READ_MARKS || repair->step == REPAIR_RENEW ||
+           store_has_damage(repair->store);
+}
+
+// A clock that was wrong at the repair must not hide it.
+bool repair_is_recent(const struct repair *repair, struct now now)
+{
+    return repair->at_s != 0 && (llabs(wall_seconds(now.wall) - repair->at_s) < SHOWN_S ||
+                                 !mono_is_due(repair->shown_until, now));
 }

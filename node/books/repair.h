@@ -2,7 +2,7 @@
 //
 //   any repair          It is dated, so that the owner gets a problem (view_problems.c).
 //   STORE_META lost     The ledger renews its records. The stores of earlier pools are taken in
-//                       again at the next intake, and are a gap until then.
+//                       again at the next intake.
 //   STORE_WORKERS lost  Files say that the node may have forgotten addresses (forgotten.h).
 //
 // The marks are removed last, so a start after a crash repeats all steps. A step whose read is late
@@ -11,8 +11,6 @@
 #define SHOAL_NODE_BOOKS_REPAIR_H
 
 #include "node/books/payments/ledger.h"
-
-#define REPAIR_SHOWN_S (INT64_C(7) * 86400)
 
 enum repair_step { REPAIR_DONE, REPAIR_READ_MARKS, REPAIR_RENEW, REPAIR_REMOVE_MARKS };
 
@@ -23,10 +21,11 @@ struct repair {
     // The last repair
     int64_t at_s;      // Unix time; 0: there was none
     bool has_lost_own; // records that no peer can supply
-    bool has_old_file; // STORE_KEPT_NAME exists
     // State
+    struct mono_time shown_until; // for a repair in this process
     enum repair_step step;
-    uint8_t lost_tables; // for which the steps are still due
+    uint8_t lost_tables;       // for which the steps are still due
+    bool marks[UINT8_MAX + 1]; // those to remove, by key
 };
 
 // Loads the last repair and finds the marks. It must precede intake_run. False if the store cannot
@@ -35,6 +34,10 @@ bool repair_open(struct repair *repair, int64_t now_s);
 // For a repair that a notice reports.
 void repair_note(struct repair *repair, uint8_t lost_tables);
 // Takes the steps that are due. Call it once the ledger is loaded, and at every turn of the loop.
-void repair_follow(struct repair *repair, struct ledger *ledger, int64_t now_s);
+void repair_follow(struct repair *repair, struct ledger *ledger, struct now now);
+// True while records may be missing that no gap of the ledger covers yet.
+bool repair_is_due(const struct repair *repair);
+// True for a week after a repair.
+bool repair_is_recent(const struct repair *repair, struct now now);
 
 #endif

@@ -58,15 +58,13 @@ void data_store_log_notices(struct data_store *data)
         }
         data->is_repaired = true;
         data->lost_tables |= notice.lost_tables;
-        data->has_old_file |= notice.kept[0] != '\0';
         log_event(data->log, LOG_ERROR, "store", "damaged file repaired",
                   LOG_TEXT("lost", notice.lost), LOG_TEXT("old_file", notice.kept),
                   LOG_TEXT("what_to_do",
                            (notice.lost_tables & STORE_OWN_TABLES) != 0
-                               ? "check the disk; the node fetches the share-chain from its peers, "
-                                 "and payments from its full node; if found blocks or histories "
-                                 "are missing, only a "
-                                 "backup has them"
+                               ? "check the disk; the node fetches the share-chain from its peers "
+                                 "and payments from its full node; only a backup has lost "
+                                 "histories and found blocks"
                                : "check the disk; the node fetches lost records from its peers"));
     }
 }
@@ -199,7 +197,7 @@ bool data_store_open(struct data_store *data, const struct data_store_options *o
                      struct error *error)
 {
     const char *folder = options->config->data;
-    char path[CONFIG_TEXT_SIZE + 32];
+    char path[CONFIG_TEXT_SIZE + 16];
     snprintf(path, sizeof(path), "%s/chain", folder);
     data->log = options->log;
     data->folder = folder;
@@ -214,8 +212,6 @@ bool data_store_open(struct data_store *data, const struct data_store_options *o
     if (pool_earlier_may_leave(options->config, &options->pool->id))
         log_event(data->log, LOG_WARN, "store", "leave-pool names the present pool",
                   LOG_TEXT("what_to_do", "remove it, or a mistyped pool would replace this one"));
-    snprintf(path, sizeof(path), "%s/chain/" STORE_KEPT_NAME, folder);
-    data->has_old_file = access(path, F_OK) == 0;
     // A process that takes over shares the store with the running one.
     if (options->lock > 0)
         return true;

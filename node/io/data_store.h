@@ -23,7 +23,6 @@ struct data_store {
     struct net_wake *wake;
     enum store_health health; // as last logged
     bool is_marked;           // by DATA_STORE_UNSAVED_FILE
-    bool has_old_file;        // STORE_KEPT_NAME
     // From the notices of repairs, until the caller resets them
     bool is_repaired;
     uint8_t lost_tables;

@@ -1,7 +1,6 @@
 // The finders of most problems (view_problems_search.h). `find_all` has the order of importance.
 #include "node/view/view_problems.h"
 #include <inttypes.h>
-#include <stdlib.h>
 #include <string.h>
 #include "node/base/text/calendar.h"
 #include "node/base/text/units.h"
@@ -36,26 +35,25 @@ static void find_disk(struct problem_search *search)
         return;
     problem_begin_sentence(&search->text, trouble.text);
     write_text(&search->advice, "Keep the node running until then: stopping it loses the unsaved "
-                                "data. A backup to another disk includes that data.");
+                                "data. Try a backup to another disk, which includes that data.");
     problem_add(search, (struct view_problem){.kind = PROBLEM_DISK, .is_error = true});
 }
 
 static void find_repair(struct problem_search *search)
 {
     const struct repair *repair = &search->view->books->repair;
-    if (repair->at_s == 0 ||
-        llabs(wall_seconds(view_now(search->view).wall) - repair->at_s) >= REPAIR_SHOWN_S)
+    if (!repair_is_recent(repair, view_now(search->view)))
         return;
     write_text(&search->text,
                "The node has found damaged data on its disk, and has repaired its store.");
     write_text(&search->advice, "Check the disk, and replace it if this happens again. Keep your "
                                 "last backup, and make a new one on another disk. ");
     write_text(&search->advice, repair->has_lost_own
-                                    ? "The node reads lost payments from its full node again; "
-                                      "other lost records are only in a backup."
-                                    : "Peers supply all that was lost.");
-    if (repair->has_old_file)
-        write_text(&search->advice, " The old file is kept as chain/" STORE_KEPT_NAME ".");
+                                    ? "The node reads lost payments from its full node again. Only "
+                                      "a backup has its other lost records. "
+                                    : "No payment record was lost. ");
+    write_text(&search->advice,
+               "The log names the loss, and the old file if the node has kept it.");
     problem_add(search, (struct view_problem){.kind = PROBLEM_STORE_REPAIRED,
                                               .happened_at = {1000 * repair->at_s}});
 }

@@ -27,6 +27,7 @@ void idle_node_open(struct idle_node *node)
                                     .publish = publish,
                                     .context = node};
     node->books = (struct books){.env = &node->env,
+                                 .repair.store = node->store,
                                  .pool = node->pool,
                                  .loop = node->loop,
                                  .store = node->store,

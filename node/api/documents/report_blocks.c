@@ -206,7 +206,7 @@ static const struct api_parameter block_parameters[] = {
 const struct report_document report_block_document = {
     .route = {.name = "block",
               .path = "blocks/{id}",
-              .summary = "One block of the pool and its payouts.",
+              .summary = "One block that shoal has made, and its payouts.",
               API_PARAMETERS(block_parameters),
               .problems = {404},
               .schema = &block_schema},

@@ -61,6 +61,13 @@ static void add_gap(void *file, const struct report_gap *gap)
     payment_csv_add_note(file, "%s", gap->text);
 }
 
+// The first page has the gaps, but the disk may fail before a later one.
+static void add_later_gap(void *file, const struct report_gap *gap)
+{
+    if (strcmp(gap->cause, gap_cause_word(GAP_DAMAGED)) == 0)
+        payment_csv_add_note(file, "The disk has damaged records, so this file may lack payments.");
+}
+
 static void add_note(void *file, const struct payment_csv_note *note)
 {
     payment_csv_add_note(file, "%s", note->text);
@@ -104,10 +111,9 @@ static void add_address(const struct report_sources *sources,
             add_rows(sources, (struct view_payee){paid->coin, &paid->script},
                      &paid->list.items[first], end - first, file);
     }
-    if (from_s > 0)
-        return;
-    report_payments_each_gap(sources, payments, add_gap, file);
-    report_payments_each_note(sources, payments, add_note, file);
+    report_payments_each_gap(sources, payments, from_s == 0 ? add_gap : add_later_gap, file);
+    if (from_s == 0)
+        report_payments_each_note(sources, payments, add_note, file);
 }
 
 // The first second after a full page. Pages are cut by time, because a new payment or auxiliary
@@ -242,8 +248,7 @@ static struct payment_csv_note scope_of(const struct report_sources *sources,
     if (has_all)
         snprintf(scope.text, sizeof(scope.text),
                  "This file covers all miners of shoal pools and all solo miners of shoal as "
-                 "recorded "
-                 "by %s. It can include addresses that are not yours.",
+                 "recorded by %s. It can include addresses that are not yours.",
                  node);
     else
         snprintf(
@@ -268,17 +273,18 @@ static void read_miners_page(const struct report_sources *sources, struct report
         refuse_cursor(call);
         return;
     }
-    for (enum coin coin = COIN_OWN; coin < COINS_RECORDED_MAX && !after->is_given; coin++) {
-        if (report_coins_has(sources, coin))
-            report_each_gap(sources, coin, &period, add_gap, &page->file);
-    }
     page->omits_guests = strcmp(report_value(call, "miners")->text, "own") == 0;
     if (strcmp(report_value(call, "miners")->text, "all") != 0)
         walk.filter = choose_filter(&miners, walk.coin);
     page->scope = scope_of(sources, call, walk.filter == NULL);
+    add_miners(sources, call, &walk, page);
+    for (enum coin coin = COIN_OWN; coin < COINS_RECORDED_MAX; coin++) {
+        if (report_coins_has(sources, coin))
+            report_each_gap(sources, coin, &period, after->is_given ? add_later_gap : add_gap,
+                            &page->file);
+    }
     if (walk.filter != NULL && !after->is_given)
         report_note_forgotten(sources, call, &period, &page->file);
-    add_miners(sources, call, &walk, page);
     free(miners.known.items);
     if (!walk.is_done || resume(sources, &walk, walk.coin + 1, NULL))
         payment_walk_write_cursor(&walk, page->next);

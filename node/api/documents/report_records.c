@@ -100,7 +100,10 @@ void report_each_gap(const struct report_sources *sources, enum coin coin,
     struct gaps gaps;
     if (coin == COIN_AUX && sources->pool->aux_chain == NULL)
         return;
-    ledger_gaps(sources->books->ledger, coin, wall_seconds(view_now(sources->view).wall), &gaps);
+    int64_t now_s = wall_seconds(view_now(sources->view).wall);
+    ledger_gaps(sources->books->ledger, coin, now_s, &gaps);
+    if (repair_is_due(&sources->books->repair))
+        gaps_add(&gaps, &(struct gap){GAP_DAMAGED, 0, now_s});
     for (size_t i = 0; i < gaps.count; i++) {
         const struct gap *gap = &gaps.items[i];
         if (zone_day(&period->zone, gap->until_s) < period->first_day ||

@@ -61,7 +61,8 @@ struct report_gap {
 };
 extern const struct schema report_gap_schema;
 typedef void report_gap_seen(void *context, const struct report_gap *gap);
-// Calls `seen` for each gap of a coin that touches the period, the oldest first.
+// Calls `seen` for each gap of a coin that touches the period, the oldest first. Call it after the
+// payments are read, because that read may be the first to meet damage.
 void report_each_gap(const struct report_sources *sources, enum coin coin,
                      const struct report_period *period, report_gap_seen *seen, void *context);
 // A report_gap_seen that puts the gap into a sink.

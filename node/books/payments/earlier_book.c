@@ -1,8 +1,8 @@
 #include "node/books/payments/earlier_book.h"
 #include <stdlib.h>
 #include "node/base/memory.h"
-#include "node/books/payments/earlier_gaps.h"
 #include "node/books/payments/payments.h"
+#include "node/io/pool/pool_coins.h"
 
 static bool load_miner(void *context, struct bytes_view key, struct bytes_view value)
 {
@@ -30,8 +30,7 @@ bool earlier_book_load(struct earlier_book *book, struct store *store, const str
         enum found paid = coin < COINS_COUNT
                               ? FOUND_YES
                               : record_any(store, RECORD_PAYMENT, (struct bytes_view){&coin, 1});
-        if (paid == FOUND_LATER ||
-            earlier_gaps_load(store, pool, coin, &book->gaps[coin]) == FOUND_LATER)
+        if (paid == FOUND_LATER)
             return false;
         book->has_coin[coin] = paid == FOUND_YES || book->gaps[coin].count > 0;
     }

@@ -22,7 +22,8 @@ struct earlier_book {
     bool has_guests; // one of the others is known to be a guest
 };
 
-// Needs a zeroed struct. False if the store cannot be read. Clear it in any case.
+// Needs a struct that is zeroed except for its gaps (earlier_gaps_load). False if the store cannot
+// be read. Clear it in any case.
 bool earlier_book_load(struct earlier_book *book, struct store *store, const struct pool *pool);
 void earlier_book_clear(struct earlier_book *book);
 bool earlier_book_has_miner(const struct earlier_book *book, const struct script *payout);

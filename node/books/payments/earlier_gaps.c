@@ -5,7 +5,7 @@
 #include "node/books/payments/earlier_gaps.h"
 #include <string.h>
 #include "node/books/miners/miners_merge.h"
-#include "node/books/payments/ledger.h"
+#include "node/books/payments/ledger_state.h"
 
 #define KEY_SIZE       (1 + POOL_KEPT_ID_SIZE + 1)
 #define VALUE_SIZE_MAX (16 + GAPS_MAX * 32)
@@ -100,22 +100,14 @@ static bool read_left(struct pool_merge *merge, enum coin coin, struct gaps_reco
     return true;
 }
 
-static bool hand_to_ledger(struct store *store, enum coin coin, const struct gap *gap)
-{
-    return coin < COINS_COUNT && (gap->cause == GAP_DAMAGED || gap->cause == GAP_NO_SHARES) &&
-           ledger_save_gap(store, coin, gap);
-}
-
 // An earlier release skips a record with a cause that it does not know, so GAP_NO_SOLO has its own.
 static void put_left(struct pool_merge *merge, const struct gaps_record *all)
 {
     struct gaps_record left = *all, solo = *all;
     left.gaps.count = solo.gaps.count = 0;
     solo.key[KEY_SIZE - 1] = GAP_NO_SOLO;
-    for (const struct gap *gap = all->gaps.items; gap < all->gaps.items + all->gaps.count; gap++) {
-        if (!hand_to_ledger(merge->to, all->key[0], gap))
-            gaps_add(gap->cause == GAP_NO_SOLO ? &solo.gaps : &left.gaps, gap);
-    }
+    for (const struct gap *gap = all->gaps.items; gap < all->gaps.items + all->gaps.count; gap++)
+        gaps_add(gap->cause == GAP_NO_SOLO ? &solo.gaps : &left.gaps, gap);
     put_if_later(merge, &left);
     put_if_later(merge, &solo);
 }
@@ -135,12 +127,18 @@ void earlier_gaps_merge(struct pool_merge *merge, const uint8_t id[POOL_KEPT_ID_
     }
 }
 
-static void put_gap(struct store *store, struct gaps_record record, const struct gap *gap)
+static void put_record(struct store *store, struct gaps_record *record)
 {
     uint8_t bytes[VALUE_SIZE_MAX];
+    record_put(store, RECORD_EARLIER_GAPS, (struct bytes_view){record->key, KEY_SIZE},
+               encode(record, bytes));
+}
+
+static void put_gap(struct store *store, enum coin coin, const uint8_t *id, const struct gap *gap)
+{
+    struct gaps_record record = record_of(coin, id, gap->cause);
     gaps_add(&record.gaps, gap);
-    record_put(store, RECORD_EARLIER_GAPS, (struct bytes_view){record.key, KEY_SIZE},
-               encode(&record, bytes));
+    put_record(store, &record);
 }
 
 // The gap of a store whose pool is unknown is stated for the coins of the current one.
@@ -153,15 +151,13 @@ void earlier_gaps_add(struct store *store, const struct pool *pool, const struct
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
         const struct chain_params *chain =
             pool_coins_chain(kept->has_pool ? &kept->pool : pool, coin);
-        if (chain == NULL)
-            continue;
-        struct gaps_record record = record_of(pool_coins_number(pool, chain), kept->id, cause);
-        if (!kept->has_pool || !hand_to_ledger(store, record.key[0], &gap))
-            put_gap(store, record, &gap);
+        if (chain != NULL)
+            put_gap(store, pool_coins_number(pool, chain), kept->id, &gap);
     }
 }
 
-bool earlier_gaps_open(struct store *store, const uint8_t id[POOL_KEPT_ID_SIZE], int64_t now_s)
+bool earlier_gaps_open(struct store *store, const uint8_t id[POOL_KEPT_ID_SIZE], int64_t since_s,
+                       int64_t now_s)
 {
     for (unsigned coin = 0; coin < COINS_RECORDED_MAX; coin++) {
         const struct gaps_record record = record_of(coin, id, GAP_NOT_TAKEN);
@@ -169,8 +165,9 @@ bool earlier_gaps_open(struct store *store, const uint8_t id[POOL_KEPT_ID_SIZE],
             record_any(store, RECORD_EARLIER_GAPS, (struct bytes_view){record.key, KEY_SIZE - 1});
         if (found == FOUND_LATER)
             return false;
+        enum gap_cause cause = coin < COINS_COUNT && since_s != 0 ? GAP_DAMAGED : GAP_NOT_TAKEN;
         if (found == FOUND_YES)
-            put_gap(store, record, &(struct gap){GAP_NOT_TAKEN, 0, now_s});
+            put_gap(store, coin, id, &(struct gap){cause, since_s, now_s});
     }
     return true;
 }
@@ -194,6 +191,8 @@ struct gaps_loading {
     // returned, and the ledger then has the newer state of these gaps.
     struct gaps_record own;
     struct gaps *gaps;
+    int64_t now_s;
+    struct gaps_record due; // the first one with a gap for the ledger; no gaps: there is none
 };
 
 static bool is_of_own_ledger(const struct gaps_loading *loading, const uint8_t key[KEY_SIZE])
@@ -202,23 +201,79 @@ static bool is_of_own_ledger(const struct gaps_loading *loading, const uint8_t k
            (key[KEY_SIZE - 1] == GAP_LEFT_POOL || key[KEY_SIZE - 1] == GAP_NO_SOLO);
 }
 
+// The ledger reads the blocks of all pools of its coins. A gap of an unknown pool has no beginning.
+static bool is_for_ledger(const struct gaps_record *record, const struct gap *gap)
+{
+    return record->key[0] < COINS_COUNT && gap->since_s != 0 && gap->cause != GAP_JOINED_LATER &&
+           gap->cause != GAP_NOT_TAKEN;
+}
+
 static bool load_record(void *context, struct bytes_view key, struct bytes_view value)
 {
     struct gaps_loading *loading = context;
     struct gaps_record record = {.as_of_s = 0};
     if (key.size != KEY_SIZE || is_of_own_ledger(loading, key.data) || !decode(value, &record))
         return true;
-    for (size_t i = 0; i < record.gaps.count; i++)
-        gaps_add(loading->gaps, &record.gaps.items[i]);
-    return true;
+    memcpy(record.key, key.data, KEY_SIZE);
+    for (const struct gap *gap = record.gaps.items; gap < record.gaps.items + record.gaps.count;
+         gap++) {
+        if (!is_for_ledger(&record, gap))
+            gaps_add(loading->gaps, gap);
+        else if (gap->cause != GAP_LEFT_POOL || gap->since_s <= loading->now_s)
+            loading->due = record;
+    }
+    return loading->due.gaps.count == 0;
 }
 
-enum found earlier_gaps_load(struct store *store, const struct pool *pool, enum coin coin,
-                             struct gaps *gaps)
+// The rest of GAP_LEFT_POOL stays in the record, in case the node goes on to another coin. Until
+// then, the scan covers it. A record of that cause also tells which coins the pool had.
+static void hand_over(struct ledger *ledger, struct gaps_record *record, int64_t now_s)
 {
-    struct gaps_loading loading = {record_of(coin, pool->id.bytes, GAP_LEFT_POOL), gaps};
-    return record_each(store, &(struct record_walk){.kind = RECORD_EARLIER_GAPS,
-                                                    .prefix = {loading.own.key, 1},
-                                                    .visitor = load_record,
-                                                    .context = &loading});
+    for (size_t i = record->gaps.count; i > 0; i--) {
+        struct gap *gap = &record->gaps.items[i - 1], past = *gap;
+        bool lasts = gap->cause == GAP_LEFT_POOL && gap->until_s > now_s;
+        if (!is_for_ledger(record, gap) || (lasts && gap->since_s > now_s))
+            continue;
+        past.until_s = lasts ? now_s : gap->until_s;
+        ledger_add_gap(ledger, record->key[0], &past);
+        gap->since_s = now_s + 1;
+        if (!lasts)
+            gaps_remove(&record->gaps, i - 1);
+    }
+    if (record->gaps.count > 0 || record->key[KEY_SIZE - 1] == GAP_LEFT_POOL)
+        put_record(ledger->store, record);
+    else
+        record_remove(ledger->store, RECORD_EARLIER_GAPS,
+                      (struct bytes_view){record->key, KEY_SIZE});
+}
+
+static bool load_coin(struct ledger *ledger, enum coin coin, int64_t now_s)
+{
+    const uint8_t *id = sharechain_pool(ledger->chain)->id.bytes;
+    for (;;) {
+        struct gaps_loading loading = {.own = record_of(coin, id, GAP_LEFT_POOL),
+                                       .gaps = &ledger->earlier.gaps[coin],
+                                       .now_s = now_s};
+        const struct record_walk walk = {.kind = RECORD_EARLIER_GAPS,
+                                         .prefix = {loading.own.key, 1},
+                                         .visitor = load_record,
+                                         .context = &loading};
+        if (record_each(ledger->store, &walk) == FOUND_LATER)
+            return false;
+        if (loading.due.gaps.count == 0)
+            return true;
+        hand_over(ledger, &loading.due, now_s);
+    }
+}
+
+bool earlier_gaps_load(struct ledger *ledger, int64_t now_s)
+{
+    for (enum coin coin = COIN_OWN; coin < COINS_RECORDED_MAX; coin++) {
+        if (pool_coins_chain(sharechain_pool(ledger->chain), coin) != NULL &&
+            !load_coin(ledger, coin, now_s))
+            return false;
+        if (coin < COINS_COUNT)
+            ledger_scan_reopen(ledger, &ledger->books[coin]);
+    }
+    return true;
 }

@@ -1,11 +1,13 @@
-// The gaps in the payments of earlier pools. Those that a repair or an unknown block has left in a
-// coin of the current pool go to its ledger, which reads their blocks again. The others stay apart.
+// The gaps in the payments of earlier pools. In the coins of the current pool, its ledger takes
+// over those that it can close by reading blocks.
 #ifndef SHOAL_NODE_BOOKS_PAYMENTS_EARLIER_GAPS_H
 #define SHOAL_NODE_BOOKS_PAYMENTS_EARLIER_GAPS_H
 
 #include "node/books/payments/gaps.h"
 #include "node/io/pool/pool_kept.h"
 #include "node/io/pool/pool_merge.h"
+
+struct ledger;
 
 // How long a pool goes on paying a miner that has stopped.
 int64_t earlier_gaps_window_s(const struct pool *pool);
@@ -17,11 +19,13 @@ void earlier_gaps_add(struct store *store, const struct pool *pool, const struct
                       enum gap_cause cause, int64_t now_s);
 // Removes the gaps of GAP_NOT_TAKEN of a pool. False if the store cannot be read.
 bool earlier_gaps_close(struct store *store, const uint8_t id[POOL_KEPT_ID_SIZE]);
-// Saves GAP_NOT_TAKEN for each coin in which the store has records of a pool. False if it cannot be
-// read.
-bool earlier_gaps_open(struct store *store, const uint8_t id[POOL_KEPT_ID_SIZE], int64_t now_s);
-// Adds the gaps of all earlier pools in one coin. They may end in the future.
-MUST_USE enum found earlier_gaps_load(struct store *store, const struct pool *pool, enum coin coin,
-                                      struct gaps *gaps);
+// Saves a gap for each coin in which the store has records of a pool: GAP_DAMAGED if the ledger can
+// read its blocks, else GAP_NOT_TAKEN. since_s: the pool's beginning; 0: unknown. False if the
+// store cannot be read.
+bool earlier_gaps_open(struct store *store, const uint8_t id[POOL_KEPT_ID_SIZE], int64_t since_s,
+                       int64_t now_s);
+// Gives the ledger its gaps, and adds the others to its earlier book. They may end in the future.
+// False if the store cannot be read.
+bool earlier_gaps_load(struct ledger *ledger, int64_t now_s);
 
 #endif

@@ -12,17 +12,17 @@ void forgotten_add(struct store *store, int64_t since_s, int64_t until_s)
     record_put(store, RECORD_FORGOTTEN, (struct bytes_view){key.data, key.size}, RECORD_NO_KEY);
 }
 
-bool forgotten_date(struct store *store, int64_t since_s, int64_t until_s)
+enum found forgotten_date(struct store *store, int64_t since_s, int64_t until_s)
 {
     struct buffer value;
     buffer_init(&value, SIZE_MAX);
     enum found undated = record_get(store, RECORD_FORGOTTEN, RECORD_NO_KEY, &value);
     buffer_clear(&value);
     if (undated != FOUND_YES)
-        return undated == FOUND_NO;
+        return undated;
     forgotten_add(store, since_s, until_s);
     record_remove(store, RECORD_FORGOTTEN, RECORD_NO_KEY);
-    return true;
+    return FOUND_YES;
 }
 
 static bool add_time(void *times, struct bytes_view key, struct bytes_view value)

@@ -14,9 +14,9 @@ enum gap_cause {
     GAP_NO_BLOCKS,    // the daemon does not supply the blocks of that time
     GAP_NO_SHARES,    // an earlier release has left out a block whose miners it did not know
     GAP_NO_DAEMON,    // no daemon of the coin is set, or its chain has not been read yet
-    // Of earlier pools (earlier_gaps.h)
+    // Of earlier pools (earlier_gaps.h), and of repairs
     GAP_LEFT_POOL, // the pool may have paid for work that was still in its window
-    GAP_DAMAGED,   // its store has lost records; also after a repair of the store in use
+    GAP_DAMAGED,   // a store has lost records; also the one in use
     GAP_NOT_TAKEN, // its store could not be read, or did not fit on the disk
     // Of earlier releases (ledger_solo.c)
     GAP_NO_SOLO, // their scan has skipped solo blocks

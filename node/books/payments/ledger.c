@@ -112,9 +112,12 @@ void coin_book_recheck(struct coin_book *book, struct ledger_block *block)
 // ahead.
 static bool date_forgotten(const struct ledger *ledger)
 {
-    return forgotten_date(ledger->store, ledger_newest_time(ledger) - DISORDER_S,
-                          ledger->started_s +
-                              earlier_gaps_window_s(sharechain_pool(ledger->chain)));
+    const struct pool *pool = sharechain_pool(ledger->chain);
+    enum found lost = forgotten_date(ledger->store, ledger_newest_time(ledger) - DISORDER_S,
+                                     ledger->started_s + earlier_gaps_window_s(pool));
+    if (lost == FOUND_YES && pool->aux_chain != NULL)
+        payments_mark_unpaired(ledger->store, ledger->started_s);
+    return lost != FOUND_LATER;
 }
 
 struct ledger *ledger_new(const struct env *env, struct sharechain *chain, struct store *store,
@@ -132,6 +135,9 @@ struct ledger *ledger_new(const struct env *env, struct sharechain *chain, struc
             .by_id = map_new(env),
             .scan = {.height = -1, .until_s = sharechain_pool(chain)->genesis_time}};
     ledger->is_loaded = ledger_load(ledger) && date_forgotten(ledger) &&
+                        earlier_gaps_load(ledger, now_s > ledger_newest_time(ledger)
+                                                      ? now_s
+                                                      : ledger_newest_time(ledger)) &&
                         earlier_book_load(&ledger->earlier, store, sharechain_pool(chain));
     // Documents count confirmations from these heights until the daemons report their tips.
     ledger->books[COIN_OWN].tip.height = header_chain_best(sharechain_headers(chain))->height;
@@ -687,7 +693,10 @@ void ledger_add_pair(struct ledger *ledger, const struct payee *payee)
 // more to do.
 static bool check_pairs(struct ledger *ledger)
 {
-    if (ledger->are_pairs_checked)
+    const struct coin_book *book = &ledger->books[COIN_AUX];
+    // An unread block may pay an address without a pair.
+    if (ledger->are_pairs_checked || book->unread.count > 0 ||
+        ledger_complete_height(ledger, COIN_AUX) < book->tip.height || !book->has_tip)
         return false;
     enum found paired = payments_check_pair(ledger->store, &ledger->paired);
     ledger->are_pairs_checked = paired == FOUND_NO;

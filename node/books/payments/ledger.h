@@ -34,8 +34,8 @@
 //   - The newest 2000 stored blocks (auxiliary: 500) and all finds stay. An older block loses its
 //     outputs once it is final. Its payments then stay for good, whatever the chain does.
 //     Solo blocks and blocks without a share have limits of their own, and displace no others.
-//   - Of the lost blocks of other nodes that never were in the chain, 500 stay, faults before
-//   races.
+//   - Of the lost blocks of other nodes that never were in the chain, 500 stay. Faults have
+//     priority over races.
 //
 // What happens after:
 //
@@ -267,8 +267,6 @@ MUST_USE enum found ledger_read_gaps(struct store *store, enum coin coin, int64_
 // Sets *until_s to the time of the last block that such a store has read, if it has read any. False
 // if the store cannot be read.
 bool ledger_read_scanned(struct store *store, enum coin coin, int64_t *until_s);
-// Adds a gap to such a store, whose ledger will read its blocks. False if it cannot be read.
-bool ledger_save_gap(struct store *store, enum coin coin, const struct gap *gap);
 const struct earlier_book *ledger_earlier(const struct ledger *ledger);
 
 // The average number of hashes for a block with these bits; 0 if they are invalid.

@@ -24,16 +24,18 @@ static const struct header_node *find_best(const struct ledger *ledger, enum coi
     return coin == COIN_OWN ? header_chain_best(sharechain_headers(ledger->chain)) : NULL;
 }
 
-// True if the ledger has all blocks from this one up to the tip. They may have reached the daemon
-// through this node alone. A find that the daemon has taken stays pending if the daemon then
-// answers no more questions.
+// True if all blocks from this one up to the tip are of this pool or solo. They may have reached
+// the daemon through this node alone. A find that the daemon has taken stays pending if the daemon
+// then answers no more questions.
 static bool has_only_own_above(const struct coin_book *book, const struct ledger_block *block)
 {
     int64_t next = block->height + 1;
     for (size_t i = coin_book_index(book, next);
          i < book->blocks.count && book->blocks.items[i]->height <= next; i++) {
         const struct ledger_block *above = book->blocks.items[i];
-        if (block_is_paying(above) || (above->state == BLOCK_PENDING && block_is_taken(above)))
+        bool is_own = block_has_share(above) || above->is_solo;
+        if (is_own &&
+            (block_is_paying(above) || (above->state == BLOCK_PENDING && block_is_taken(above))))
             next = above->height + 1;
     }
     return next > book->tip.height;

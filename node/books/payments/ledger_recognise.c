@@ -43,5 +43,10 @@ bool ledger_recognise(struct ledger *ledger, struct coin_book *book, int64_t hei
     // chain.
     if (known != NULL && !block_is_paying(known))
         coin_book_recheck(book, known);
+    // A block is read again because its records may be incomplete.
+    if (known != NULL && height <= book->scan.height) {
+        ledger_doubt_records(book, known);
+        ledger_pay_out(ledger, known, false);
+    }
     return known == NULL || !block_waits_for_disk(known);
 }

@@ -1,9 +1,18 @@
-// Renews the ledger's records after a repair of the store has lost some. Nothing tells which ones.
+// Renews the ledger's records after a repair of the store has lost some. The store cannot tell
+// which.
 //
 // The blocks in memory are written again from there, also without a daemon. All others are read
 // again from the daemon's chain, and are a gap until then.
 #include "node/books/payments/earlier_gaps.h"
 #include "node/books/payments/ledger_state.h"
+
+void ledger_doubt_records(struct coin_book *book, struct ledger_block *block)
+{
+    block->upkeep.may_lack_records = true;
+    if (!block_waits_for_disk(block))
+        block->upkeep.payments = PAYMENTS_LATE;
+    book->waits_for_disk = true;
+}
 
 static void renew_book(struct ledger *ledger, struct coin_book *book, int64_t now_s)
 {
@@ -24,23 +33,15 @@ static void renew_book(struct ledger *ledger, struct coin_book *book, int64_t no
                   (struct bytes_view){&(uint8_t){(uint8_t)book->coin}, 1});
     book->search = (struct coinbase_search){.is_loaded = false};
     book->txids = (struct txid_work){.is_done = false};
-    for (size_t i = 0; i < book->blocks.count; i++) {
-        struct ledger_block *block = book->blocks.items[i];
-        block->upkeep.may_lack_records = true;
-        if (!block_waits_for_disk(block))
-            block->upkeep.payments = PAYMENTS_LATE; // ledger_follow takes these one by one
-    }
-    book->waits_for_disk = true;
+    for (size_t i = 0; i < book->blocks.count; i++)
+        ledger_doubt_records(book, book->blocks.items[i]);
 }
 
 bool ledger_renew(struct ledger *ledger, int64_t now_s)
 {
     const struct pool *pool = sharechain_pool(ledger->chain);
-    for (enum coin coin = COIN_OWN; coin < COINS_RECORDED_MAX; coin++) {
-        if (earlier_gaps_load(ledger->store, pool, coin, &ledger->earlier.gaps[coin]) ==
-            FOUND_LATER)
-            return false;
-    }
+    if (!earlier_gaps_load(ledger, now_s))
+        return false;
     renew_book(ledger, &ledger->books[COIN_OWN], now_s);
     if (pool->aux_chain == NULL)
         return true;

@@ -155,10 +155,13 @@ static void add_by_times(struct ledger *ledger, struct coin_book *book, const st
     // Refused blocks from the pool's beginning on include those that a first start does not read.
     int64_t week_s = (gap->until_s == 0 ? ledger_last_time(ledger) : gap->until_s) - FIRST_BACK_S;
     bool is_first =
-        gap->cause == GAP_NO_BLOCKS && gap->since_s <= genesis_s && gap->since_s < week_s;
+        gap->cause == GAP_NO_BLOCKS && gap->since_s == genesis_s && gap->since_s < week_s;
     // The gap of an earlier pool can be older than this one.
     int64_t low = gap->since_s < genesis_s ? 1 : ledger_lowest_height(ledger, book->coin) + 1;
-    if (low <= book->scan.height)
+    // The scan will reach that time, and the daemon may have pruned the blocks that it has read.
+    bool is_ahead = gap->since_s > book->scan.until_s + DISORDER_S && book->unread.count == 0 &&
+                    !book->scan.has_skipped;
+    if (low <= book->scan.height && !is_ahead)
         unread_add(&book->unread,
                    &(struct unread_range){.low = low,
                                           .high = book->scan.height,

@@ -212,6 +212,10 @@ void ledger_scan_reopen(struct ledger *ledger, struct coin_book *book);
 bool ledger_recognise(struct ledger *ledger, struct coin_book *book, int64_t height,
                       struct bytes_view block);
 
+// ledger_repair.c
+// Makes ledger_follow write all records of the block again, one block at a time.
+void ledger_doubt_records(struct coin_book *book, struct ledger_block *block);
+
 // ledger_solo.c
 // Adds a block of the daemon's chain if it is a solo block.
 void ledger_recognise_solo(struct ledger *ledger, enum coin coin, int64_t height,

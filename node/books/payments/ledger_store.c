@@ -290,7 +290,7 @@ static void progress_fields(struct codec *codec, struct coin_book *book, enum pr
     }
 }
 
-static void put_progress(struct store *store, struct coin_book *book, enum progress_part part)
+static void put_progress(struct ledger *ledger, struct coin_book *book, enum progress_part part)
 {
     const struct record_key key = progress_key(book, part);
     uint8_t bytes[PROGRESS_SIZE_MAX];
@@ -298,7 +298,7 @@ static void put_progress(struct store *store, struct coin_book *book, enum progr
     buffer_init_fixed(&value, bytes, sizeof(bytes));
     struct codec codec = codec_writer(CODEC_PACKED, &value);
     progress_fields(&codec, book, part);
-    record_put(store, progress_kinds[part], name_of(&key),
+    record_put(ledger->store, progress_kinds[part], name_of(&key),
                (struct bytes_view){value.data, value.size});
 }
 
@@ -306,8 +306,8 @@ void ledger_store_progress(struct ledger *ledger, struct coin_book *book, enum p
 {
     // An empty backlog tells the next start that this scan has looked for solo blocks.
     if (part == PROGRESS_SCAN && book->scan.height >= 0 && !book->backlog.is_planned)
-        put_progress(ledger->store, book, PROGRESS_BACKLOG);
-    put_progress(ledger->store, book, part);
+        put_progress(ledger, book, PROGRESS_BACKLOG);
+    put_progress(ledger, book, part);
 }
 
 void ledger_keep_bytes(struct ledger *ledger, struct ledger_block *block, const void *bytes,
@@ -433,7 +433,6 @@ static bool derive_states(struct ledger *ledger, struct coin_book *book)
             return false;
         if (paid == FOUND_YES) {
             block->state = BLOCK_IN_CHAIN;
-            block->upkeep.may_lack_records = true;
             ledger_store_state(ledger, block);
         }
     }
@@ -502,16 +501,6 @@ bool ledger_read_scanned(struct store *store, enum coin coin, int64_t *until_s)
     bool is_read = load_part(store, &book, PROGRESS_SCAN);
     *until_s = book.scan.until_s;
     return is_read;
-}
-
-bool ledger_save_gap(struct store *store, enum coin coin, const struct gap *gap)
-{
-    struct coin_book book = {.coin = coin};
-    if (!load_part(store, &book, PROGRESS_GAPS))
-        return false;
-    gaps_add(&book.gaps, gap);
-    put_progress(store, &book, PROGRESS_GAPS);
-    return true;
 }
 
 bool ledger_load(struct ledger *ledger)

@@ -344,7 +344,11 @@ enum found payments_check_pair(struct store *store, struct script *paired)
         record_remove(store, RECORD_UNPAIRED, RECORD_NO_KEY);
     if (found == FOUND_YES)
         found = payments_read_payouts(store, &paid.script, NULL, &payouts);
-    if (found == FOUND_YES)
-        *paired = paid.script;
-    return found;
+    if (found != FOUND_YES)
+        return found;
+    // A repair may have lost the other record of a pair.
+    for (size_t i = 0; i < payouts.count; i++)
+        put_pair(store, RECORD_PAIR, &payouts.items[i], &paid.script);
+    *paired = paid.script;
+    return FOUND_YES;
 }

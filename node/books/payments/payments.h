@@ -80,8 +80,8 @@ MUST_USE enum found payments_read_payouts(struct store *store, const struct scri
                                           const struct script *after,
                                           struct payments_scripts *page);
 
-// Earlier releases saved no pairs, and a repair can lose some. Saves a mark that the auxiliary
-// payments up to this time may lack theirs, so that documents can say so:
+// Earlier releases saved no pairs, and a repair or a restore can lose some. Saves a mark that the
+// auxiliary payments up to this time may lack theirs, so that documents can say so:
 //   RECORD_UNPAIRED   -> version || time
 void payments_mark_unpaired(struct store *store, int64_t until_s);
 // Sets *until_s to that time, or to 0 without the mark. It takes one read.

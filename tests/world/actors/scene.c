@@ -69,6 +69,14 @@ static bool has_work(struct shoal *node)
            !json_is_present(value_at(status, "stratum.pause_reason"));
 }
 
+struct shoal *scene_add_stranger(const struct scene *scene)
+{
+    struct scene other = *scene;
+    struct pool_error error;
+    assert_true(pool_set(&other.pool, "name", "other", &error) && pool_finish(&other.pool, &error));
+    return scene_add_node(&other, "stranger");
+}
+
 void scene_await_work(struct shoal *node)
 {
     world_until(shoal_world(node), has_work(node), 10 * MINUTE);

@@ -320,6 +320,20 @@ WORLD_TEST(share_cannot_dispute_an_auxiliary_block_that_other_pools_build_on)
     assert_int_equal(count_in_file(stuck.node, GAP), 1);
 }
 
+WORLD_TEST(block_of_another_shoal_pool_ends_the_doubt_like_any_other)
+{
+    struct stuck stuck = begin_stuck(world, COIN_AUX);
+    struct shoal *stranger = scene_add_stranger(&stuck.scene);
+    shoal_configure(stranger, "aux-daemon = %s", coin_daemon_url(stuck.daemon));
+    shoal_start(stranger);
+    scene_await_work(stranger);
+    const char *txid = find_block(&stuck);
+    rig_submit(rig_start(stranger, "zed"), SHARE_AUX_BLOCK);
+    coin_daemon_mine(stuck.coin, 2);
+    leave_tip(&stuck);
+    assert_int_equal(count_in_file(stuck.node, txid), 1);
+}
+
 // The node gets the headers of a chain, and then a daemon that lacks its blocks.
 static struct scene begin_fork(struct world *world, unsigned blocks)
 {

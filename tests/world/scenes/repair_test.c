@@ -10,6 +10,7 @@
 #define WORKER      "cellar"
 #define ALERT       "\"store_repaired\""
 #define FORGOTTEN   "has not logged in again"
+#define UNPAIRED    "had another address"
 
 struct owner {
     struct scene scene;
@@ -30,8 +31,9 @@ static struct owner begin(struct world *world)
     return owner;
 }
 
-// Each record with this text then has a wrong checksum.
-static void damage(const struct shoal *node, const char *text)
+// Each record with this text then has a wrong checksum. The changed byte is so far behind its
+// start.
+static void damage_at(const struct shoal *node, const char *text, size_t offset)
 {
     static char bytes[1 << 21];
     size_t count = 0, length = strlen(text);
@@ -39,9 +41,14 @@ static void damage(const struct shoal *node, const char *text)
     assert_non_null(file);
     size_t size = fread(bytes, 1, sizeof(bytes), file);
     for (char *at = bytes; (at = memmem(at, size - (size_t)(at - bytes), text, length)); count++)
-        at[length - 1]++;
+        (at++)[offset]++;
     rewind(file);
     assert_true(count > 0 && fwrite(bytes, 1, size, file) == size && fclose(file) == 0);
+}
+
+static void damage(const struct shoal *node, const char *text)
+{
+    damage_at(node, text, strlen(text) - 1);
 }
 
 static void start(struct shoal *node)
@@ -194,21 +201,24 @@ static const char *change_pool(struct owner *owner)
     return world_text(scene->world, "%s/chain/%.16s.mdb", shoal_data(scene->node), id);
 }
 
-WORLD_TEST(payments_of_an_earlier_pool_are_taken_in_again_or_are_a_gap)
+WORLD_TEST(payments_of_an_earlier_pool_return_from_its_store_or_from_the_chain)
 {
     struct owner owner = begin(world);
     struct shoal *node = owner.scene.node;
     const char *kept = change_pool(&owner);
     start(node);
-    shoal_stop(node);
-    damage(node, "paid"); // the records of their blocks
-    damage(node, PAYMENT_KEY);
-    start(node);
-    assert_paid(&owner);
-    assert_false(has_gap(&owner.scene, "\"not_taken\""));
-    assert_int_equal(unlink(kept), 0);
-    restart_damaged(node, PAYMENT_KEY);
-    assert_true(has_gap(&owner.scene, "\"not_taken\""));
+    assert_int_equal(json_size(gaps_of(&owner.scene)), 0); // the scan sees the first pool, too
+    for (int has_store = 1; has_store >= 0; has_store--) {
+        struct coin_daemon *daemon = owner.scene.daemon;
+        shoal_stop(node);
+        damage(node, "paid"); // the records of their blocks
+        damage(node, PAYMENT_KEY);
+        coin_daemon_prune(daemon, has_store ? coin_daemon_height(daemon) : 0);
+        assert_true(has_store || unlink(kept) == 0);
+        start(node);
+        assert_paid(&owner);
+        assert_int_equal(json_size(gaps_of(&owner.scene)) > 0, has_store);
+    }
 }
 
 WORLD_TEST(damaged_store_of_an_earlier_pool_is_read_again_from_the_chain)
@@ -222,4 +232,106 @@ WORLD_TEST(damaged_store_of_an_earlier_pool_is_read_again_from_the_chain)
     assert_true(has_alert(node));
     assert_paid(&owner);
     assert_false(has_gap(&owner.scene, "\"damaged\""));
+}
+
+WORLD_TEST(file_whose_request_meets_the_damage_states_a_gap)
+{
+    struct owner owner = begin(world);
+    struct shoal *node = owner.scene.node;
+    shoal_stop(node);
+    start(node);
+    damage_at(node, PAYMENT_KEY "\1", 50);
+    coin_daemon_mine(owner.scene.daemon, 1);
+    world_advance(world, MINUTE); // a commit empties the store's cache of pages
+    const char *file = shoal_run(node, "payouts --csv");
+    assert_null(strstr(file, owner.txids[1]));
+    assert_contains(file, "disk has damaged records");
+    assert_true(has_gap(&owner.scene, "\"damaged\""));
+    world_until(world, json_size(gaps_of(&owner.scene)) == 0, 10 * MINUTE);
+    assert_paid(&owner);
+    assert_true(has_alert(node));
+}
+
+WORLD_TEST(repair_is_told_although_the_clock_is_behind_at_the_start)
+{
+    struct owner owner = begin(world);
+    struct shoal *node = owner.scene.node;
+    shoal_stop(node);
+    world_advance(world, 10 * DAY);
+    damage(node, PAYMENT_KEY);
+    host_set_clock(shoal_host(node), -30 * DAY);
+    start(node);
+    host_set_clock(shoal_host(node), 0);
+    world_advance(world, 10 * MINUTE);
+    assert_true(has_alert(node));
+    assert_true(inbox_count(owner.hook, ALERT) > 0);
+}
+
+WORLD_TEST(payments_whose_blocks_are_no_longer_listed_stay_in_the_file_of_their_days)
+{
+    struct owner owner = begin(world);
+    const struct scene *scene = &owner.scene;
+    shoal_stop(scene->node);
+    damage(scene->node, "paid");
+    damage(scene->node, "coinbase");
+    coin_daemon_prune(scene->daemon, coin_daemon_height(scene->daemon) + 1);
+    start(scene->node);
+    assert_contains(shoal_run(scene->node, "payouts --csv --from 2020 --to 2099"),
+                    coin_daemon_tip(scene->daemon).id);
+}
+
+static struct rig *log_in_with_second_address(struct shoal *node)
+{
+    struct rig *rig = rig_new(node, &(struct rig_options){.name = "ana.x", .aux_name = "x"});
+    assert_true(rig_connect(rig));
+    world_until(shoal_world(node), rig_has_job(rig), MINUTE);
+    return rig;
+}
+
+// The miner has used a second auxiliary address, of which the share-chain knows nothing.
+static const char *pay_second_address(const struct scene *scene)
+{
+    struct shoal *stranger = scene_add_stranger(scene);
+    shoal_start(stranger);
+    scene_await_work(stranger);
+    rig_disconnect(log_in_with_second_address(scene->node));
+    rig_submit(log_in_with_second_address(stranger), SHARE_AUX_BLOCK);
+    world_advance(scene->world, 2 * MINUTE);
+    return coin_daemon_tip(scene->aux_daemon).txid;
+}
+
+static const char *file_of_miner(const struct scene *scene)
+{
+    return shoal_run(scene->node, "payouts --csv %s", rig_address(scene->rig));
+}
+
+WORLD_TEST(second_auxiliary_address_that_a_restore_has_lost_is_noted)
+{
+    struct owner owner = begin(world);
+    const struct scene *scene = &owner.scene;
+    shoal_run(scene->node, "backup %s/saved", world_folder(world));
+    for (int has_second = 0; has_second <= 1; has_second++) {
+        if (has_second)
+            pay_second_address(scene);
+        shoal_stop(scene->node);
+        shoal_run(scene->node, "restore %s/saved --replace", world_folder(world));
+        start(scene->node);
+        assert_int_equal(strstr(file_of_miner(scene), UNPAIRED) != NULL, has_second);
+    }
+}
+
+WORLD_TEST(pair_that_a_repair_has_lost_returns_from_its_other_record_or_is_noted)
+{
+    struct owner owner = begin(world);
+    const struct scene *scene = &owner.scene;
+    const char *txid = pay_second_address(scene);
+    for (int has_other = 1; has_other >= 0; has_other--) {
+        shoal_stop(scene->node);
+        damage_at(scene->node, "pair\26", 15);
+        if (!has_other)
+            damage(scene->node, "miner_of");
+        start(scene->node);
+        assert_int_equal(strstr(file_of_miner(scene), txid) != NULL, has_other);
+        assert_int_equal(strstr(file_of_miner(scene), UNPAIRED) == NULL, has_other);
+    }
 }

@@ -183,8 +183,13 @@ static void assert_same_records(struct store *left, struct store *right)
 static bool has_gap(const struct fixture *fixture, struct store *store, enum gap_cause cause)
 {
     struct gaps gaps;
-    assert_int_not_equal(ledger_read_gaps(store, COIN_OWN, 0, &gaps), FOUND_LATER);
-    assert_int_not_equal(earlier_gaps_load(store, &fixture->pool, COIN_OWN, &gaps), FOUND_LATER);
+    const struct env env = {fill, NULL, NULL};
+    struct sharechain *chain =
+        sharechain_new(&env, &fixture->pool, store, &(struct sharechain_events){0});
+    struct ledger *ledger = ledger_new(&env, chain, store, 0);
+    ledger_gaps(ledger, COIN_OWN, 0, &gaps);
+    ledger_free(ledger);
+    sharechain_free(chain);
     for (size_t i = 0; i < gaps.count; i++) {
         if (gaps.items[i].cause == cause)
             return true;

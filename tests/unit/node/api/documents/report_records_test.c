@@ -110,6 +110,8 @@ static void note_warns_of_an_auxiliary_address_from_before_the_upgrade(void **st
     assert_int_equal(count_notes(fixture, "2020"), 1);
     assert_int_equal(count_notes(fixture, "2099"), 0);
     payments_add_pair(store, &(struct payee){maker_script(2), former.script});
+    ledger_set_tip(fixture->node.books.ledger, COIN_AUX, &(struct watch_tip){.id = {{1}}});
+    ledger_questions(fixture->node.books.ledger, COIN_AUX, &(struct watch_question){0}, 1);
     node_fixture_read_shares(fixture);
     assert_int_equal(count_notes(fixture, "2020"), 0);
 }

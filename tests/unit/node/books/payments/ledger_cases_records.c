@@ -250,7 +250,9 @@ static void pair_is_saved_once_and_ends_the_mark_of_missing_pairs(void **state)
     ledger_add_pair(test->ledger, &pair);
     assert_int_equal(store_durable(store), written);
     answer_at(test, 1);
+    assert_int_equal(payments_read_unpaired(store, &until_s), FOUND_YES); // a block is unread
     scan(test, 0, &(struct hash256){{1}});
+    answer_at(test, 1);
     reopen(test);
     assert_int_equal(payments_read_unpaired(store, &until_s), FOUND_NO);
 }

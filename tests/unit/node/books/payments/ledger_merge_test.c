@@ -24,11 +24,17 @@ struct test {
     struct side plain; // its pool has no auxiliary chain
 };
 
-static void reopen(struct side *side)
+static void reopen_at(struct side *side, int64_t age_s)
 {
     ledger_free(side->ledger);
-    side->ledger = ledger_new(&side->node.env, side->node.chain, side->node.store, 0);
+    side->ledger = ledger_new(&side->node.env, side->node.chain, side->node.store,
+                              side->pool.genesis_time + age_s);
     assert_true(ledger_is_loaded(side->ledger));
+}
+
+static void reopen(struct side *side)
+{
+    reopen_at(side, 0);
 }
 
 static void open_side(struct side *side, uint8_t version)
@@ -353,30 +359,54 @@ static void pool_that_had_miners_here_leaves_a_gap_until_their_work_is_paid(void
                RECORD_NO_KEY);
     merge(&test->earlier, &test->used);
     assert_int_equal(gaps_of(&test->used, COIN_AUX, 2000).count, 0);
-    assert_int_equal(gaps_of(&test->used, COIN_OWN, end_s + 1).items[0].until_s, end_s);
-    assert_int_equal(gaps_of(&test->used, COIN_OWN, 1001).items[0].until_s, 1001);
-    assert_int_equal(gaps_of(&test->used, COIN_OWN, 500).items[0].until_s, 1000);
-
-    // The gap passes from store to store, and an older copy does not replace it.
-    merge(&test->used, &test->plain);
-    set_scanned(&test->earlier, COIN_OWN, 900);
-    merge(&test->earlier, &test->plain);
-    assert_int_equal(gaps_of(&test->plain, COIN_OWN, 2000).items[0].since_s, 1000);
+    assert_int_equal(gaps_of(&test->used, COIN_OWN, 2000).count, 0); // the scan will cover it
+    // The ledger takes over the time up to its start, once.
+    for (int i = 0; i < 2; i++) {
+        reopen_at(&test->used, 1500);
+        const struct gaps gaps = gaps_of(&test->used, COIN_OWN, 2000);
+        assert_true(gaps.count == 1 && gaps.items[0].since_s == 1000 &&
+                    gaps.items[0].until_s == 1500);
+    }
+    record_remove(test->used.node.store, RECORD_GAPS, (struct bytes_view){(const uint8_t *)"", 1});
+    reopen_at(&test->used, end_s + 9);
+    const struct gaps rest = gaps_of(&test->used, COIN_OWN, end_s + 9);
+    assert_true(rest.count == 1 && rest.items[0].since_s == 1501 && rest.items[0].until_s == end_s);
 }
 
-static void gap_that_releases_do_not_know_has_a_record_of_its_own(void **state)
+static void gap_of_another_coin_passes_from_store_to_store_and_no_older_copy_replaces_it(
+    void **state)
 {
     struct test *test = *state;
-    uint8_t key[10] = {COIN_OWN, [9] = GAP_NO_SOLO};
-    memcpy(key + 1, earlier_id, POOL_KEPT_ID_SIZE);
-    ledger_add_gap(test->earlier.ledger, COIN_OWN, &(struct gap){GAP_NO_SOLO, 1, 2});
-    ledger_add_gap(test->earlier.ledger, COIN_OWN, &(struct gap){GAP_NO_SHARES, 3, 4});
+    const struct pool *pool = &test->earlier.pool;
+    const int64_t end_s = 1000 + ((int64_t)pool->window_blocks + 6) * pool->chain->spacing;
+    enum coin coin = pool_coins_number(&test->plain.pool, &pool->aux_chain->params);
+    record_put(test->earlier.node.store, RECORD_ADDRESS, (struct bytes_view){earlier_id, 1},
+               RECORD_NO_KEY);
+    set_scanned(&test->earlier, COIN_OWN, 1000);
+    set_scanned(&test->earlier, COIN_AUX, 1000);
     merge(&test->earlier, &test->used);
-    assert_int_equal(gaps_of(&test->used, COIN_OWN, 0).count, 2);
-    record_remove(test->used.node.store, RECORD_EARLIER_GAPS, (struct bytes_view){key, 10});
+    merge(&test->used, &test->plain);
+    set_scanned(&test->earlier, COIN_OWN, 900);
+    set_scanned(&test->earlier, COIN_AUX, 900);
+    merge(&test->earlier, &test->plain);
+    assert_int_equal(gaps_of(&test->plain, coin, 2000).items[0].since_s, 1000);
+    assert_int_equal(gaps_of(&test->plain, coin, end_s + 1).items[0].until_s, end_s);
+    assert_int_equal(gaps_of(&test->plain, coin, 1001).items[0].until_s, 1001);
+    assert_int_equal(gaps_of(&test->plain, coin, 500).items[0].until_s, 1000);
+}
+
+static void ledger_takes_over_the_gaps_that_blocks_can_close(void **state)
+{
+    struct test *test = *state;
+    const int64_t at_s = test->earlier.pool.genesis_time;
+    const enum gap_cause causes[] = {GAP_JOINED_LATER, GAP_NO_SOLO, GAP_NO_SHARES, GAP_DAMAGED};
+    for (int64_t i = 0; i < 4; i++)
+        ledger_add_gap(test->earlier.ledger, COIN_OWN,
+                       &(struct gap){causes[i], at_s + i, at_s + i});
+    merge(&test->earlier, &test->used);
     reopen(&test->used);
-    const struct gaps gaps = gaps_of(&test->used, COIN_OWN, 0);
-    assert_true(gaps.count == 1 && gaps.items[0].cause == GAP_NO_SHARES);
+    assert_int_equal(gaps_of(&test->used, COIN_OWN, 9).count, 4);
+    assert_int_equal(test->used.ledger->books[COIN_OWN].gaps.count, 3);
 }
 
 static void gap_of_a_store_ends_with_its_last_change_if_that_time_is_plausible(void **state)
@@ -416,10 +446,8 @@ static void gap_of_the_current_pool_and_damaged_gaps_are_not_stated(void **state
     merge(&test->earlier, &test->used); // of a pool with the same id
     assert_int_equal(gaps_of(&test->used, COIN_OWN, 0).count, 0);
     test->used.pool.id.bytes[0] ^= 1;
-    struct gaps gaps = {.count = 0};
-    assert_int_equal(earlier_gaps_load(test->used.node.store, &test->used.pool, COIN_OWN, &gaps),
-                     FOUND_YES);
-    assert_int_equal(gaps.count, 1);
+    reopen(&test->used);
+    assert_int_equal(gaps_of(&test->used, COIN_OWN, 0).count, 1);
 }
 
 static void miners_of_earlier_pools_are_known_whatever_the_size_of_their_scripts(void **state)
@@ -508,7 +536,8 @@ int main(void)
         TEST(any_late_read_of_either_store_fails_the_merge),
         TEST(any_late_read_fails_the_load_of_a_ledger),
         TEST(pool_that_had_miners_here_leaves_a_gap_until_their_work_is_paid),
-        TEST(gap_that_releases_do_not_know_has_a_record_of_its_own),
+        TEST(gap_of_another_coin_passes_from_store_to_store_and_no_older_copy_replaces_it),
+        TEST(ledger_takes_over_the_gaps_that_blocks_can_close),
         TEST(gap_of_a_store_ends_with_its_last_change_if_that_time_is_plausible),
         TEST(gap_of_the_current_pool_and_damaged_gaps_are_not_stated),
         TEST(miners_of_earlier_pools_are_known_whatever_the_size_of_their_scripts),

@@ -8,6 +8,7 @@
 #include <string.h>
 #include <cmocka.h>
 #include "node/books/payments/ledger_state.h"
+#include "node/books/repair.h"
 #include "node/coin/pow/sha256.h"
 #include "tests/support/hanging_store.h"
 #include "tests/support/share_maker.h"
@@ -412,9 +413,10 @@ static void put_released_scan(const struct test *test, int64_t height, int64_t l
                (struct bytes_view){bytes, sizeof(bytes)});
 }
 
-static void put_released_gap(const struct test *test, int64_t since, int64_t until)
+static void put_released_gap(const struct test *test, enum gap_cause cause, int64_t since,
+                             int64_t until)
 {
-    struct gaps gaps = {{{GAP_NO_BLOCKS, time_at(test, since), time_at(test, until)}}, 1};
+    struct gaps gaps = {{{cause, time_at(test, since), time_at(test, until)}}, 1};
     uint8_t bytes[64];
     struct buffer value;
     buffer_init_fixed(&value, bytes, sizeof(bytes));
@@ -428,7 +430,7 @@ static void released_gaps_are_found_by_their_times(void **state)
 {
     struct test *test = *state;
     struct gaps gaps;
-    put_released_gap(test, 1000, 1101);
+    put_released_gap(test, GAP_NO_BLOCKS, 1000, 1101);
     put_released_scan(test, BLOCKS - 1, BLOCKS - 11);
     assert_int_equal(ledger_read_gaps(test->node.store, COIN_AUX, test->clock_s, &gaps), FOUND_YES);
     assert_int_equal(gaps.count, 2);
@@ -448,7 +450,7 @@ static void released_gaps_are_found_by_their_times(void **state)
 static void released_gap_of_a_first_start_closes_for_a_week(void **state)
 {
     struct test *test = *state;
-    put_released_gap(test, 0, BLOCKS - 300);
+    put_released_gap(test, GAP_NO_BLOCKS, 0, BLOCKS - 300);
     put_released_scan(test, BLOCKS, BLOCKS);
     restart(test, BLOCKS);
     supply_all(test);
@@ -749,7 +751,7 @@ static void late_read_leaves_an_unread_block_unread(void **state)
     read_except(test, 101, 100);
     ledger_retry(test->ledger, COIN_AUX);
     const struct made_block made = block_at(test, 100);
-    late_read_after(&hanging, test->node.store, 0);
+    hanging_store_hang(&hanging, test->node.store);
     ledger_unread_block(test->ledger, COIN_AUX, made.bytes, made.size);
     hanging_store_respond(&hanging, test->node.store);
     ledger_follow(test->ledger);
@@ -759,13 +761,14 @@ static void late_read_leaves_an_unread_block_unread(void **state)
 static void released_gap_is_read_to_three_hours_before_it_and_no_other_block(void **state)
 {
     struct test *test = *state;
-    put_released_gap(test, 1000, BLOCKS - 3000);
+    put_released_gap(test, GAP_NO_BLOCKS, 1000, BLOCKS - 3000);
     put_released_scan(test, BLOCKS, BLOCKS);
     restart(test, BLOCKS);
     supply_all(test);
     assert_all_read(test, 1000 - 181, BLOCKS - 3000);
     assert_false(test->is_read[1000 - 182] || test->is_read[BLOCKS - 1]);
-    put_released_gap(test, 0, 10); // of a first start that had less than a week to read
+    put_released_gap(test, GAP_NO_BLOCKS, 0,
+                     10); // of a first start that had less than a week to read
     restart(test, BLOCKS);
     supply_all(test);
     assert_int_equal(count_gaps(test, GAP_JOINED_LATER, NULL), 0);
@@ -986,8 +989,7 @@ static void gap_of_a_block_that_a_release_has_left_out_is_read_again(void **stat
 {
     struct test *test = *state;
     put_released_scan(test, BLOCKS, BLOCKS);
-    const struct gap gap = {GAP_NO_SHARES, time_at(test, 200), time_at(test, 200)};
-    assert_true(ledger_save_gap(test->node.store, COIN_AUX, &gap));
+    put_released_gap(test, GAP_NO_SHARES, 200, 200);
     test->pruned_below = 1000;
     restart(test, BLOCKS);
     supply_all(test);
@@ -1071,6 +1073,24 @@ static void renewal_leaves_out_the_time_before_the_first_start(void **state)
     assert_int_equal(count_gaps(test, GAP_JOINED_LATER, NULL), 1);
 }
 
+static void mark_of_a_repair_stays_until_the_payments_in_memory_are_written(void **state)
+{
+    struct test *test = *state;
+    struct store *store = test->node.store;
+    struct repair repair = {.store = store, .pool = &test->pool};
+    const struct now now = {.wall = {1000 * test->clock_s}};
+    const uint8_t key = 1 << STORE_META;
+    lose_payments(test, 1000);
+    record_put(store, RECORD_DAMAGE, (struct bytes_view){&key, 1}, RECORD_NO_KEY);
+    assert_true(repair_open(&repair, test->clock_s) && repair_is_due(&repair));
+    repair_follow(&repair, test->ledger, now);
+    assert_false(repair_is_due(&repair));
+    assert_int_equal(record_any(store, RECORD_DAMAGE, RECORD_NO_KEY), FOUND_YES);
+    assert_int_equal(count_middle_payments(test), 1);
+    repair_follow(&repair, test->ledger, now);
+    assert_int_equal(record_any(store, RECORD_DAMAGE, RECORD_NO_KEY), FOUND_NO);
+}
+
 // More ranges than the list has room for, which overlap.
 static void repeated_renewals_leave_no_block_unread(void **state)
 {
@@ -1136,6 +1156,7 @@ int main(void)
         SCAN_TEST(renewal_takes_payments_from_memory_and_then_from_the_chain),
         SCAN_TEST(renewal_goes_back_more_than_a_week_also_if_the_scan_is_lost),
         SCAN_TEST(renewal_leaves_out_the_time_before_the_first_start),
+        SCAN_TEST(mark_of_a_repair_stays_until_the_payments_in_memory_are_written),
         SCAN_TEST(repeated_renewals_leave_no_block_unread),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
