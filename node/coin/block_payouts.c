@@ -133,6 +133,5 @@ bool block_payouts_read_solo(const uint8_t *block, size_t size, bool is_aux,
     if (is_aux && !read_parent_output(block, size, &parent))
         return false;
     solo->miner = parent.script;
-    solo->txid = summary.txid;
     return true;
 }

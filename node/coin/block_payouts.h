@@ -17,7 +17,6 @@ size_t block_payouts_read(const uint8_t *block, size_t size, bool is_aux,
 struct solo_payout {
     struct coinbase_output output;
     struct script miner; // its payout script; an auxiliary block has it in its AuxPoW
-    struct hash256 txid;
 };
 // The same for a solo block. False for any other block, and for one that pays no address.
 bool block_payouts_read_solo(const uint8_t *block, size_t size, bool is_aux,

@@ -1,7 +1,8 @@
 // Each earlier pool has a record for each coin and cause:
 //   RECORD_EARLIER_GAPS   coin || beginning of the pool id || cause -> as of || gaps
-// The record of GAP_LEFT_POOL also has the gaps of the pool's ledger. Records pass from store to
-// store with each change of pool, so two copies can meet. The one as of the later time counts.
+// The record of GAP_LEFT_POOL also has the gaps of the pool's ledger; earlier releases saved those
+// of GAP_NO_SOLO apart. Records pass from store to store with each change of pool, so two copies
+// can meet. The one as of the later time counts.
 #include "node/books/payments/earlier_gaps.h"
 #include <string.h>
 #include "node/books/miners/miners_merge.h"
@@ -100,18 +101,6 @@ static bool read_left(struct pool_merge *merge, enum coin coin, struct gaps_reco
     return true;
 }
 
-// An earlier release skips a record with a cause that it does not know, so GAP_NO_SOLO has its own.
-static void put_left(struct pool_merge *merge, const struct gaps_record *all)
-{
-    struct gaps_record left = *all, solo = *all;
-    left.gaps.count = solo.gaps.count = 0;
-    solo.key[KEY_SIZE - 1] = GAP_NO_SOLO;
-    for (const struct gap *gap = all->gaps.items; gap < all->gaps.items + all->gaps.count; gap++)
-        gaps_add(gap->cause == GAP_NO_SOLO ? &solo.gaps : &left.gaps, gap);
-    put_if_later(merge, &left);
-    put_if_later(merge, &solo);
-}
-
 void earlier_gaps_merge(struct pool_merge *merge, const uint8_t id[POOL_KEPT_ID_SIZE])
 {
     struct merge_coin coin;
@@ -121,7 +110,7 @@ void earlier_gaps_merge(struct pool_merge *merge, const uint8_t id[POOL_KEPT_ID_
             continue;
         struct gaps_record record = record_of(coin.to, id, GAP_LEFT_POOL);
         if (read_left(merge, coin.from, &record))
-            put_left(merge, &record);
+            put_if_later(merge, &record);
         else
             merge->result = POOL_MERGE_READ_FAILED;
     }

@@ -18,7 +18,7 @@ enum gap_cause {
     GAP_LEFT_POOL, // the pool may have paid for work that was still in its window
     GAP_DAMAGED,   // a store has lost records; also the one in use
     GAP_NOT_TAKEN, // its store could not be read, or did not fit on the disk
-    // Of earlier releases (ledger_solo.c)
+    // Of earlier releases
     GAP_NO_SOLO, // their scan has skipped solo blocks
     GAP_CAUSES_COUNT
 };

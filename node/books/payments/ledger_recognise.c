@@ -18,11 +18,28 @@ static void note_rival(struct coin_book *book, const struct ledger_block *rival)
     }
 }
 
+// A solo block has no share, so the chain is its only source if the find is lost, or was made at
+// another node.
+static void add_solo(struct ledger *ledger, struct ledger_block facts, struct solo_payout *solo)
+{
+    facts.is_solo = true;
+    facts.outputs = &solo->output;
+    facts.outputs_count = 1;
+    facts.payout_script = solo->miner;
+    const struct ledger_block *known = ledger_find(ledger, facts.coin, &facts.id);
+    if (known != NULL && block_is_found_here(known))
+        return;
+    if (facts.coin == COIN_AUX)
+        ledger_add_pair(ledger, &(struct payee){solo->miner, solo->output.script});
+    ledger_adopt(ledger, &facts);
+}
+
 bool ledger_recognise(struct ledger *ledger, struct coin_book *book, int64_t height,
                       struct bytes_view block)
 {
     bool is_aux = book->coin == COIN_AUX;
     struct coinbase_output outputs[COINBASE_OUTPUTS_MAX];
+    struct solo_payout solo;
     struct header header;
     header_decode(block.data, &header);
     struct ledger_block facts = {.coin = book->coin,
@@ -33,7 +50,8 @@ bool ledger_recognise(struct ledger *ledger, struct coin_book *book, int64_t hei
                                      block_payouts_read(block.data, block.size, is_aux, outputs)};
     header_id(block.data, &facts.id);
     block_payouts_txid(block.data, block.size, is_aux, &facts.txid);
-    ledger_recognise_solo(ledger, book->coin, height, block);
+    if (block_payouts_read_solo(block.data, block.size, is_aux, &solo))
+        add_solo(ledger, facts, &solo);
     if (facts.outputs_count > 0)
         ledger_adopt(ledger, &facts);
     if (is_aux)

@@ -16,14 +16,11 @@ void ledger_doubt_records(struct coin_book *book, struct ledger_block *block)
 
 static void renew_book(struct ledger *ledger, struct coin_book *book, int64_t now_s)
 {
-    const struct gap *first = &book->gaps.items[0];
-    int64_t genesis_s = sharechain_pool(ledger->chain)->genesis_time;
-    bool has_joined_later = book->gaps.count > 0 && first->cause == GAP_JOINED_LATER;
-    const struct gap gap = {GAP_DAMAGED, has_joined_later ? first->until_s : genesis_s,
+    const struct gap gap = {GAP_DAMAGED, ledger_first_read_s(ledger, book),
                             now_s > book->scan.until_s ? now_s : book->scan.until_s};
     // A scan that has lost its position must not take its next start for the node's first one.
     if (book->scan.height < 0)
-        book->scan.waits_since_s = genesis_s;
+        book->scan.waits_since_s = sharechain_pool(ledger->chain)->genesis_time;
     book->backlog.is_planned = false; // so that its record is written again
     ledger_add_gap(ledger, book->coin, &gap);
     ledger_store_progress(ledger, book, PROGRESS_SCAN);

@@ -148,6 +148,27 @@ void ledger_scan_plan(struct ledger *ledger, struct coin_book *book)
     ledger_scan_reopen(ledger, book);
 }
 
+int64_t ledger_first_read_s(const struct ledger *ledger, const struct coin_book *book)
+{
+    const struct gap *first = &book->gaps.items[0];
+    bool has_joined_later = book->gaps.count > 0 && first->cause == GAP_JOINED_LATER;
+    return has_joined_later ? first->until_s : sharechain_pool(ledger->chain)->genesis_time;
+}
+
+void ledger_plan_backlog(struct ledger *ledger, struct coin_book *book)
+{
+    struct solo_backlog *backlog = &book->backlog;
+    if (book->scan.height < 0 || (backlog->is_planned && backlog->height == 0))
+        return;
+    struct gap gap = {GAP_NO_SOLO, backlog->since_s, backlog->until_s};
+    if (!backlog->is_planned)
+        gap = (struct gap){GAP_NO_SOLO, ledger_first_read_s(ledger, book), book->scan.until_s};
+    if (gap.until_s > gap.since_s)
+        ledger_add_gap(ledger, book->coin, &gap);
+    backlog->height = 0;
+    ledger_store_progress(ledger, book, PROGRESS_BACKLOG);
+}
+
 // Adds an unread range of which only the times are known. An end of 0 means that it has none yet.
 static void add_by_times(struct ledger *ledger, struct coin_book *book, const struct gap *gap)
 {

@@ -38,7 +38,7 @@ struct txid_work {
     bool has_refusal;  // the work begins again at the next ledger_retry
 };
 
-// The blocks that an earlier release has yet to search for solo blocks (ledger_solo.c).
+// The blocks that an earlier release has scanned, but has yet to search for solo blocks.
 struct solo_backlog {
     int64_t height; // of the highest one; 0: there is none
     int64_t since_s, until_s;
@@ -203,6 +203,10 @@ int64_t ledger_lowest_height(const struct ledger *ledger, enum coin coin);
 void ledger_scan_expect(struct ledger *ledger, struct coin_book *book);
 // Chooses the next block to read, at each new tip.
 void ledger_scan_plan(struct ledger *ledger, struct coin_book *book);
+// The time of the first block that the scan has read, or of the pool's beginning.
+int64_t ledger_first_read_s(const struct ledger *ledger, const struct coin_book *book);
+// Turns the backlog into a gap, if the store is that of an earlier release.
+void ledger_plan_backlog(struct ledger *ledger, struct coin_book *book);
 // Turns the saved gaps that the daemon's blocks can close into unread ranges, once the scan has
 // begun.
 void ledger_scan_reopen(struct ledger *ledger, struct coin_book *book);
@@ -215,13 +219,6 @@ bool ledger_recognise(struct ledger *ledger, struct coin_book *book, int64_t hei
 // ledger_repair.c
 // Makes ledger_follow write all records of the block again, one block at a time.
 void ledger_doubt_records(struct coin_book *book, struct ledger_block *block);
-
-// ledger_solo.c
-// Adds a block of the daemon's chain if it is a solo block.
-void ledger_recognise_solo(struct ledger *ledger, enum coin coin, int64_t height,
-                           struct bytes_view block);
-// Turns the backlog into a gap, if the store is that of an earlier release.
-void ledger_plan_backlog(struct ledger *ledger, struct coin_book *book);
 
 // ledger_txids.c
 // Lists a paying block whose transaction id is unknown. False if a read is late.
