@@ -155,5 +155,5 @@ endfunction()
 add_store_story(long_absence outdated 3 3fe7fffffe00000018)
 add_store_story(old_backup outdated 1 3fe7fffffe00000018)
 # A repair loses payments without a gap, at a start or while the node runs.
-add_store_story(damage damaged 50 7ac07ffbe62004400)
+add_store_story(damage damaged 71 3fe1fffffe00000018)
 add_store_story(live_damage damaged 46 20081f7afe6002460c)
