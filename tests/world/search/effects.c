@@ -173,7 +173,7 @@ static int64_t outweighs_others(const struct subject *subject)
 // pruning.c has asked the nodes for the link.
 static int64_t has_pruned(const struct subject *subject)
 {
-    return subject->stage->has_pruned;
+    return subject->stage->outdated_site != NULL;
 }
 
 // A sign is a function, an alert of the site's node, or the number of such lines in its log.

@@ -10,9 +10,7 @@ static void write_shares(const struct stage *stage, const struct site *site, int
         if (find->device->site != site || find->at_ms > until_ms ||
             find->at_ms < until_ms - SHARES_MS)
             continue;
-        struct json_value share =
-            shoal_ask(site->node, "{\"command\":\"share\",\"id\":\"%s\"}", find->share.id);
-        if (json_is_present(json_get(share, "raw")))
+        if (stage_has_share(site, find->share.id))
             write_format(out, "share %s\n", find->share.id);
     }
 }

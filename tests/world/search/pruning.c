@@ -73,9 +73,9 @@ void pruning_step(struct stage *stage, struct site *site, const struct plan_even
 
 void pruning_end(struct stage *stage, struct site *site, const struct plan_event *event)
 {
-    (void)site, (void)event;
+    (void)event;
     rig_disconnect(stage->newcomers[REGULAR]);
     for (const struct site *at = stage->sites; at < stage->sites + stage->sites_count; at++)
         assert_false(stage_has_link(at, stage->pruned_link));
-    stage->has_pruned = true;
+    stage->outdated_site = site;
 }

@@ -149,6 +149,16 @@ static bool has_reached_a_daemon(const struct stage *stage, const struct find *f
     return false;
 }
 
+// A block is no share if the pool's target has become harder than the coin's.
+static bool is_share(const struct stage *stage, const struct find *find)
+{
+    for (const struct site *site = stage->sites; site < stage->sites + stage->sites_count; site++) {
+        if (stage_has_share(site, find->share.id))
+            return true;
+    }
+    return false;
+}
+
 static void check_report(struct judge *judge, const struct site *site, const struct find *find,
                          enum coin coin)
 {
@@ -182,7 +192,7 @@ static void check_report(struct judge *judge, const struct site *site, const str
         had_no_rival(judge->stage, find, coin))
         judge_fail(judge, "excused fault", "node %s sees no fault in the loss of the %s",
                    site->name, what);
-    if ((is_finder || is_witness) && !json_exists(row))
+    if (!json_exists(row) && (is_finder || (is_witness && is_share(judge->stage, find))))
         judge_fail(judge, is_finder ? "unlisted own block" : "unlisted block",
                    "node %s does not list the lost %s", site->name, what);
     // events.md, "Each payment once": a change of pool ends the watch over earlier blocks.

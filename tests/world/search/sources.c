@@ -173,8 +173,20 @@ static bool may_be_peers(const struct sources *sources, const struct site *a, co
 
 static bool are_peers(const struct sources *sources, const struct site *a, const struct site *b)
 {
-    return may_be_peers(sources, a, b) && !sources->sites[a->number].may_search &&
-           !sources->sites[b->number].may_search;
+    const struct site_sources *left = &sources->sites[a->number],
+                              *right = &sources->sites[b->number];
+    return may_be_peers(sources, a, b) && !left->may_search && !right->may_search &&
+           !left->may_be_outdated && !right->may_be_outdated;
+}
+
+// protocol.md, "History": a chain replaces the node's own only if its daemon has that chain's tip.
+static void update_outdated(struct site_sources *own, const struct stage *stage,
+                            const struct site *site)
+{
+    if (site != stage->outdated_site)
+        return;
+    own->may_be_outdated |= !own->runs.is_on;
+    own->may_be_outdated &= !spell_has_lasted(&own->coins[COIN_OWN].is_current, DELAY_ALONE);
 }
 
 // Until it has saved its peers, a node that starts again can reach them only through its seed.
@@ -465,6 +477,7 @@ void sources_update(struct sources *sources, const struct stage *stage,
             }
             update_evidence(&own->coins[coin], stage, site, coin, statuses[site->number]);
         }
+        update_outdated(own, stage, site);
     }
     for (const struct site *site = stage->sites; site < end; site++) {
         for (enum coin coin = 0; coin < stage->coins; coin++)

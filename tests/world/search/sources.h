@@ -47,6 +47,7 @@ struct site_sources {
     struct spell has_peer;
     bool may_have_peer;
     int64_t peers_saved_ms; // when its store first had them; 0: it may have none
+    bool may_be_outdated;   // and so cannot follow its peers yet
     bool may_search;        // it need not have met the others yet
     struct coin_sources coins[COINS_COUNT];
     unsigned

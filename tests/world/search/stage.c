@@ -379,6 +379,14 @@ const struct block_entry *stage_find_block(const struct coin_daemon *daemon,
     return NULL;
 }
 
+bool stage_has_share(const struct site *site, const char *id)
+{
+    if (!shoal_is_running(site->node))
+        return false;
+    struct json_value share = shoal_ask(site->node, "{\"command\":\"share\",\"id\":\"%s\"}", id);
+    return json_is_present(json_get(share, "raw"));
+}
+
 bool stage_has_link(const struct site *site, const char *id)
 {
     if (!shoal_is_running(site->node))

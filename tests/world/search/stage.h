@@ -121,8 +121,8 @@ struct stage {
     // Guests of site 0, who send shares to be paid.
     struct rig *newcomers[STAGE_NEWCOMERS_MAX];
     size_t newcomers_count;
-    const char *pruned_link; // the block of POOL_PRUNES
-    bool has_pruned;
+    const char *pruned_link;          // the block of POOL_PRUNES
+    const struct site *outdated_site; // from the end of that event on
     struct find *finds;
     size_t finds_count, finds_capacity;
     // Until then, a wrong clock can make a node hold back or ignore the links of another one.
@@ -154,9 +154,11 @@ struct json_value stage_find_refusal(const struct device *device);
 // none.
 const struct block_entry *stage_find_block(const struct coin_daemon *daemon,
                                            const struct find *find, enum coin coin);
-// True if the site's node runs, and has the share with this id as a link.
+// True if the site's node runs, and has the share with this id.
+bool stage_has_share(const struct site *site, const char *id);
+// The same for a link.
 bool stage_has_link(const struct site *site, const char *id);
-// The same for the finder's node.
+// True if the finder's node runs, and has the share as a link.
 bool stage_is_link(const struct find *find);
 bool stage_has_new_address(const struct stage *stage, const struct site *site, int64_t within_ms);
 bool stage_is_off(const struct stage *stage, const struct device *device);
