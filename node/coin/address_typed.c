@@ -210,8 +210,7 @@ static bool is_foreign(enum address_result result)
     return result == ADDRESS_OTHER_CHAIN || result == ADDRESS_OLD_STYLE || result == ADDRESS_SEGWIT;
 }
 
-// Names the coin of a foreign address. An old-style address is never shown in converted form: its
-// owner may not have the key on this chain.
+// Names the coin of a foreign address.
 static void explain_foreign(const struct chain_params *params, struct text_span address,
                             enum address_result result, struct buffer *out)
 {
@@ -227,11 +226,6 @@ static void explain_foreign(const struct chain_params *params, struct text_span 
                      strchr("aeiouAEIOU", coin->title[0]) != NULL ? "an" : "a", coin->title);
     if (result == ADDRESS_SEGWIT)
         write_text(out, ", and segwit coins can never be spent on this chain");
-    if (result == ADDRESS_OLD_STYLE)
-        write_format(out,
-                     " or an old-style one, whose coins can be lost: copy the address from a %s "
-                     "wallet",
-                     chain_title(params));
 }
 
 // True if it begins like a bech32 address of this chain.
@@ -314,7 +308,17 @@ static const char *reason_of_other_text(const struct chain_params *params, const
     return reason_of_kind(address.at, address.size);
 }
 
-static void explain_reason(const struct chain_params *params, const char *text, struct buffer *out)
+// An old-style address is never shown in converted form: its owner may not have the key on this
+// chain.
+static void explain_old_style(const struct chain_params *params, struct buffer *out)
+{
+    write_format(out,
+                 "this address has Bitcoin's format, so coins sent to it can be lost. Copy an "
+                 "address that begins with %s from a %s wallet",
+                 params->address_beginnings, chain_title(params));
+}
+
+static void explain(const struct chain_params *params, const char *text, struct buffer *out)
 {
     struct address_typed typed, with_scheme;
     struct script script;
@@ -328,27 +332,32 @@ static void explain_reason(const struct chain_params *params, const char *text, 
     const char *reason = reason_of_other_text(params, text, &typed);
     bool is_known = is_foreign(bare) && address_find_coin(address.at, address.size) != NULL &&
                     !address_typed_is_secret(typed.text, typed.size);
+    if (bare == ADDRESS_OLD_STYLE && (reason == NULL || is_known)) {
+        explain_old_style(params, out);
+        return;
+    }
     if (reason != NULL && !is_known)
         write_text(out, reason);
     else if (is_foreign(bare) || memchr(address.at, ':', address.size) != NULL)
         explain_foreign(params, address, bare, out);
     else if (result == ADDRESS_OK && with_scheme.size > typed.size)
         write_format(
-            out, "the word before the colon names another coin: copy the address from a %s wallet",
+            out, "the word before the colon is not valid here: copy the address from a %s wallet",
             chain_title(params));
     else if (result == ADDRESS_BAD_CHARACTER)
         explain_character(params, address, out);
     else
         write_text(out, address_result_text(result));
+    write_format(out, "; use a %s address that begins with %s", params->name,
+                 params->address_beginnings);
 }
 
 void address_typed_explain(const struct chain_params *params, const char *text, struct error *why)
 {
     struct buffer out;
     buffer_init(&out, ERROR_TEXT_SIZE);
-    explain_reason(params, text, &out);
-    error_set(why, "%.*s; use a %s address that begins with %s", (int)out.size,
-              (const char *)out.data, params->name, params->address_beginnings);
+    explain(params, text, &out);
+    error_set(why, "%.*s", (int)out.size, (const char *)out.data);
     buffer_clear(&out);
 }
 

@@ -124,7 +124,7 @@ WORLD_TEST(address_of_bitcoin_is_named_in_a_pool_of_bitcoin_cash)
     struct scene scene = scene_prepare_cash(world);
     scene_start(&scene);
     assert_refused(&scene, owner_address(world, "bitcoin", "ana"), "this is a Bitcoin address");
-    assert_refused(&scene, OLD_STYLE, "an old-style one, whose coins can be lost");
+    assert_refused(&scene, OLD_STYLE, "Bitcoin's format");
 }
 
 WORLD_TEST(address_of_bitcoin_cash_is_named_in_another_pool)

@@ -213,9 +213,7 @@ static void cashaddr_is_named_on_other_chains(void **state)
 static void refusal_on_bitcoin_cash_names_coin_and_reason(void **state)
 {
     (void)state;
-    static const char old_style[] = "this is a Bitcoin address or an old-style one, whose coins "
-                                    "can be lost: copy the address from a Bitcoin Cash wallet; use "
-                                    "a bitcoincash address that begins with bitcoincash:q or";
+    static const char old_style[] = "bitcoincash:p from a Bitcoin Cash wallet";
     static const char *const cases[][2] = {
         {LEGACY, old_style},
         {"bitcoin:3CNHUhP3uyB9EUtRLsmvFUmvGdjGdkTxJw", old_style},
@@ -259,6 +257,7 @@ static void old_form_is_looked_up_but_begins_no_mining(void **state)
         assert_non_null(strstr(why.text, "a Litecoin wallet"));
         assert_true(address_typed_decode(litecoin, texts[i], &script, &why));
     }
+    assert_null(strchr(why.text, ';')); // one remedy
     assert_true(address_encode(litecoin, &script, present));
     assert_null(strstr(why.text, present)); // its owner may have no key on Litecoin
     assert_true(address_typed_decode_new(litecoin, present, &script, &why));
@@ -292,6 +291,7 @@ static void each_chain_accepts_only_the_uri_scheme_of_its_coin(void **state)
         check_schemes(params, params->cashaddr_prefix != NULL ? ""
                               : params->pow == POW_SCRYPT     ? "litecoin"
                                                               : "bitcoin");
+    assert_explained("bitcoin", "http://" SEGWIT, "before the colon is not valid");
     for (size_t i = 0; aux_chain_row(i) != NULL; i++)
         check_schemes(&aux_chain_row(i)->params, "dogecoin");
 }

@@ -517,10 +517,9 @@ static void login_for_the_other_coin_is_refused_with_its_name(void **state)
     expect_name(cash, "solo:" STRANGER ".rig", "Invalid user name: this is a Bitcoin address, and");
     // All of the longest message fits into the 255 bytes of Stratum V2.
     expect_name(cash, "1BgGZ9tcN4rm9KBzDn7KprQz87SZ26SAMH",
-                "Invalid user name: this is a Bitcoin address or an old-style one, whose coins can "
-                "be lost: copy the address from a Bitcoin Cash wallet; use a bitcoincash address "
-                "that begins with bitcoincash:q or bitcoincash:p. Optional worker name: "
-                "ADDRESS.rig1");
+                "Invalid user name: this address has Bitcoin's format, so coins sent to it can be "
+                "lost. Copy an address that begins with bitcoincash:q or bitcoincash:p from a "
+                "Bitcoin Cash wallet. Optional worker name: ADDRESS.rig1");
     expect_name(bitcoin, "bitcoincash:qr6m7j9njldwwzlg9v7v53unlr4jkmx6eylep8ekg2.rig",
                 "Invalid user name: this is a Bitcoin Cash address;");
     expect_name(bitcoin, "solo:qr6m7j9njldwwzlg9v7v53unlr4jkmx6eylep8ekg2",
