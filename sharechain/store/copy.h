@@ -25,6 +25,9 @@ enum store_copy_part {
 struct store_copy_loss {
     uint64_t records; // with a wrong checksum
     uint64_t pages;   // damaged or unreadable, each with an unknown number of records
+    // The missing records as in store_notice, such as "shares: 70"; empty: none. Behind a page,
+    // their number is "unknown" if the store changed while the table was read.
+    char text[STORE_LOST_SIZE];
 };
 
 // The copy includes all puts so far, also if the store is held or its disk does not accept them.
@@ -33,10 +36,8 @@ struct store_copy_loss {
 struct store_copy *store_copy_begin(struct store *store);
 // Appends the next part, usually one or two megabytes. Any thread may call this, one at a time.
 enum store_copy_part store_copy_next(struct store_copy *copy, struct buffer *out);
-// What the parts so far have left out.
+// What the parts so far have left out. The text covers the tables that are finished.
 struct store_copy_loss store_copy_loss(const struct store_copy *copy);
-// Sets a text such as "3 of the store's records". Returns false if nothing is lost.
-bool store_copy_describe(struct store_copy_loss loss, struct error *text);
 void store_copy_end(struct store_copy *copy); // accepts NULL
 
 // Puts and removes the entries of a part. Returns false if it is damaged.

@@ -1,11 +1,11 @@
 #include "sharechain/store/copy.h"
 
 #include <assert.h>
-#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
 #include "node/base/thread.h"
+#include "sharechain/store/lmdb_damage.h"
 #include "sharechain/store/lmdb_view.h"
 
 // The log holds the commits between two parts. A node that catches up with its pool writes some 10
@@ -21,6 +21,13 @@
 // puts then take no room in the log.
 #define WAITS_MAX 15
 
+// The ranges of one table so far.
+struct table_tally {
+    uint64_t sequence, table_count; // as in the first one
+    uint64_t visited, damaged, skipped;
+    bool has_changed; // they are of different commits
+};
+
 struct store_copy {
     struct lmdb_view *view;
     struct lmdb_range range; // the next one; its table is STORE_TABLES_COUNT at the end
@@ -29,7 +36,8 @@ struct store_copy {
     uint64_t awaited;    // the newest put at the beginning
     unsigned waits_left; // parts that may still wait for its commit; 0 once reading has begun
     struct store_copy_loss loss;
-    uint8_t lost_tables; // as in store_notice
+    struct table_tally tally;
+    struct lmdb_loss missing; // of the finished tables
 };
 
 struct store_copy *store_copy_begin(struct store *store)
@@ -55,18 +63,12 @@ struct store_copy *store_copy_of_view(struct lmdb_view *view, uint64_t sequence,
 
 struct store_copy_loss store_copy_loss(const struct store_copy *copy)
 {
-    return copy->loss;
-}
-
-bool store_copy_describe(struct store_copy_loss loss, struct error *text)
-{
-    error_clear(text);
-    if (loss.records > 0)
-        error_append(text, "%" PRIu64 " of the store's records%s", loss.records,
-                     loss.pages > 0 ? " and " : "");
-    if (loss.pages > 0)
-        error_append(text, "%" PRIu64 " of the store's pages", loss.pages);
-    return error_is_set(text);
+    struct store_copy_loss loss = copy->loss;
+    struct store_notice notice;
+    lmdb_damage_describe(&copy->missing, &notice);
+    if (notice.lost_tables != 0)
+        memcpy(loss.text, notice.lost, sizeof loss.text);
+    return loss;
 }
 
 void store_copy_end(struct store_copy *copy)
@@ -78,16 +80,39 @@ void store_copy_end(struct store_copy *copy)
     free(copy);
 }
 
+// A skipped branch hides any number of records. Only the count of the whole table tells how many.
+static void count_loss(struct store_copy *copy)
+{
+    const struct lmdb_range *range = &copy->range;
+    struct table_tally *tally = &copy->tally;
+    if (range->first_size == 0)
+        *tally =
+            (struct table_tally){.sequence = range->sequence, .table_count = range->table_count};
+    tally->has_changed |=
+        range->sequence != tally->sequence || range->table_count != tally->table_count;
+    tally->visited += range->visited;
+    tally->damaged += range->damaged;
+    tally->skipped += range->skipped;
+    copy->loss.records += range->damaged;
+    copy->loss.pages += range->skipped;
+    if (range->has_more)
+        return;
+    uint64_t *missing = &copy->missing.records[range->table];
+    if (tally->skipped == 0)
+        *missing = tally->damaged;
+    else if (tally->has_changed || tally->table_count <= tally->visited)
+        *missing = LMDB_LOSS_UNKNOWN;
+    else
+        *missing = tally->table_count - tally->visited + tally->damaged;
+}
+
 static bool add_entries(struct store_copy *copy, struct buffer *out)
 {
     struct lmdb_range *range = &copy->range;
     struct lmdb_item item = {.key_size = 0};
     buffer_init(&range->entries, SIZE_MAX);
     bool is_read = lmdb_view_read(copy->view, range);
-    copy->loss.records += range->damaged;
-    copy->loss.pages += range->skipped;
-    if (range->damaged > 0 || range->skipped > 0)
-        copy->lost_tables |= (uint8_t)(1u << range->table);
+    count_loss(copy);
     struct reader entries = reader_init(range->entries.data, range->entries.size);
     while (is_read && lmdb_range_next(&entries, &item)) {
         if (!store_is_schema_record(range->table, item.key, item.key_size))
@@ -133,7 +158,7 @@ static void add_logged(struct store_copy *copy, struct buffer *out)
 static void add_mark(const struct store_copy *copy, struct buffer *out)
 {
     uint8_t key[sizeof STORE_DAMAGE_KEY];
-    uint8_t tables = copy->lost_tables | lmdb_view_lost_tables(copy->view);
+    uint8_t tables = lmdb_damage_tables(&copy->missing) | lmdb_view_lost_tables(copy->view);
     const struct lmdb_item mark = lmdb_mark_of(tables, key);
     if (tables != 0)
         lmdb_change_encode(STORE_META, false, &mark, out);

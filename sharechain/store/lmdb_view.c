@@ -216,6 +216,7 @@ static bool read_record(void *context, struct lmdb_item *item)
         read->view->has_damaged_record = true;
         range->damaged++;
     }
+    range->visited++;
     if (record == LMDB_RECORD_DAMAGED || record == LMDB_RECORD_SEAL)
         return true;
     write_item(item, &range->entries);
@@ -235,8 +236,9 @@ static int read_range(struct lmdb_view *view, const struct published *published,
                                    .context = &read,
                                    .skipped = range->skips_damage ? &range->skipped : NULL};
     range->has_more = false;
-    range->damaged = range->skipped = 0;
+    range->visited = range->damaged = range->skipped = 0;
     range->sequence = published->sequence;
+    range->table_count = published->snapshot.trees[range->table].entries;
     return lmdb_tree_walk(&published->snapshot, &walk);
 }
 

@@ -36,8 +36,10 @@ struct lmdb_range {
     struct buffer entries; // for lmdb_range_next
     bool has_more;         // a maximum was reached, so further entries may follow
     uint64_t sequence;     // the entries include all puts up to this one
+    size_t visited;        // records that were read, also those that were left out
     size_t damaged;        // entries that were left out for a wrong checksum
     size_t skipped;        // pages that were left out, with all that only they lead to
+    uint64_t table_count;  // all records of the table, as its tree states them
 };
 
 // Appends the entries of the range, all from the same commit, and leaves out those with a wrong

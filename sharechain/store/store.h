@@ -104,12 +104,14 @@ enum store_notice_kind {
     STORE_NOTICE_KINDS
 };
 
+#define STORE_LOST_SIZE 288
+
 struct store_notice {
     enum store_notice_kind kind;
-    uint64_t file_bytes; // the size of the file afterwards
-    char lost[288];      // what a repair has lost, such as "shares: 3, found blocks: 1"
-    uint8_t lost_tables; // as in the key of STORE_DAMAGE_KEY
-    char kept[32];       // the name of the old file in the store's directory; empty: it is not kept
+    uint64_t file_bytes;        // the size of the file afterwards
+    char lost[STORE_LOST_SIZE]; // what a repair has lost, such as "shares: 3, found blocks: 1"
+    uint8_t lost_tables;        // as in the key of STORE_DAMAGE_KEY
+    char kept[32]; // the name of the old file in the store's directory; empty: it is not kept
 };
 
 // The bits of lost_tables for the tables that no peer can supply.

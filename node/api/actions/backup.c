@@ -53,8 +53,10 @@ static void read_part(void *files, struct net_call *call)
     }
     part->state = store_copy_next(part->copy, &part->entries);
     json_write_bool(&part->writer, "is_last", part->state == STORE_COPY_LAST);
-    json_write_u64(&part->writer, "damaged", store_copy_loss(part->copy).records);
-    json_write_u64(&part->writer, "skipped_pages", store_copy_loss(part->copy).pages);
+    struct store_copy_loss loss = store_copy_loss(part->copy);
+    json_write_u64(&part->writer, "damaged", loss.records);
+    json_write_u64(&part->writer, "skipped_pages", loss.pages);
+    json_write_text(&part->writer, "lost", loss.text);
     end_document(part);
 }
 
@@ -75,14 +77,17 @@ static bool check_damage(struct node_operate *operate, const struct store_copy *
 {
     uint64_t known = operate->copy_damaged;
     struct store_copy_loss loss = store_copy_loss(copy);
-    struct error lost;
     operate->copy_damaged = loss.records + loss.pages;
-    return operate->copy_damaged <= known || !store_copy_describe(loss, &lost) ||
+    if (operate->copy_damaged > 0)
+        log_event(operate->core->log, LOG_WARN, "store", "backup lacks damaged records",
+                  LOG_TEXT("lost", loss.text),
+                  LOG_TEXT("what_to_do", "keep your earlier backups, and check the disk"));
+    return operate->copy_damaged <= known ||
            api_problem_set(problem, 503, NULL,
-                           "The disk has damaged %s. Keep your "
-                           "earlier backups, and check the disk. Repeat the backup to save all "
-                           "other records.",
-                           lost.text);
+                           "The disk has damaged the store, so the backup would lack records (%s). "
+                           "Keep your earlier backups, and check the disk. Repeat the backup to "
+                           "save the rest.",
+                           loss.text);
 }
 
 static bool check(struct access_task *task)

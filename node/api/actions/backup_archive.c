@@ -125,6 +125,7 @@ static enum store_copy_part write_part(struct backup_archive *archive, struct st
     write_file(archive, name, out);
     if (state != STORE_COPY_LAST)
         return state;
+    memcpy(archive->written.lost, store_copy_loss(copy).text, STORE_LOST_SIZE);
     backup_files_write(BACKUP_ARCHIVE_FOLDER, &archive->pool, STORE_SCHEMA, &archive->written,
                        &archive->content);
     write_file(archive, BACKUP_DOCUMENT, out);

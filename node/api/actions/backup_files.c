@@ -139,6 +139,8 @@ void backup_files_write(const char *folder, const struct pool *pool, uint32_t sc
     json_write_hex(&writer, "pool_id", pool->id.bytes, sizeof(pool->id.bytes));
     json_write_text(&writer, "directory", folder);
     json_write_u64(&writer, "store_bytes", store_bytes(files));
+    if (files->lost[0] != '\0')
+        json_write_text(&writer, "lost", files->lost);
     json_begin_array(&writer, "files");
     for (size_t i = 0; i < files->count; i++) {
         const struct backup_file *file = &files->items[i];

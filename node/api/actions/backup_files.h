@@ -8,6 +8,7 @@
 #include "node/base/bytes.h"
 #include "node/base/hash.h"
 #include "sharechain/pool/pool.h"
+#include "sharechain/store/store.h"
 
 #define BACKUP_DOCUMENT  "backup.json"
 #define BACKUP_POOL      "pool" // the pool file
@@ -36,6 +37,7 @@ struct backup_file {
 struct backup_files {
     struct backup_file *items;
     size_t count, capacity;
+    char lost[STORE_LOST_SIZE]; // what their store lacks, as in store_copy_loss
 };
 
 struct backup_file *backup_files_add(struct backup_files *files, const char *name);

@@ -32,7 +32,11 @@ static bool read_files(struct json_value list, struct backup_files *files)
 static bool read_members(struct json_value root, struct backup_document *document)
 {
     struct json_value files = json_get(root, "files");
+    char *lost = document->files.lost;
     document->has_files = json_exists(files);
+    if (!json_to_text(json_get(root, "lost"), lost, STORE_LOST_SIZE) ||
+        !json_text_is_plain(lost, strlen(lost)))
+        lost[0] = '\0';
     return json_text_equals(json_get(root, "document"), "backup") &&
            json_to_hex(json_get(root, "pool_id"), document->pool_id.bytes,
                        sizeof(document->pool_id.bytes)) &&

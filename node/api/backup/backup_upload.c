@@ -177,6 +177,8 @@ bool backup_upload_check(struct backup_upload *upload, struct error *note, struc
                    backup_check_usable(folder, &document, &pool, error);
     if (is_good) {
         error_set(note, "The pool is %s.", pool.name);
+        if (document.files.lost[0] != '\0')
+            error_append(note, " The backup lacks damaged records (%s).", document.files.lost);
         note_accounts(folder, note);
     }
     is_good = is_good && backup_settings_fit(folder, &pool, &upload->machine, note, error) &&

@@ -42,6 +42,7 @@ struct backup_source {
     struct buffer config, pool;
     struct buffer part; // of the store, for store_copy_apply
     bool is_last;       // part
+    struct store_copy_loss loss;
 };
 
 struct backup {
@@ -85,16 +86,6 @@ static bool read_text(struct json_value value, struct buffer *out)
     return true;
 }
 
-// Such damage stays in a store while a full or failing disk prevents its repair.
-static void warn_of_damage(struct store_copy_loss loss)
-{
-    struct error lost;
-    if (store_copy_describe(loss, &lost))
-        fprintf(stderr,
-                "shoal: warning: the disk has damaged %s, which the backup lacks; check the disk\n",
-                lost.text);
-}
-
 // The backup of an earlier release is whole only if its disk accepts writes.
 static bool check_disk_of_node(struct backup_source *source, struct error *error)
 {
@@ -114,7 +105,7 @@ static bool check_disk_of_node(struct backup_source *source, struct error *error
 static bool read_node(struct backup_source *source, const char *command, struct error *error)
 {
     uint64_t schema = STORE_SCHEMA;
-    struct store_copy_loss loss = {0, 0};
+    struct store_copy_loss *loss = &source->loss;
     struct json *json = node_client_get(source->client, command, error);
     if (json == NULL && error->code == ERROR_UNKNOWN_COMMAND)
         error_set(error,
@@ -124,8 +115,10 @@ static bool read_node(struct backup_source *source, const char *command, struct 
         return false;
     struct json_value root = json_root(json);
     bool is_first = json_to_u64(json_get(root, "schema"), &schema);
-    bool omits_unsaved = !json_to_u64(json_get(root, "damaged"), &loss.records);
-    (void)json_to_u64(json_get(root, "skipped_pages"), &loss.pages); // earlier releases skip none
+    bool omits_unsaved = !json_to_u64(json_get(root, "damaged"), &loss->records);
+    // Earlier releases only count the records.
+    if (!json_to_text(json_get(root, "lost"), loss->text, sizeof(loss->text)) && loss->records > 0)
+        snprintf(loss->text, sizeof(loss->text), "%" PRIu64, loss->records);
     buffer_reset(&source->part);
     bool is_good = json_to_bool(json_get(root, "is_last"), &source->is_last) &&
                    read_base64(json_get(root, "entries"), &source->part);
@@ -141,8 +134,6 @@ static bool read_node(struct backup_source *source, const char *command, struct 
                                 "\"shoal upgrade\" first, or restart the node");
     if (is_first)
         source->schema = (uint32_t)schema;
-    if (source->is_last)
-        warn_of_damage(loss);
     bool needs_check = omits_unsaved && (is_first || source->is_last);
     return !needs_check || check_disk_of_node(source, error);
 }
@@ -169,7 +160,7 @@ static bool read_files(struct backup_source *source, struct error *error)
         source->copy == NULL ? STORE_COPY_FAILED : store_copy_next(source->copy, &source->part);
     source->is_last = state == STORE_COPY_LAST;
     if (source->is_last)
-        warn_of_damage(store_copy_loss(source->copy));
+        source->loss = store_copy_loss(source->copy);
     if (source->is_last || state == STORE_COPY_MORE)
         return true;
     return error_set(error, "the store cannot be read: check the disk");
@@ -344,6 +335,7 @@ static bool write_document(struct backup *backup, struct buffer *out)
     const struct buffer *file = &backup->source.pool;
     if (!pool_parse((const char *)file->data, file->size, &pool, &wrong))
         return error_set(&backup->error, "the pool file is damaged: %s", wrong.cause.text);
+    memcpy(backup->files.lost, backup->source.loss.text, STORE_LOST_SIZE);
     backup_files_write(backup->folder, &pool, backup->schema, &backup->files, out);
     return backup_sync(backup->folder, ".", &backup->error) &&
            backup_write(backup->folder, BACKUP_DOCUMENT, out, &backup->error);
@@ -372,6 +364,12 @@ static int print_result(const struct command_line *line, const struct backup *ba
         fprintf(stderr,
                 "shoal: warning: other users can read this backup, because its file system has no "
                 "permissions; it contains keys and passwords\n");
+    // Such damage stays in a store while a full or failing disk prevents its repair.
+    if (backup->files.lost[0] != '\0')
+        fprintf(stderr,
+                "shoal: warning: this backup lacks damaged records (%s); keep your earlier "
+                "backups, and check the disk\n",
+                backup->files.lost);
     if (!command_line_has(line, "json")) {
         buffer_reset(document);
         write_format(document, "backup complete: %s, %" PRIu64 " MB\n", folder,

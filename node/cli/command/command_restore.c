@@ -165,6 +165,9 @@ static int print_result(const struct command_line *line, struct restore *restore
     if (!restore->document.has_files)
         fprintf(stderr, "shoal: warning: this backup is of an earlier release and has no hashes; "
                         "only the structure of its files was checked\n");
+    if (restore->document.files.lost[0] != '\0')
+        fprintf(stderr, "shoal: warning: this backup lacks damaged records (%s)\n",
+                restore->document.files.lost);
     warn_of_service(restore);
     buffer_init(&out, BACKUP_PATH_SIZE * 16);
     if (command_line_has(line, "json"))

@@ -8,6 +8,7 @@
 #include "tests/world/actors/scene.h"
 #include "tests/world/client.h"
 #include "tests/world/command.h"
+#include "tests/world/io/damage.h"
 
 static const char *path_of(struct world *world, const char *name)
 {
@@ -38,7 +39,7 @@ static void assert_has_share(struct shoal *node, const char *id)
 }
 
 // Flips a bit of LMDB's magic number.
-static void damage_store(struct shoal *node)
+static void damage_magic(struct shoal *node)
 {
     int file = open(world_text(shoal_world(node), "%s/chain/store.mdb", shoal_data(node)), O_RDWR);
     uint8_t byte;
@@ -102,6 +103,29 @@ WORLD_TEST(backup_has_the_links_blocks_and_books_that_wait_for_a_full_disk)
     assert_int_equal(count_at(shoal_ask(moved, "blocks"), "blocks"), 1);
     struct json_value page = client_read(client_new(moved, "visitor"), "workers/%s?name=rig", ana);
     assert_int_equal(integer_at(page, "worker.shares.accepted"), 2);
+}
+
+WORLD_TEST(backup_that_lacks_damaged_records_says_so_until_its_restore)
+{
+    struct scene scene = scene_begin(world);
+    struct shoal *moved = scene_add_node(&scene, "moved");
+    struct client *admin = client_with_role(scene.node, "admin");
+    const char *saved = path_of(world, "saved"), *member = "\"lost\":\"payments";
+    rig_submit(scene.rig, SHARE_BLOCK);
+    world_advance(world, 2 * MINUTE);
+    rig_submit(scene.rig, SHARE_GRAIN); // its commit empties the cache of pages
+    world_advance(world, 100);
+    shoal_fill_disk(scene.node, true);
+    assert_true(damage_store(scene.node, DAMAGE_PAYMENTS, 1));
+    assert_int_equal(shoal_try(scene.node, "backup %s", saved).status, 1);
+    struct command_output output = shoal_try(scene.node, "backup %s --json", saved);
+    assert_int_equal(output.status, 0);
+    const char *lost = text_at(document_parse(world, output.out, strlen(output.out)), "lost");
+    assert_contains(output.error, lost);
+    assert_contains(shoal_try(moved, "restore %s", saved).error, lost);
+    struct answer file = client_get(admin, "backup.tar");
+    assert_non_null(memmem(file.text, file.size, member, strlen(member)));
+    assert_int_equal(shoal_logged(scene.node, "backup lacks damaged records"), 3);
 }
 
 WORLD_TEST(backup_overwrites_nothing_and_leaves_nothing_when_it_fails)
@@ -169,7 +193,7 @@ WORLD_TEST(stopped_node_with_a_damaged_store_is_saved_and_restored_in_place)
     struct scene scene = scene_begin(world);
     const char *saved = path_of(world, "saved"), *grain = rig_submit(scene.rig, SHARE_GRAIN);
     shoal_stop(scene.node);
-    damage_store(scene.node);
+    damage_magic(scene.node);
     struct command_output output =
         shoal_try(scene.node, "backup %s --config %s.conf", saved, shoal_data(scene.node));
     assert_contains(output.error, "damaged and is repaired");
@@ -190,7 +214,7 @@ WORLD_TEST(node_repairs_its_store_at_the_start)
     struct scene scene = scene_begin(world);
     const char *grain = rig_submit(scene.rig, SHARE_GRAIN);
     shoal_stop(scene.node);
-    damage_store(scene.node);
+    damage_magic(scene.node);
     shoal_start(scene.node);
     assert_has_share(scene.node, grain);
     assert_int_equal(shoal_logged(scene.node, "damaged file repaired"), 1);

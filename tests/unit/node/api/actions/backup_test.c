@@ -200,7 +200,7 @@ static bool is_completed(struct test *test)
 // Damages a record, or the number of its page, in a store that cannot repair itself.
 static void expect_one_failure(struct test *test, bool is_page, const char *member)
 {
-    static const char value[] = "a payment", words[] = "damaged 1 of";
+    static const char value[] = "a payment", words[] = "found blocks: 1";
     struct store *store = test->fixture.node.store;
     char path[TEST_PATH_SIZE];
     store_put(store, STORE_BLOCKS, "k", 1, value, sizeof(value));
