@@ -4,7 +4,7 @@
 //   any  -> PAGES     a check, a read or LMDB finds damage in LMDB's own structures, or a page
 //                     that stays unreadable (lmdb_pages_read)
 //   RECORDS -> NONE   a sweep or compaction ends
-//   PAGES -> NONE     a rescue has replaced the file
+//   PAGES -> NONE     a rescue has replaced the file, or cannot run and a check finds no damage
 //
 // The chores. A sweep and a compaction are passes over all records, in steps of a megabyte, so
 // that a commit of the node waits for one step at most. One pass runs at a time.
@@ -18,8 +18,8 @@
 //                the rescue fails.
 //
 // A chore that fails, also for lack of space, is discarded, and no chore begins for ten minutes. A
-// commit does not wait for that pause: it tries the rescue at each attempt, unless the last one
-// has met too many unreadable pages.
+// commit does not wait for that pause: it tries the rescue at each attempt. Only a rescue that
+// fails after it has begun to copy makes commits wait (end_of_pause).
 //
 // Invariants:
 // - LMDB never writes to a file with known damage in its pages. Each commit first checks the pages
@@ -62,6 +62,7 @@
 // The disk must have room for the new file, and this much for what the node writes meanwhile.
 #define SPARE_BYTES (64u << 20)
 #define PAUSE_US    UINT64_C(600000000)
+#define RETRY_US    UINT64_C(60000000)
 // Larger than any single write of LMDB. A disk that truncated such a write has no room for this.
 #define PROBE_BYTES (1 << 20)
 
@@ -103,6 +104,8 @@ struct lmdb_committer {
     struct lmdb_loss found;            // damaged records that a check has counted, until reported
     struct pass pass;
     uint64_t paused_until_us;
+    int rescue_result; // of the last rescue that has begun to copy
+    uint64_t next_rescue_us, next_check_us;
     bool is_name_synced; // false at the start too: the process before may have replaced the file
     bool has_committed;  // a store that is only read is neither migrated nor compacted
     struct notices unpublished;
@@ -356,7 +359,9 @@ static int keep_file(const struct lmdb_committer *committer, const char **name)
     if (is_taken)
         (void)unlinkat(directory, *name, 0);
     bool is_kept = linkat(directory, DATA_NAME, directory, *name, 0) == 0 && fsync(directory) == 0;
-    return is_kept ? 0 : errno;
+    if (is_kept)
+        return 0;
+    return errno == EPERM || errno == EOPNOTSUPP || errno == ENOSYS ? LMDB_NO_LINKS : errno;
 }
 
 static int finish_rescue(struct lmdb_committer *committer, struct lmdb_loss *loss)
@@ -376,9 +381,12 @@ static int finish_rescue(struct lmdb_committer *committer, struct lmdb_loss *los
     return 0;
 }
 
-static bool is_disk_dying(const struct lmdb_committer *committer)
+// A rescue or a check reads the whole file, which strains the disk. Commits wait for the next one,
+// so the pause is long only if the failure is likely to last.
+static uint64_t end_of_pause(const struct lmdb_committer *committer, int result)
 {
-    return committer->unreadable.count == LMDB_UNREADABLE_MAX;
+    bool is_lasting = committer->unreadable.count == LMDB_UNREADABLE_MAX || result == LMDB_NO_LINKS;
+    return thread_clock_us() + (is_lasting ? PAUSE_US : RETRY_US);
 }
 
 // If the rescue fails, the damaged file stays in use, and reads of its intact pages succeed.
@@ -386,9 +394,8 @@ static int rescue(struct lmdb_committer *committer)
 {
     struct lmdb_loss loss = {.may_include_commit = false};
     committer->damage = DAMAGE_PAGES;
-    // Each attempt would strain such a disk with a copy of the file.
-    if (is_disk_dying(committer) && thread_clock_us() < committer->paused_until_us)
-        return EIO;
+    if (thread_clock_us() < committer->next_rescue_us)
+        return committer->rescue_result;
     committer->unreadable.count = 0;
     discard_chore(committer);
     int result = lmdb_snapshot_renew(&committer->snapshot);
@@ -396,14 +403,17 @@ static int rescue(struct lmdb_committer *committer)
         result = ENOSPC;
     if (result == 0)
         result = create_new_file(committer);
+    bool is_copying = result == 0;
     if (result == 0)
         result = lmdb_damage_rescue(&committer->snapshot, &committer->new_env, &loss);
     if (result == 0)
         result = finish_rescue(committer, &loss);
     if (result != 0)
         result = find_real_reason(committer->new_path, result);
-    if (is_disk_dying(committer))
-        pause_chores(committer);
+    if (is_copying) {
+        committer->rescue_result = result;
+        committer->next_rescue_us = result == 0 ? 0 : end_of_pause(committer, result);
+    }
     discard_chore(committer);
     return result;
 }
@@ -456,10 +466,52 @@ static bool is_nearly_full(const struct lmdb_committer *committer)
     return unused < STORE_ROOM_MIN && !has_room(committer, STORE_ROOM_MIN - unused);
 }
 
+static int check_whole_file(struct lmdb_committer *committer)
+{
+    struct lmdb_damage damage;
+    int result = lmdb_damage_find(&committer->snapshot, &damage);
+    if (result != 0)
+        return result;
+    if (damage.is_in_pages) { // the rescue counts the lost records itself
+        committer->damage = DAMAGE_PAGES;
+        return 0;
+    }
+    for (size_t i = 0; i < STORE_TABLES_COUNT; i++) {
+        if (damage.records[i] > committer->found.records[i])
+            committer->found.records[i] = damage.records[i];
+        if (damage.records[i] > 0)
+            committer->damage = DAMAGE_RECORDS;
+    }
+    return 0;
+}
+
+static bool is_rescue_blocked(const struct lmdb_committer *committer)
+{
+    const struct lmdb_snapshot *snapshot = &committer->snapshot;
+    return lmdb_result_is_full(committer->rescue_result) ||
+           committer->rescue_result == LMDB_NO_LINKS ||
+           (snapshot->error == 0 && !has_room(committer, lmdb_snapshot_used_bytes(snapshot)));
+}
+
+// A read error may have passed, and an intact file needs no rescue.
+static void check_again(struct lmdb_committer *committer)
+{
+    if (thread_clock_us() < committer->next_check_us)
+        return;
+    discard_chore(committer);
+    committer->unreadable.count = 0;
+    committer->damage = DAMAGE_NONE;
+    if (lmdb_snapshot_renew(&committer->snapshot) != 0 || check_whole_file(committer) != 0)
+        committer->damage = DAMAGE_PAGES;
+    committer->next_check_us = end_of_pause(committer, 0);
+}
+
 int lmdb_committer_commit(struct lmdb_committer *committer, const struct store_entry *first,
                           const struct store_entry *last)
 {
     take_found_damage(committer);
+    if (committer->damage == DAMAGE_PAGES && is_rescue_blocked(committer))
+        check_again(committer);
     int result = committer->damage == DAMAGE_PAGES
                      ? LMDB_DAMAGED
                      : write_checked(committer, first, last, committer->schema);
@@ -497,25 +549,6 @@ bool lmdb_committer_has_chore(struct lmdb_committer *committer)
     bool needs_migration = committer->has_committed && !committer->snapshot.is_sealed;
     return committer->damage != DAMAGE_NONE || committer->pass.kind != PASS_NONE ||
            needs_migration || needs_compaction(committer);
-}
-
-static int check_whole_file(struct lmdb_committer *committer)
-{
-    struct lmdb_damage damage;
-    int result = lmdb_damage_find(&committer->snapshot, &damage);
-    if (result != 0)
-        return result;
-    if (damage.is_in_pages) { // the rescue counts the lost records itself
-        committer->damage = DAMAGE_PAGES;
-        return 0;
-    }
-    for (size_t i = 0; i < STORE_TABLES_COUNT; i++) {
-        if (damage.records[i] > committer->found.records[i])
-            committer->found.records[i] = damage.records[i];
-        if (damage.records[i] > 0)
-            committer->damage = DAMAGE_RECORDS;
-    }
-    return 0;
 }
 
 // A wrong page number can lead to intact records of another table, which a sweep must not remove.

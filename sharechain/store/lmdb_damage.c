@@ -6,14 +6,17 @@
 // a record from it never replaces one from a tree.
 #include "sharechain/store/lmdb_damage.h"
 
+#include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 #include "node/base/memory.h"
 #include "sharechain/store/lmdb_snapshot.h"
 
 #define RESCUE_BYTES (4u << 20) // of one commit to the new file
+#define COPY_BYTES   4096u      // the smallest page
 // In a file with hardly any records, this many wrong checksums still count as damage rather than as
 // records of schema 1.
 #define ACCIDENTS_MAX 2
@@ -202,6 +205,26 @@ bool store_lmdb_is_intact(int file)
             return false;
     }
     return !damage.is_in_pages && snapshot.schema > 0 && snapshot.schema <= STORE_SCHEMA;
+}
+
+bool store_lmdb_copy_file(int from, int to)
+{
+    uint8_t block[COPY_BYTES];
+    struct lmdb_unreadable unreadable = {.count = 0};
+    const struct lmdb_pages pages = {.fd = from, .size = sizeof block, .unreadable = &unreadable};
+    off_t end = lseek(from, 0, SEEK_END);
+    for (off_t at = 0, written = 0; at < end; at += written) {
+        size_t size = end - at < COPY_BYTES ? (size_t)(end - at) : COPY_BYTES;
+        errno = lmdb_pages_read(&pages, (uint64_t)at, block, size);
+        if (errno == LMDB_DAMAGED)
+            memset(block, 0, size);
+        else if (errno != 0)
+            return false;
+        written = write(to, block, size);
+        if (written <= 0)
+            return false;
+    }
+    return end >= 0;
 }
 
 // A tree that states more records than the file has bytes has a damaged count.

@@ -28,8 +28,7 @@
 //                 damaged page fails, until the store has moved all intact records to a new file.
 //                 store_next_notice reports the loss once. Only peers or a backup can restore it.
 //   bad sector    A page that the disk fails to read twice is damaged, while the disk reads the
-//   start
-//                 of the file. With too many of them, the disk is failing, and commits stop.
+//                 start of the file. With too many of them, the disk is failing, and commits stop.
 //   crash         The file has all puts up to some number, at least store_durable, and none after
 //                 it.
 //   stop          It waits 5 s for the disk, then up to 30 s for a commit that is under way (0.5 s
@@ -199,6 +198,7 @@ uint64_t store_entry_size(const struct store_entry *entry);
 // Version of the layout of tables and values. STORE_META contains it as a u32 under this key. It
 // can be read, not put. The first commit of puts raises an older one. A repair keeps it, so that
 // the release of that schema can still use the file; only schema 1 becomes 2, with its checksums.
+// If the damage has cost this record itself, the schema is unknown, and a repair writes this one.
 #define STORE_SCHEMA     4
 #define STORE_SCHEMA_KEY "schema"
 bool store_is_schema_record(enum store_table table, const void *key, size_t key_size);
@@ -257,8 +257,8 @@ bool store_is_nearly_full(const struct store *store);
 // STORE_COMMITS_KEPT are kept. The memory store has none.
 #define STORE_COMMITS_KEPT 64
 bool store_next_commit(struct store *store, struct store_commit *commit);
-// True from the read that meets damage until store_next_notice has reported its repair. Reads may
-// lack records meanwhile.
+// True from the read that meets damage until store_next_notice has reported its repair, or a check
+// has found the file intact. Reads may lack records meanwhile.
 bool store_has_damage(struct store *store);
 // Returns the latest notice of each kind once; false if there is none.
 bool store_next_notice(struct store *store, struct store_notice *notice);
@@ -310,5 +310,8 @@ bool store_reread(struct store *store);
 // False if one is damaged or cannot be read. Records of schema 1 have no checksum that would show
 // damage.
 bool store_lmdb_is_intact(int file);
+// Copies such a file, with zeros for a few unreadable pages. Opening the copy repairs it. Returns
+// false with errno.
+bool store_lmdb_copy_file(int from, int to);
 
 #endif

@@ -7,7 +7,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/sendfile.h>
 #include <sys/stat.h>
 #include <unistd.h>
 #include "node/base/hex.h"
@@ -16,8 +15,7 @@
 #include "sharechain/pool/pool_built_in.h"
 #include "sharechain/store/record.h"
 
-#define PATH_SIZE  (CONFIG_PATH_SIZE + 64)
-#define STEP_BYTES (64u << 20)
+#define PATH_SIZE (CONFIG_PATH_SIZE + 64)
 
 static int compare_ages(const void *a, const void *b)
 {
@@ -69,10 +67,8 @@ bool pool_kept_list(const char *data, struct pool_kept **items, size_t *count)
 static bool copy_file(int from, const char *path)
 {
     int to = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
-    ssize_t size = to < 0 ? -1 : 1;
-    for (off_t at = 0; size > 0;)
-        size = sendfile(to, from, &at, STEP_BYTES);
-    return to >= 0 && close(to) == 0 && size == 0;
+    bool is_copied = to >= 0 && store_lmdb_copy_file(from, to);
+    return to >= 0 && close(to) == 0 && is_copied;
 }
 
 static void remove_folder(const char *path)

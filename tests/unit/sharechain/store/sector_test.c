@@ -3,15 +3,19 @@
 #include "sharechain/store/store.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <sched.h>
 #include <stdarg.h>
 #include <setjmp.h>
 #include <cmocka.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
 #include <unistd.h>
 #include "sharechain/store/copy.h"
 #include "sharechain/store/lmdb_committer.h"
+#include "sharechain/store/lmdb_library.h"
+#include "sharechain/store/lmdb_snapshot.h"
 #include "tests/unit/sharechain/store/fake_system.h"
 #include "tests/unit/sharechain/store/sample.h"
 
@@ -19,6 +23,9 @@
 #define END   ((uint32_t)(PAGE / 4)) // records of about 200 pages
 #define SHARE (END / 2 + STORE_SHARES)
 #define BLOCK (END / 2 + STORE_BLOCKS)
+
+#define MINUTE_US  UINT64_C(60000000)
+#define PART_BYTES (1u << 20) // as in lmdb_copy.c
 
 static int set_up(void **state)
 {
@@ -207,31 +214,166 @@ static void file_with_many_unreadable_pages_stays_and_is_tried_every_ten_minutes
     lmdb_committer_close(committer);
 }
 
-// Without a rescue, as on a full disk; or with one before the copy reaches the page.
-static void copy_has_all_other_records_and_a_mark(void **state)
+static void error_that_has_passed_needs_no_room_and_is_checked_once_a_minute(void **state)
+{
+    struct store_notice notice;
+    struct lmdb_committer *committer = open_committer(*state);
+    fake_system()->is_small = true;
+    fail_record(*state, SHARE);
+    assert_false(fake_system_read_shares(lmdb_committer_view(committer)));
+    assert_int_equal(commit_share(committer), ENOSPC);
+    fake_system()->skipped_us += MINUTE_US;
+    assert_int_equal(commit_share(committer), ENOSPC);
+    fake_system()->bad_inode = 0;
+    assert_int_equal(commit_share(committer), ENOSPC);
+    fake_system()->skipped_us += MINUTE_US;
+    assert_int_equal(commit_share(committer), 0);
+    assert_false(lmdb_committer_has_damage(committer));
+    assert_int_equal(lmdb_committer_rescue_bytes(committer), 0);
+    assert_false(lmdb_committer_next_notice(committer, &notice));
+    lmdb_committer_close(committer);
+}
+
+static void rescue_that_fails_after_its_copy_is_repeated_after_a_minute(void **state)
+{
+    struct lmdb_committer *committer = open_committer(*state);
+    fail_record(*state, SHARE);
+    fake_system()->rename_error = EACCES;
+    assert_int_equal(commit_share(committer), EACCES);
+    fake_system()->rename_error = 0;
+    assert_int_equal(commit_share(committer), EACCES);
+    fake_system()->skipped_us += MINUTE_US;
+    assert_int_equal(commit_share(committer), 0);
+    lmdb_committer_close(committer);
+}
+
+static void file_system_without_links_is_named_and_waits_for_the_error_to_pass(void **state)
+{
+    struct lmdb_committer *committer = open_committer(*state);
+    uint64_t inode = fail_record(*state, SHARE);
+    fake_system()->link_error = EPERM;
+    assert_int_equal(commit_share(committer), LMDB_NO_LINKS);
+    assert_int_equal(commit_share(committer), LMDB_NO_LINKS); // with a check
+    fake_system()->bad_reads = 0;
+    assert_int_equal(commit_share(committer), LMDB_NO_LINKS);
+    assert_int_equal(fake_system()->bad_reads, 0);
+    fake_system()->bad_inode = 0;
+    fake_system()->skipped_us += MINUTE_US;
+    assert_int_equal(commit_share(committer), 0);
+    assert_int_equal(inode_of(*state, "store.mdb"), inode);
+    lmdb_committer_close(committer);
+}
+
+// Replaces the file by its copy, if that succeeds.
+static bool copy_file(const struct sample *sample)
+{
+    char path[TEST_PATH_SIZE];
+    int from = open(sample->path, O_RDONLY | O_CLOEXEC);
+    int to = open(test_folder_file(&sample->folder, "copy", path),
+                  O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
+    bool is_copied = store_lmdb_copy_file(from, to);
+    assert_true(is_copied ? rename(path, sample->path) == 0 : errno == EIO);
+    close(from);
+    close(to);
+    return is_copied;
+}
+
+static void copy_of_a_file_leaves_out_a_few_unreadable_pages(void **state)
+{
+    struct sample *sample = *state;
+    fail_bytes(sample, 20 * PAGE, (20 + 2 * LMDB_UNREADABLE_MAX) * PAGE);
+    assert_false(copy_file(sample));
+    fake_system()->bad_inode = 0;
+    fail_record(sample, BLOCK);
+    assert_true(copy_file(sample));
+    fake_system()->bad_inode = 0;
+    sample_open(sample);
+    assert_int_equal(sample_marks(sample->store), 1 << STORE_BLOCKS);
+    assert_in_range(sample_count(sample->store, 0, END), END - END / 32, END - 1);
+}
+
+// A part in a nearly full buffer has only one range.
+static enum store_copy_part copy_range(struct store_copy *copy, struct store *target)
+{
+    struct buffer part;
+    buffer_init(&part, SIZE_MAX);
+    assert_true(buffer_reserve(&part, PART_BYTES));
+    part.size = PART_BYTES - 1;
+    enum store_copy_part state = store_copy_next(copy, &part);
+    assert_true(store_copy_apply(target, part.data + PART_BYTES - 1, part.size - (PART_BYTES - 1)));
+    buffer_clear(&part);
+    return state;
+}
+
+// Copies the store, with a commit once the copy has this record; END: none. It must lack shares.
+static struct store_copy_loss copy_store(struct lmdb_committer *committer, uint32_t record,
+                                         uint32_t *missing)
+{
+    struct store *target = store_memory_new();
+    struct store_copy *copy = store_copy_of_view(lmdb_committer_view(committer), 0, NULL, NULL);
+    enum store_copy_part part;
+    while ((part = copy_range(copy, target)) == STORE_COPY_MORE) {
+        if (record < END && sample_has(target, record)) {
+            assert_int_equal(commit_share(committer), 0);
+            record = END;
+        }
+    }
+    assert_int_equal(part, STORE_COPY_LAST);
+    assert_int_equal(sample_marks(target), 1 << STORE_SHARES);
+    *missing = END - sample_count(target, 0, END);
+    struct store_copy_loss loss = store_copy_loss(copy);
+    store_copy_end(copy);
+    store_close(target);
+    return loss;
+}
+
+static void expect_counted_loss(struct lmdb_committer *committer, uint32_t min, uint32_t max)
+{
+    char text[STORE_LOST_SIZE];
+    uint32_t missing;
+    struct store_copy_loss loss = copy_store(committer, END, &missing);
+    assert_int_equal(loss.pages, 1);
+    assert_in_range(missing, min, max);
+    snprintf(text, sizeof text, "shares: %u", missing);
+    assert_string_equal(loss.text, text);
+}
+
+static void copy_counts_the_records_of_a_leaf_and_those_behind_a_branch(void **state)
 {
     struct sample *sample = *state;
     struct lmdb_committer *committer = open_committer(sample);
-    struct buffer parts;
+    struct lmdb_snapshot snapshot = {.pages.fd = open(sample->path, O_RDONLY | O_CLOEXEC)};
+    assert_int_equal(lmdb_snapshot_renew(&snapshot), 0);
+    close(snapshot.pages.fd);
     fail_record(sample, SHARE);
-    for (int is_rescued = 0; is_rescued <= 1; is_rescued++) {
-        struct store *target = store_memory_new();
-        struct store_copy *copy = store_copy_of_view(lmdb_committer_view(committer), 0, NULL, NULL);
-        enum store_copy_part part = STORE_COPY_MORE;
-        if (is_rescued)
-            assert_int_equal(commit_share(committer), 0);
-        for (buffer_init(&parts, SIZE_MAX); part == STORE_COPY_MORE; buffer_reset(&parts)) {
-            part = store_copy_next(copy, &parts);
-            assert_true(store_copy_apply(target, parts.data, parts.size));
-        }
-        assert_int_equal(part, STORE_COPY_LAST);
-        assert_int_equal(store_copy_loss(copy).pages, !is_rescued);
-        assert_int_equal(sample_marks(target), 1 << STORE_SHARES);
-        assert_in_range(sample_count(target, 0, END), END - END / 32, END - 1);
-        buffer_clear(&parts);
-        store_copy_end(copy);
-        store_close(target);
-    }
+    expect_counted_loss(committer, 1, END / 32);
+    lmdb_committer_close(committer);
+    fake_system()->bad_inode = 0;
+    committer = open_committer(sample); // without cached pages
+    uint64_t root = snapshot.trees[STORE_SHARES].root * PAGE;
+    fail_bytes(sample, root, root + 1);
+    expect_counted_loss(committer, END / STORE_TABLES_COUNT, END / STORE_TABLES_COUNT);
+    lmdb_committer_close(committer);
+}
+
+static void copy_claims_no_count_for_a_table_that_changes_meanwhile(void **state)
+{
+    uint32_t missing;
+    struct lmdb_committer *committer = open_committer(*state);
+    fail_record(*state, STORE_SHARES);
+    struct store_copy_loss loss = copy_store(committer, STORE_SHARES + END / 8, &missing);
+    assert_string_equal(loss.text, "shares: unknown");
+    lmdb_committer_close(committer);
+}
+
+// The copy has passed the key of the mark, and has not reached the page.
+static void copy_has_the_mark_of_a_rescue_between_its_parts(void **state)
+{
+    uint32_t missing;
+    struct lmdb_committer *committer = open_committer(*state);
+    fail_record(*state, SHARE);
+    assert_int_equal(copy_store(committer, STORE_HEADERS, &missing).pages, 0);
+    assert_in_range(missing, 1, END / 32);
     lmdb_committer_close(committer);
 }
 
@@ -248,7 +390,13 @@ int main(void)
         WITH_SAMPLE(read_that_fails_once_is_no_damage),
         WITH_SAMPLE(disk_that_is_gone_causes_no_rescue_although_its_meta_pages_are_cached),
         WITH_SAMPLE(file_with_many_unreadable_pages_stays_and_is_tried_every_ten_minutes),
-        WITH_SAMPLE(copy_has_all_other_records_and_a_mark),
+        WITH_SAMPLE(error_that_has_passed_needs_no_room_and_is_checked_once_a_minute),
+        WITH_SAMPLE(rescue_that_fails_after_its_copy_is_repeated_after_a_minute),
+        WITH_SAMPLE(file_system_without_links_is_named_and_waits_for_the_error_to_pass),
+        WITH_SAMPLE(copy_of_a_file_leaves_out_a_few_unreadable_pages),
+        WITH_SAMPLE(copy_counts_the_records_of_a_leaf_and_those_behind_a_branch),
+        WITH_SAMPLE(copy_claims_no_count_for_a_table_that_changes_meanwhile),
+        WITH_SAMPLE(copy_has_the_mark_of_a_rescue_between_its_parts),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
