@@ -113,9 +113,7 @@ static void check_row(const struct tax_check *check, const char *row)
     int64_t sats = (int64_t)(strtod(find_cell(row, CELL_AMOUNT), NULL) * 1e8 + 0.5);
     for (size_t i = 0; block != NULL && i < judge_miners_count(check->judge); i++) {
         const char *address = judge_miner(check->judge, i, check->coin).address;
-        // A note names each Dogecoin address whose miner is unknown.
-        bool is_noted = check->miner == ALL_MINERS && strstr(check->file.error, address) != NULL;
-        if (cell_is(row, CELL_ADDRESS, address) && (is_in_scope(check, i) || is_noted) &&
+        if (cell_is(row, CELL_ADDRESS, address) && is_in_scope(check, i) &&
             coin_daemon_paid_by(daemon, block, address) == sats)
             fault = count_rows(check, block, address) > 1 ? "it is there twice" : NULL;
     }
@@ -210,19 +208,17 @@ static void check_file(struct judge *judge, const struct site *site, size_t mine
     }
 }
 
-// The unread time of a pool that the node has left stays a gap, even if it lasted only seconds.
-static bool must_close(const struct site *site, struct json_value cause)
+static bool must_close(struct json_value cause)
 {
-    return json_text_equals(cause, "no_shares") || json_text_equals(cause, "damaged") ||
-           (json_text_equals(cause, "no_daemon") && site->moved_ms == 0);
+    return !json_text_equals(cause, "joined_later") && !json_text_equals(cause, "not_taken");
 }
 
-// The gaps are the same for any address. A node uses its Dogecoin daemon only beside the other one.
+// The gaps are the same for any address.
 static void check_gaps(struct judge *judge, const struct site *site, enum coin coin)
 {
     const struct coin_sources *own = judge->sources.sites[site->number].coins;
     struct world *world = judge->stage->world;
-    if (!spell_has_lasted(&own[coin].is_current, ROUND_MS) || !site->settings.has_daemon[COIN_OWN])
+    if (!spell_has_lasted(&own[coin].is_current, ROUND_MS))
         return;
     struct json_value gaps = json_get(
         shoal_ask(site->node, "{\"command\":\"payments\",\"address\":\"%s\",\"coin\":\"%s\"}",
@@ -231,8 +227,7 @@ static void check_gaps(struct judge *judge, const struct site *site, enum coin c
         "gaps");
     assert_true(json_exists(gaps));
     for (struct json_value gap = json_first(gaps); json_exists(gap); gap = json_next(gap)) {
-        if (truth_at(gap, "is_aux") == (coin == COIN_AUX) &&
-            must_close(site, json_get(gap, "cause")))
+        if (truth_at(gap, "is_aux") == (coin == COIN_AUX) && must_close(json_get(gap, "cause")))
             judge_fail(judge, world_text(world, "lasting gap %s", text_at(gap, "cause")),
                        "the daemon of node %s has the blocks, but: \"%s\"", site->name,
                        text_at(gap, "text"));
