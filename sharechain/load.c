@@ -235,6 +235,12 @@ enum found stored_pool_read(struct store *store, struct hash256 *id)
     return found == FOUND_YES && buffer.size != sizeof(id->bytes) ? FOUND_NO : found;
 }
 
+uint64_t stored_pool_save(struct store *store, const struct hash256 *id)
+{
+    return record_put(store, RECORD_POOL, RECORD_NO_KEY,
+                      (struct bytes_view){id->bytes, sizeof(id->bytes)});
+}
+
 static bool fail_to_read(struct error *error)
 {
     return error_set(
@@ -251,8 +257,7 @@ static bool check_pool(struct sharechain *chain, struct error *error)
     if (found == FOUND_LATER)
         return fail_to_read(error);
     if (found == FOUND_NO) {
-        chain->sequence = record_put(chain->store, RECORD_POOL, RECORD_NO_KEY,
-                                     (struct bytes_view){chain->pool->id.bytes, 32});
+        chain->sequence = stored_pool_save(chain->store, &chain->pool->id);
         return true;
     }
     if (buffer.size == 32 && memcmp(kept, chain->pool->id.bytes, 32) == 0)

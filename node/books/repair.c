@@ -4,6 +4,7 @@
 #include "node/books/intake.h"
 #include "node/books/payments/earlier_gaps.h"
 #include "node/books/payments/forgotten.h"
+#include "sharechain/stored_pool.h"
 
 #define VERSION    1
 #define VALUE_SIZE 16
@@ -40,13 +41,21 @@ static bool has_lost(const struct repair *repair, enum store_table table)
     return (repair->lost_tables >> table & 1) != 0;
 }
 
+// A store that has lost its pool could not be taken in after a change. False if a read is late.
+static bool renew_pools(const struct repair *repair, int64_t now_s)
+{
+    stored_pool_save(repair->store, &repair->pool->id);
+    return pool_kept_save_rules(repair->store, repair->pool) &&
+           intake_forget(repair->store, repair->pool, now_s);
+}
+
 // False if a read is late.
 static bool read_marks(struct repair *repair, int64_t now_s)
 {
     const struct record_walk walk = {
         .kind = RECORD_DAMAGE, .visitor = read_mark, .context = repair};
     if (record_each(repair->store, &walk) == FOUND_LATER ||
-        (has_lost(repair, STORE_META) && !intake_forget(repair->store, repair->pool, now_s)))
+        (has_lost(repair, STORE_META) && !renew_pools(repair, now_s)))
         return false;
     if (repair->step == REPAIR_READ_MARKS)
         repair->step = REPAIR_RENEW;
