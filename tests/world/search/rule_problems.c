@@ -31,7 +31,8 @@ enum cause {
     CAUSE_COINBASE, // it is too long for a device
     CAUSE_PEER,
     CAUSE_SOLO,   // the same, or a rest
-    CAUSE_CREDIT, // the site has lost some, before its rest or by a clock that is far ahead
+    CAUSE_CREDIT, // the site has lost some, before its rest, by damage, or by a clock that is far
+                  // ahead
     CAUSE_DISK,
     CAUSE_DAMAGE, // its store has lost a page, at any time
     CAUSE_DRAIN,
@@ -193,6 +194,9 @@ static void update_causes(const struct judge *judge, const struct site *site,
         is_reconnecting |= stage_now(stage) - stage->sites[i].changed_ms < DELAY_LOOK;
     bool is_due = stage->plan->activation != ACTIVATION_NEVER &&
                   stage_now(stage) + site->clock_ahead_ms >= stage->plan->activation_ms;
+    // A reload can end the trust in a lender, and the next loan takes some seconds.
+    bool may_change_lender = site->settings.borrows && site->changed_ms > 0 &&
+                             stage_now(stage) - site->changed_ms < DELAY_LOOK + return_ms;
     bool causes[CAUSES_COUNT] = {
         [CAUSE_ACTIVATION] = own->coins[COIN_OWN].disagrees.is_on,
         [CAUSE_UPGRADE] = own->coins[COIN_OWN].disagrees.is_on || (!own->has_work.is_on && is_due),
@@ -201,7 +205,7 @@ static void update_causes(const struct judge *judge, const struct site *site,
         [CAUSE_DRAFT] = stage->plan->activation != ACTIVATION_NEVER && !is_due,
         [CAUSE_NO_WORK] = !own->has_work.is_on,
         [CAUSE_AWAY] =
-            !spell_has_lasted(&own->has_work, return_ms) ||
+            !spell_has_lasted(&own->has_work, return_ms) || may_change_lender ||
             (stage->plan->pool == PLAN_PUBLIC && !spell_has_lasted(&own->may_pool, return_ms)),
         [CAUSE_SILENCE] = own->coins[COIN_OWN].is_down.is_on ||
                           own->coins[COIN_AUX].is_down.is_on ||
@@ -213,7 +217,8 @@ static void update_causes(const struct judge *judge, const struct site *site,
         [CAUSE_NO_LENDING] = !site->settings.lends && stage->plan->pool != PLAN_PUBLIC,
         [CAUSE_CLOCK] = llabs(site->clock_ahead_ms) > DELAY_CLOCK,
         [CAUSE_DRAIN] = site->is_drained,
-        [CAUSE_CREDIT] = rest_is_allowed(site) || problems->may_lack_credit};
+        [CAUSE_CREDIT] =
+            rest_is_allowed(site) || problems->may_lack_credit || site->damaged_ms > 0};
     causes[CAUSE_SOLO] = causes[CAUSE_PEER] || rest_is_allowed(site);
     find_device_causes(judge, site, problems, causes);
     for (enum coin coin = 0; coin < stage->coins; coin++) {
