@@ -233,13 +233,12 @@ static bool load_chain(struct node *node, struct error *error)
 static bool open_swarm_and_take_in(struct node *node, struct error *error)
 {
     struct net_loop *loop = node->core.loop;
-    int64_t now_s = wall_seconds(net_loop_now(loop).wall);
     if (!swarm_open(node->mining.swarm, error))
         return false;
     pass_on_repair(node);
-    if (!repair_open(&node->books.repair, now_s))
+    if (!repair_open(&node->books.repair))
         return error_set(error, "the records of repairs" RECORD_UNREADABLE);
-    if (!intake_run(&node->intake, now_s, error))
+    if (!intake_run(&node->intake, wall_seconds(net_loop_now(loop).wall), error))
         return false;
     if (node->intake.has_met_damage)
         repair_note(&node->books.repair, 1u << STORE_BLOCKS); // so that the advice names the backup

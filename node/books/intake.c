@@ -1,6 +1,6 @@
 // RECORD_TAKEN says that the store in use has the records of an earlier one. Its key is the pool,
 // size and time of that file, so a store that was in use again, or that a restored backup does not
-// know, is taken in. Its value is the time of that pool's beginning as a u32, or empty.
+// know, is taken in. Its value is empty.
 #include "node/books/intake.h"
 #include <errno.h>
 #include <stdio.h>
@@ -110,8 +110,7 @@ static void log_result(const struct intake *intake, const struct pool_kept *kept
 static void take_in(struct intake *intake, struct pool_kept *kept, struct pool_merge *merge,
                     int64_t now_s)
 {
-    uint8_t stamp[STAMP_SIZE], genesis[sizeof(uint32_t)];
-    struct buffer value;
+    uint8_t stamp[STAMP_SIZE];
     if (!intake->is_live)
         open_kept(intake, kept);
     merge->from = kept->store;
@@ -124,12 +123,8 @@ static void take_in(struct intake *intake, struct pool_kept *kept, struct pool_m
     intake->has_met_damage |= kept->has_lost;
     if (kept->has_lost)
         earlier_gaps_add(intake->store, intake->pool, kept, GAP_DAMAGED, now_s);
-    buffer_init_fixed(&value, genesis, sizeof(genesis));
-    if (kept->has_pool)
-        write_u32(&value, kept->pool.genesis_time);
     if (failure == NULL)
-        record_put(intake->store, RECORD_TAKEN, stamp_of(kept, stamp),
-                   (struct bytes_view){genesis, value.size});
+        record_put(intake->store, RECORD_TAKEN, stamp_of(kept, stamp), RECORD_NO_KEY);
     store_flush(intake->store);
 }
 
@@ -164,35 +159,25 @@ bool intake_run(struct intake *intake, int64_t now_s, struct error *error)
     return intake->kept_count == 0 || state_gaps(intake, now_s) || refuse(error);
 }
 
-struct stamp {
-    uint8_t key[STORE_KEY_SIZE_MAX];
-    size_t size;
-    uint32_t genesis_s;
-};
-
-static bool read_stamp(void *context, struct bytes_view key, struct bytes_view value)
+static bool read_stamp(void *stamp, struct bytes_view key, struct bytes_view value)
 {
-    struct stamp *stamp = context;
-    struct reader reader = reader_init(value.data, value.size);
-    memcpy(stamp->key, key.data, key.size);
-    stamp->size = key.size;
-    stamp->genesis_s = read_u32(&reader);
+    (void)value;
+    write_bytes(stamp, key.data, key.size);
     return false;
 }
 
-bool intake_forget(struct store *store, const struct pool *pool, int64_t now_s)
+bool intake_forget(struct store *store)
 {
     for (;;) {
-        struct stamp stamp = {.size = 0};
+        uint8_t bytes[STORE_KEY_SIZE_MAX];
+        struct buffer stamp;
+        buffer_init_fixed(&stamp, bytes, sizeof(bytes));
         const struct record_walk walk = {
             .kind = RECORD_TAKEN, .count_max = 1, .visitor = read_stamp, .context = &stamp};
         enum found found = record_each(store, &walk);
         if (found != FOUND_YES)
             return found == FOUND_NO;
-        bool is_present_pool = memcmp(stamp.key, pool->id.bytes, POOL_KEPT_ID_SIZE) == 0;
-        if (!is_present_pool && !earlier_gaps_open(store, stamp.key, stamp.genesis_s, now_s))
-            return false;
-        record_remove(store, RECORD_TAKEN, (struct bytes_view){stamp.key, stamp.size});
+        record_remove(store, RECORD_TAKEN, (struct bytes_view){bytes, stamp.size});
     }
 }
 

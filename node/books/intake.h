@@ -33,9 +33,8 @@ struct intake {
 bool intake_open(struct intake *intake, struct error *error);
 // Needs the latest records of the store, and must precede books_open. now_s: Unix time.
 bool intake_run(struct intake *intake, int64_t now_s, struct error *error);
-// Makes the next intake_run take all stores in again. Their payments become a gap
-// (earlier_gaps_open). False if a read is late.
-bool intake_forget(struct store *store, const struct pool *pool, int64_t now_s);
+// Makes the next intake_run take all stores in again. False if a read is late.
+bool intake_forget(struct store *store);
 void intake_close(struct intake *intake); // accepts a zeroed struct
 
 #endif

@@ -42,27 +42,26 @@ static bool has_lost(const struct repair *repair, enum store_table table)
 }
 
 // A store that has lost its pool could not be taken in after a change. False if a read is late.
-static bool renew_pools(const struct repair *repair, int64_t now_s)
+static bool renew_pools(const struct repair *repair)
 {
     stored_pool_save(repair->store, &repair->pool->id);
-    return pool_kept_save_rules(repair->store, repair->pool) &&
-           intake_forget(repair->store, repair->pool, now_s);
+    return pool_kept_save_rules(repair->store, repair->pool) && intake_forget(repair->store);
 }
 
 // False if a read is late.
-static bool read_marks(struct repair *repair, int64_t now_s)
+static bool read_marks(struct repair *repair)
 {
     const struct record_walk walk = {
         .kind = RECORD_DAMAGE, .visitor = read_mark, .context = repair};
     if (record_each(repair->store, &walk) == FOUND_LATER ||
-        (has_lost(repair, STORE_META) && !renew_pools(repair, now_s)))
+        (has_lost(repair, STORE_META) && !renew_pools(repair)))
         return false;
     if (repair->step == REPAIR_READ_MARKS)
         repair->step = REPAIR_RENEW;
     return true;
 }
 
-bool repair_open(struct repair *repair, int64_t now_s)
+bool repair_open(struct repair *repair)
 {
     uint8_t bytes[VALUE_SIZE];
     struct buffer value;
@@ -72,7 +71,7 @@ bool repair_open(struct repair *repair, int64_t now_s)
     repair_fields(&codec, repair);
     if (!codec_is_ok(&codec))
         repair->at_s = 0;
-    return found != FOUND_LATER && read_marks(repair, now_s);
+    return found != FOUND_LATER && read_marks(repair);
 }
 
 static void renew(struct repair *repair, struct ledger *ledger, struct now now)
@@ -104,7 +103,7 @@ static void renew(struct repair *repair, struct ledger *ledger, struct now now)
 void repair_follow(struct repair *repair, struct ledger *ledger, struct now now)
 {
     if (repair->step == REPAIR_READ_MARKS)
-        read_marks(repair, wall_seconds(now.wall));
+        read_marks(repair);
     if (repair->step == REPAIR_RENEW)
         renew(repair, ledger, now);
     if (repair->step != REPAIR_REMOVE_MARKS || ledger_has_late_payments(ledger))

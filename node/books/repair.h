@@ -30,7 +30,7 @@ struct repair {
 
 // Loads the last repair and finds the marks. It must precede intake_run. False if the store cannot
 // be read.
-bool repair_open(struct repair *repair, int64_t now_s);
+bool repair_open(struct repair *repair);
 // For a repair that a notice reports.
 void repair_note(struct repair *repair, uint8_t lost_tables);
 // Takes the steps that are due. Call it once the ledger is loaded, and at every turn of the loop.

@@ -1,5 +1,6 @@
 // Each earlier pool has a record for each coin and cause:
-//   RECORD_EARLIER_GAPS   coin || beginning of the pool id || cause -> as of || gaps
+//   RECORD_EARLIER_GAPS   coin || beginning of the pool id || cause -> as of || gaps || its
+//   beginning
 // The record of GAP_LEFT_POOL also has the gaps of the pool's ledger; earlier releases saved those
 // of GAP_NO_SOLO apart. Records pass from store to store with each change of pool, so two copies
 // can meet. The one as of the later time counts.
@@ -9,12 +10,13 @@
 #include "node/books/payments/ledger_state.h"
 
 #define KEY_SIZE       (1 + POOL_KEPT_ID_SIZE + 1)
-#define VALUE_SIZE_MAX (16 + GAPS_MAX * 32)
+#define VALUE_SIZE_MAX (24 + GAPS_MAX * 32)
 
 struct gaps_record {
     uint8_t key[KEY_SIZE];
     int64_t as_of_s;
     struct gaps gaps;
+    int64_t genesis_s; // with GAP_LEFT_POOL; 0: unknown
 };
 
 static struct gaps_record record_of(enum coin coin, const uint8_t *id, enum gap_cause cause)
@@ -28,6 +30,8 @@ static void record_fields(struct codec *codec, struct gaps_record *record)
 {
     codec_i64(codec, "as_of", &record->as_of_s);
     gaps_fields(codec, &record->gaps);
+    if (codec_has_more(codec))
+        codec_i64(codec, "genesis", &record->genesis_s);
 }
 
 static struct bytes_view encode(struct gaps_record *record, uint8_t bytes[VALUE_SIZE_MAX])
@@ -84,7 +88,7 @@ static bool read_left(struct pool_merge *merge, enum coin coin, struct gaps_reco
     const struct pool *pool = merge->from_pool;
     int64_t window_s = earlier_gaps_window_s(pool);
     int64_t read_until_s = pool->genesis_time;
-    record->as_of_s = pool->genesis_time;
+    record->as_of_s = record->genesis_s = pool->genesis_time;
     enum found miners = record_any(merge->from, RECORD_ADDRESS, RECORD_NO_KEY);
     if (miners == FOUND_LATER || !ledger_read_scanned(merge->from, COIN_OWN, &record->as_of_s) ||
         !ledger_read_scanned(merge->from, coin, &read_until_s))
@@ -123,13 +127,6 @@ static void put_record(struct store *store, struct gaps_record *record)
                encode(record, bytes));
 }
 
-static void put_gap(struct store *store, enum coin coin, const uint8_t *id, const struct gap *gap)
-{
-    struct gaps_record record = record_of(coin, id, gap->cause);
-    gaps_add(&record.gaps, gap);
-    put_record(store, &record);
-}
-
 // The gap of a store whose pool is unknown is stated for the coins of the current one.
 void earlier_gaps_add(struct store *store, const struct pool *pool, const struct pool_kept *kept,
                       enum gap_cause cause, int64_t now_s)
@@ -140,25 +137,12 @@ void earlier_gaps_add(struct store *store, const struct pool *pool, const struct
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
         const struct chain_params *chain =
             pool_coins_chain(kept->has_pool ? &kept->pool : pool, coin);
-        if (chain != NULL)
-            put_gap(store, pool_coins_number(pool, chain), kept->id, &gap);
+        if (chain == NULL)
+            continue;
+        struct gaps_record record = record_of(pool_coins_number(pool, chain), kept->id, cause);
+        gaps_add(&record.gaps, &gap);
+        put_record(store, &record);
     }
-}
-
-bool earlier_gaps_open(struct store *store, const uint8_t id[POOL_KEPT_ID_SIZE], int64_t since_s,
-                       int64_t now_s)
-{
-    for (unsigned coin = 0; coin < COINS_RECORDED_MAX; coin++) {
-        const struct gaps_record record = record_of(coin, id, GAP_NOT_TAKEN);
-        enum found found =
-            record_any(store, RECORD_EARLIER_GAPS, (struct bytes_view){record.key, KEY_SIZE - 1});
-        if (found == FOUND_LATER)
-            return false;
-        enum gap_cause cause = coin < COINS_COUNT && since_s != 0 ? GAP_DAMAGED : GAP_NOT_TAKEN;
-        if (found == FOUND_YES)
-            put_gap(store, coin, id, &(struct gap){cause, since_s, now_s});
-    }
-    return true;
 }
 
 bool earlier_gaps_close(struct store *store, const uint8_t id[POOL_KEPT_ID_SIZE])
@@ -176,93 +160,86 @@ bool earlier_gaps_close(struct store *store, const uint8_t id[POOL_KEPT_ID_SIZE]
 }
 
 struct gaps_loading {
-    // The records of the current pool are skipped. They exist if the node has left this pool and
-    // returned, and the ledger then has the newer state of these gaps.
-    struct gaps_record own;
-    struct gaps *gaps;
-    int64_t now_s;
+    struct ledger *ledger;
+    int64_t repaired_s;     // 0: there is no repair
     struct gaps_record due; // the first one with a gap for the ledger; no gaps: there is none
+    bool is_late;
 };
 
-static bool is_of_own_ledger(const struct gaps_loading *loading, const uint8_t key[KEY_SIZE])
-{
-    return memcmp(key, loading->own.key, KEY_SIZE - 1) == 0 &&
-           (key[KEY_SIZE - 1] == GAP_LEFT_POOL || key[KEY_SIZE - 1] == GAP_NO_SOLO);
-}
-
 // The ledger reads the blocks of all pools of its coins. A gap of an unknown pool has no beginning.
+// GAP_LEFT_POOL reaches into the future, and the node may have gone on to another coin by then.
 static bool is_for_ledger(const struct gaps_record *record, const struct gap *gap)
 {
     return record->key[0] < COINS_COUNT && gap->since_s != 0 && gap->cause != GAP_JOINED_LATER &&
-           gap->cause != GAP_NOT_TAKEN;
+           gap->cause != GAP_NOT_TAKEN && gap->cause != GAP_LEFT_POOL;
+}
+
+// A repair removes the stamps of intake.c. The payments of a pool are then read again if the ledger
+// can do that. Otherwise they are a gap until its store is taken in again.
+static void doubt_pool(struct gaps_loading *loading, const struct gaps_record *record)
+{
+    struct ledger *ledger = loading->ledger;
+    enum coin coin = record->key[0];
+    enum found taken = record_any(ledger->store, RECORD_TAKEN,
+                                  (struct bytes_view){record->key + 1, POOL_KEPT_ID_SIZE});
+    bool is_readable = coin < COINS_COUNT && record->genesis_s != 0;
+    loading->is_late |= taken == FOUND_LATER;
+    if (is_readable && loading->repaired_s != 0)
+        gaps_add(&ledger->books[coin].gaps,
+                 &(struct gap){GAP_DAMAGED, record->genesis_s, loading->repaired_s});
+    if (!is_readable && taken == FOUND_NO)
+        gaps_add(&ledger->earlier.gaps[coin],
+                 &(struct gap){GAP_NOT_TAKEN, record->genesis_s, record->as_of_s + DISORDER_S});
+    ledger->earlier.lacks_store |= taken == FOUND_NO;
 }
 
 static bool load_record(void *context, struct bytes_view key, struct bytes_view value)
 {
     struct gaps_loading *loading = context;
+    struct ledger *ledger = loading->ledger;
     struct gaps_record record = {.as_of_s = 0};
-    if (key.size != KEY_SIZE || is_of_own_ledger(loading, key.data) || !decode(value, &record))
+    if (key.size != KEY_SIZE || key.data[0] >= COINS_RECORDED_MAX ||
+        pool_coins_chain(sharechain_pool(ledger->chain), key.data[0]) == NULL ||
+        !decode(value, &record))
         return true;
     memcpy(record.key, key.data, KEY_SIZE);
-    for (const struct gap *gap = record.gaps.items; gap < record.gaps.items + record.gaps.count;
-         gap++) {
-        if (!is_for_ledger(&record, gap))
-            gaps_add(loading->gaps, gap);
-        else if (gap->cause != GAP_LEFT_POOL || gap->since_s <= loading->now_s)
+    enum gap_cause cause = record.key[KEY_SIZE - 1];
+    // If the node has left the current pool and returned, the ledger has the newer state of these.
+    if (memcmp(record.key + 1, sharechain_pool(ledger->chain)->id.bytes, POOL_KEPT_ID_SIZE) == 0 &&
+        (cause == GAP_LEFT_POOL || cause == GAP_NO_SOLO))
+        return true;
+    if (cause == GAP_LEFT_POOL)
+        doubt_pool(loading, &record);
+    for (size_t i = 0; i < record.gaps.count; i++) {
+        if (is_for_ledger(&record, &record.gaps.items[i]))
             loading->due = record;
+        else
+            gaps_add(&ledger->earlier.gaps[record.key[0]], &record.gaps.items[i]);
     }
     return loading->due.gaps.count == 0;
 }
 
-// The rest of GAP_LEFT_POOL stays in the record, in case the node goes on to another coin. Until
-// then, the scan covers it. A record of that cause also tells which coins the pool had.
-static void hand_over(struct ledger *ledger, struct gaps_record *record, int64_t now_s)
+static void hand_over(struct ledger *ledger, struct gaps_record *record)
 {
     for (size_t i = record->gaps.count; i > 0; i--) {
-        struct gap *gap = &record->gaps.items[i - 1], past = *gap;
-        bool lasts = gap->cause == GAP_LEFT_POOL && gap->until_s > now_s;
-        if (!is_for_ledger(record, gap) || (lasts && gap->since_s > now_s))
+        if (!is_for_ledger(record, &record->gaps.items[i - 1]))
             continue;
-        past.until_s = lasts ? now_s : gap->until_s;
-        ledger_add_gap(ledger, record->key[0], &past);
-        gap->since_s = now_s + 1;
-        if (!lasts)
-            gaps_remove(&record->gaps, i - 1);
+        ledger_add_gap(ledger, record->key[0], &record->gaps.items[i - 1]);
+        gaps_remove(&record->gaps, i - 1);
     }
-    if (record->gaps.count > 0 || record->key[KEY_SIZE - 1] == GAP_LEFT_POOL)
-        put_record(ledger->store, record);
-    else
-        record_remove(ledger->store, RECORD_EARLIER_GAPS,
-                      (struct bytes_view){record->key, KEY_SIZE});
+    put_record(ledger->store, record);
 }
 
-static bool load_coin(struct ledger *ledger, enum coin coin, int64_t now_s)
+bool earlier_gaps_load(struct ledger *ledger, int64_t repaired_s)
 {
-    const uint8_t *id = sharechain_pool(ledger->chain)->id.bytes;
     for (;;) {
-        struct gaps_loading loading = {.own = record_of(coin, id, GAP_LEFT_POOL),
-                                       .gaps = &ledger->earlier.gaps[coin],
-                                       .now_s = now_s};
-        const struct record_walk walk = {.kind = RECORD_EARLIER_GAPS,
-                                         .prefix = {loading.own.key, 1},
-                                         .visitor = load_record,
-                                         .context = &loading};
-        if (record_each(ledger->store, &walk) == FOUND_LATER)
+        struct gaps_loading loading = {ledger, .repaired_s = repaired_s};
+        const struct record_walk walk = {
+            .kind = RECORD_EARLIER_GAPS, .visitor = load_record, .context = &loading};
+        if (record_each(ledger->store, &walk) == FOUND_LATER || loading.is_late)
             return false;
         if (loading.due.gaps.count == 0)
             return true;
-        hand_over(ledger, &loading.due, now_s);
+        hand_over(ledger, &loading.due);
     }
-}
-
-bool earlier_gaps_load(struct ledger *ledger, int64_t now_s)
-{
-    for (enum coin coin = COIN_OWN; coin < COINS_RECORDED_MAX; coin++) {
-        if (pool_coins_chain(sharechain_pool(ledger->chain), coin) != NULL &&
-            !load_coin(ledger, coin, now_s))
-            return false;
-        if (coin < COINS_COUNT)
-            ledger_scan_reopen(ledger, &ledger->books[coin]);
-    }
-    return true;
 }

@@ -19,13 +19,8 @@ void earlier_gaps_add(struct store *store, const struct pool *pool, const struct
                       enum gap_cause cause, int64_t now_s);
 // Removes the gaps of GAP_NOT_TAKEN of a pool. False if the store cannot be read.
 bool earlier_gaps_close(struct store *store, const uint8_t id[POOL_KEPT_ID_SIZE]);
-// Saves a gap for each coin in which the store has records of a pool: GAP_DAMAGED if the ledger can
-// read its blocks, else GAP_NOT_TAKEN. since_s: the pool's beginning; 0: unknown. False if the
-// store cannot be read.
-bool earlier_gaps_open(struct store *store, const uint8_t id[POOL_KEPT_ID_SIZE], int64_t since_s,
-                       int64_t now_s);
 // Gives the ledger its gaps, and adds the others to its earlier book. They may end in the future.
-// False if the store cannot be read.
-bool earlier_gaps_load(struct ledger *ledger, int64_t now_s);
+// repaired_s: the time of a repair that may have lost payments; 0: none. False if a read is late.
+bool earlier_gaps_load(struct ledger *ledger, int64_t repaired_s);
 
 #endif

@@ -179,10 +179,7 @@ static void add_by_times(struct ledger *ledger, struct coin_book *book, const st
         gap->cause == GAP_NO_BLOCKS && gap->since_s == genesis_s && gap->since_s < week_s;
     // The gap of an earlier pool can be older than this one.
     int64_t low = gap->since_s < genesis_s ? 1 : ledger_lowest_height(ledger, book->coin) + 1;
-    // The scan will reach that time, and the daemon may have pruned the blocks that it has read.
-    bool is_ahead = gap->since_s > book->scan.until_s + DISORDER_S && book->unread.count == 0 &&
-                    !book->scan.has_skipped;
-    if (low <= book->scan.height && !is_ahead)
+    if (low <= book->scan.height)
         unread_add(&book->unread,
                    &(struct unread_range){.low = low,
                                           .high = book->scan.height,

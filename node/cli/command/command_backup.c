@@ -23,6 +23,7 @@
 #include "node/api/documents/report.h"
 #include "sharechain/pool/pool.h"
 #include "sharechain/store/copy.h"
+#include "sharechain/store/record.h"
 
 #define NICENESS 10 // the node's work for miners comes first
 
@@ -43,6 +44,7 @@ struct backup_source {
     struct buffer part; // of the store, for store_copy_apply
     bool is_last;       // part
     struct store_copy_loss loss;
+    bool lacks_mark; // of that loss
 };
 
 struct backup {
@@ -116,9 +118,11 @@ static bool read_node(struct backup_source *source, const char *command, struct 
     struct json_value root = json_root(json);
     bool is_first = json_to_u64(json_get(root, "schema"), &schema);
     bool omits_unsaved = !json_to_u64(json_get(root, "damaged"), &loss->records);
-    // Earlier releases only count the records.
-    if (!json_to_text(json_get(root, "lost"), loss->text, sizeof(loss->text)) && loss->records > 0)
-        snprintf(loss->text, sizeof(loss->text), "%" PRIu64, loss->records);
+    // Earlier releases only count the records, and leave no mark.
+    source->lacks_mark =
+        !json_to_text(json_get(root, "lost"), loss->text, sizeof(loss->text)) && loss->records > 0;
+    if (source->lacks_mark)
+        snprintf(loss->text, sizeof(loss->text), "records of any kind: %" PRIu64, loss->records);
     buffer_reset(&source->part);
     bool is_good = json_to_bool(json_get(root, "is_last"), &source->is_last) &&
                    read_base64(json_get(root, "entries"), &source->part);
@@ -276,6 +280,9 @@ static bool copy_parts(struct backup *backup)
     for (;;) {
         if (!store_copy_apply(backup->store, source->part.data, source->part.size))
             return error_set(&backup->error, "the node sent damaged data");
+        if (source->is_last && source->lacks_mark)
+            record_put(backup->store, RECORD_DAMAGE, (struct bytes_view){&(uint8_t){UINT8_MAX}, 1},
+                       RECORD_NO_KEY);
         if (!wait_for_disk(backup, source->is_last ? 0 : PENDING_MAX))
             return false;
         if (source->is_last)

@@ -7,7 +7,6 @@
 #include "sharechain/store/lmdb_snapshot.h"
 #include "tests/support/seeded.h"
 
-#define PAYMENT_KEY  "payment"
 #define FLAGS_OFFSET 10 // in a page of LMDB
 #define FLAG_LEAF    2
 
@@ -28,35 +27,49 @@ static unsigned draw_tree(const struct lmdb_snapshot *snapshot, struct seeded *r
     return trees[seeded_below(rng, count)];
 }
 
-static bool has_payments(const struct lmdb_pages *pages, uint64_t number)
+static bool has_text(const struct lmdb_pages *pages, uint64_t number, const char *text)
 {
     uint8_t *page = memory_new(1, pages->size);
     assert_int_equal(lmdb_pages_read(pages, number * pages->size, page, pages->size), 0);
     bool is_found = lmdb_number_at(page + FLAGS_OFFSET, 2) == FLAG_LEAF &&
-                    memmem(page, pages->size, PAYMENT_KEY, strlen(PAYMENT_KEY)) != NULL;
+                    memmem(page, pages->size, text, strlen(text)) != NULL;
     free(page);
     return is_found;
 }
 
-// 0 if there is none. Free pages keep old copies of records, so only a walk finds those in use.
-static uint64_t draw_page(const struct lmdb_snapshot *snapshot, enum damage_target target,
-                          struct seeded *rng)
+static void overwrite(const struct lmdb_pages *pages, uint64_t number)
+{
+    uint8_t *zeros = memory_new(1, pages->size);
+    assert_int_equal(pwrite(pages->fd, zeros, pages->size, (off_t)(number * pages->size)),
+                     pages->size);
+    free(zeros);
+}
+
+// Free pages keep old copies of records, so only a walk finds those in use.
+static bool damage_pages(const struct lmdb_snapshot *snapshot, enum damage_target target,
+                         struct seeded *rng)
 {
     const struct lmdb_pages *pages = &snapshot->pages;
-    const struct lmdb_walk walk = {.tree = target == DAMAGE_PAYMENTS ? STORE_META
-                                                                     : draw_tree(snapshot, rng),
+    const struct lmdb_walk walk = {.tree = target == DAMAGE_ANY_PAGE ? draw_tree(snapshot, rng)
+                                                                     : STORE_META,
                                    .visitor = continue_walk,
                                    .marks = memory_new(pages->count / 8 + 1, 1)};
     assert_int_equal(lmdb_tree_walk(snapshot, &walk), 0);
     uint64_t chosen = 0, count = 0;
     for (uint64_t number = 0; number < pages->count; number++) {
-        if ((walk.marks[number / 8] >> number % 8 & 1) != 0 &&
-            (target == DAMAGE_ANY_PAGE || has_payments(pages, number)) &&
-            seeded_below(rng, ++count) == 0)
+        if ((walk.marks[number / 8] >> number % 8 & 1) == 0 ||
+            !(target == DAMAGE_ANY_PAGE || has_text(pages, number, "payment") ||
+              (target == DAMAGE_LEDGER && has_text(pages, number, "paid"))))
+            continue;
+        if (seeded_below(rng, ++count) == 0)
             chosen = number;
+        if (target == DAMAGE_LEDGER)
+            overwrite(pages, number);
     }
     free(walk.marks);
-    return chosen;
+    if (count > 0)
+        overwrite(pages, chosen);
+    return count > 0;
 }
 
 bool damage_store(const struct shoal *node, enum damage_target target, uint64_t seed)
@@ -66,12 +79,7 @@ bool damage_store(const struct shoal *node, enum damage_target target, uint64_t 
     struct lmdb_snapshot snapshot = {.pages.fd = open(path, O_RDWR | O_CLOEXEC)};
     assert_true(snapshot.pages.fd >= 0);
     assert_int_equal(lmdb_snapshot_renew(&snapshot), 0);
-    uint64_t number = draw_page(&snapshot, target, &rng);
-    size_t size = snapshot.pages.size;
-    uint8_t *zeros = memory_new(1, size);
-    if (number > 0)
-        assert_int_equal(pwrite(snapshot.pages.fd, zeros, size, (off_t)(number * size)), size);
-    free(zeros);
+    bool is_damaged = damage_pages(&snapshot, target, &rng);
     close(snapshot.pages.fd);
-    return number > 0;
+    return is_damaged;
 }

@@ -135,7 +135,7 @@ WORLD_TEST(each_payment_is_listed_once_after_any_changes_of_the_pool)
         assert_int_equal(count_in(file, paid[i]), 1);
         assert_int_equal(count_in(own_file, paid[i]), i == 0 ? 0 : 1);
     }
-    assert_int_equal(count_at(payments_of(&owner, ana), "gaps"), 0); // one scan sees all pools
+    assert_contains(file, "the node had left a pool");
     assert_true(truth_at(payments_of(&owner, owner_address(world, "devchain", "ben")),
                          "payments.0.is_solo"));
     assert_int_equal(count_at(shoal_ask(node, "blocks"), "blocks"), 5);

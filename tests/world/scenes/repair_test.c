@@ -207,18 +207,37 @@ WORLD_TEST(payments_of_an_earlier_pool_return_from_its_store_or_from_the_chain)
     struct shoal *node = owner.scene.node;
     const char *kept = change_pool(&owner);
     start(node);
-    assert_int_equal(json_size(gaps_of(&owner.scene)), 0); // the scan sees the first pool, too
-    for (int has_store = 1; has_store >= 0; has_store--) {
-        struct coin_daemon *daemon = owner.scene.daemon;
+    struct coin_daemon *daemon = owner.scene.daemon;
+    for (int i = 0; i < 3; i++) {
+        bool has_store = i == 0;
         shoal_stop(node);
         damage(node, "paid"); // the records of their blocks
         damage(node, PAYMENT_KEY);
         coin_daemon_prune(daemon, has_store ? coin_daemon_height(daemon) : 0);
-        assert_true(has_store || unlink(kept) == 0);
+        assert_true(i != 1 || unlink(kept) == 0);
         start(node);
         assert_paid(&owner);
-        assert_int_equal(json_size(gaps_of(&owner.scene)) > 0, has_store);
+        assert_int_equal(has_gap(&owner.scene, "\"damaged\""), has_store);
+        assert_false(has_gap(&owner.scene, "\"not_taken\""));
     }
+}
+
+WORLD_TEST(addresses_of_an_earlier_pool_that_a_repair_has_lost_are_noted)
+{
+    struct owner owner = begin(world);
+    struct shoal *node = owner.scene.node;
+    struct rig *rig = rig_start(node, "ben");
+    owner.scene.rig = rig;
+    scene_share_payouts(&owner.scene);
+    rig_submit(rig_start(node, "ana"), SHARE_BLOCK); // a finder would be known by its block
+    const char *kept = change_pool(&owner);
+    start(node);
+    assert_contains(shoal_run(node, "payouts --csv"), rig_address(rig));
+    assert_int_equal(unlink(kept), 0);
+    restart_damaged(node, "mined_here");
+    const char *file = shoal_run(node, "payouts --csv");
+    assert_null(strstr(file, rig_address(rig)));
+    assert_contains(file, FORGOTTEN);
 }
 
 WORLD_TEST(damaged_store_of_an_earlier_pool_is_read_again_from_the_chain)

@@ -184,9 +184,11 @@ static void damage(struct stage *stage, struct site *site, const struct plan_eve
 {
     bool restarts = event->way < DAMAGE_RUNNING;
     bool is_any = event->way == DAMAGE_ANY_KILLED || event->way == DAMAGE_ANY_RUNNING;
+    enum damage_target payments =
+        stage->plan->store == PLAN_STORE_OUTDATED ? DAMAGE_LEDGER : DAMAGE_PAYMENTS;
     if (restarts)
         end_node(stage, site, event);
-    if (damage_store(site->node, is_any ? DAMAGE_ANY_PAGE : DAMAGE_PAYMENTS, stage->plan->seed)) {
+    if (damage_store(site->node, is_any ? DAMAGE_ANY_PAGE : payments, stage->plan->seed)) {
         site->damaged_ms = stage_now(stage);
         forget(stage, site, 0);
     }

@@ -358,6 +358,13 @@ static void draw_pruning(struct seeded *rng, struct plan *plan, unsigned sites)
     }
     plan->events[EVENTS_MAX - 2] = absence;
     plan->events[EVENTS_MAX - 1] = pruning;
+    // The node has no share of the visitor's block, so only its daemon can supply that again.
+    if (plan->seed % 2 == 0)
+        plan->events[EVENTS_MAX - 3] =
+            (struct plan_event){.is_present = true,
+                                .kind = STORE_IS_DAMAGED,
+                                .site = pruning.site,
+                                .at_ms = absence.at_ms + absence.lasts_ms + 10 * MINUTE};
 }
 
 // Open firmware has the habits of its model. Only a known ASIC gets a mask or fails below

@@ -210,7 +210,8 @@ static void check_file(struct judge *judge, const struct site *site, size_t mine
 
 static bool must_close(struct json_value cause)
 {
-    return !json_text_equals(cause, "joined_later") && !json_text_equals(cause, "not_taken");
+    return !json_text_equals(cause, "joined_later") && !json_text_equals(cause, "not_taken") &&
+           !json_text_equals(cause, "left_pool");
 }
 
 // The gaps are the same for any address.

@@ -1,5 +1,6 @@
 // The blocks, finds and gaps of two stores that disagree. tests/unit/node/books/intake_test.c takes
 // in a whole store.
+#include "node/books/intake.h"
 #include "node/books/payments/ledger_merge.h"
 #include <setjmp.h>
 #include <stdarg.h>
@@ -24,17 +25,11 @@ struct test {
     struct side plain; // its pool has no auxiliary chain
 };
 
-static void reopen_at(struct side *side, int64_t age_s)
-{
-    ledger_free(side->ledger);
-    side->ledger = ledger_new(&side->node.env, side->node.chain, side->node.store,
-                              side->pool.genesis_time + age_s);
-    assert_true(ledger_is_loaded(side->ledger));
-}
-
 static void reopen(struct side *side)
 {
-    reopen_at(side, 0);
+    ledger_free(side->ledger);
+    side->ledger = ledger_new(&side->node.env, side->node.chain, side->node.store, 0);
+    assert_true(ledger_is_loaded(side->ledger));
 }
 
 static void open_side(struct side *side, uint8_t version)
@@ -77,6 +72,8 @@ static enum pool_merge_result try_merge(const struct side *from, const struct si
     earlier_gaps_merge(&merge, earlier_id);
     pool_merge_plain_kinds(&merge);
     ledger_merge(&merge);
+    record_put(merge.to, RECORD_TAKEN, (struct bytes_view){earlier_id, sizeof(earlier_id)},
+               RECORD_NO_KEY);
     return merge.result;
 }
 
@@ -359,40 +356,15 @@ static void pool_that_had_miners_here_leaves_a_gap_until_their_work_is_paid(void
                RECORD_NO_KEY);
     merge(&test->earlier, &test->used);
     assert_int_equal(gaps_of(&test->used, COIN_AUX, 2000).count, 0);
-    assert_int_equal(gaps_of(&test->used, COIN_OWN, 2000).count, 0); // the scan will cover it
-    // The ledger takes over the time up to its start, once.
-    for (int i = 0; i < 2; i++) {
-        reopen_at(&test->used, 1500);
-        const struct gaps gaps = gaps_of(&test->used, COIN_OWN, 2000);
-        assert_true(gaps.count == 1 && gaps.items[0].since_s == 1000 &&
-                    gaps.items[0].until_s == 1500);
-    }
-    record_remove(test->used.node.store, RECORD_GAPS, (struct bytes_view){(const uint8_t *)"", 1});
-    reopen_at(&test->used, end_s + 9);
-    const struct gaps rest = gaps_of(&test->used, COIN_OWN, end_s + 9);
-    assert_true(rest.count == 1 && rest.items[0].since_s == 1501 && rest.items[0].until_s == end_s);
-}
+    assert_int_equal(gaps_of(&test->used, COIN_OWN, end_s + 1).items[0].until_s, end_s);
+    assert_int_equal(gaps_of(&test->used, COIN_OWN, 1001).items[0].until_s, 1001);
+    assert_int_equal(gaps_of(&test->used, COIN_OWN, 500).items[0].until_s, 1000);
 
-static void gap_of_another_coin_passes_from_store_to_store_and_no_older_copy_replaces_it(
-    void **state)
-{
-    struct test *test = *state;
-    const struct pool *pool = &test->earlier.pool;
-    const int64_t end_s = 1000 + ((int64_t)pool->window_blocks + 6) * pool->chain->spacing;
-    enum coin coin = pool_coins_number(&test->plain.pool, &pool->aux_chain->params);
-    record_put(test->earlier.node.store, RECORD_ADDRESS, (struct bytes_view){earlier_id, 1},
-               RECORD_NO_KEY);
-    set_scanned(&test->earlier, COIN_OWN, 1000);
-    set_scanned(&test->earlier, COIN_AUX, 1000);
-    merge(&test->earlier, &test->used);
+    // The gap passes from store to store, and an older copy does not replace it.
     merge(&test->used, &test->plain);
     set_scanned(&test->earlier, COIN_OWN, 900);
-    set_scanned(&test->earlier, COIN_AUX, 900);
     merge(&test->earlier, &test->plain);
-    assert_int_equal(gaps_of(&test->plain, coin, 2000).items[0].since_s, 1000);
-    assert_int_equal(gaps_of(&test->plain, coin, end_s + 1).items[0].until_s, end_s);
-    assert_int_equal(gaps_of(&test->plain, coin, 1001).items[0].until_s, 1001);
-    assert_int_equal(gaps_of(&test->plain, coin, 500).items[0].until_s, 1000);
+    assert_int_equal(gaps_of(&test->plain, COIN_OWN, 2000).items[0].since_s, 1000);
 }
 
 static void ledger_takes_over_the_gaps_that_blocks_can_close(void **state)
@@ -407,6 +379,24 @@ static void ledger_takes_over_the_gaps_that_blocks_can_close(void **state)
     reopen(&test->used);
     assert_int_equal(gaps_of(&test->used, COIN_OWN, 9).count, 4);
     assert_int_equal(test->used.ledger->books[COIN_OWN].gaps.count, 3);
+}
+
+static void other_coin_is_a_gap_from_a_repair_until_its_store_is_taken_in_again(void **state)
+{
+    struct test *test = *state;
+    struct side *side = &test->plain;
+    enum coin coin = pool_coins_number(&side->pool, &test->earlier.pool.aux_chain->params);
+    merge(&test->earlier, side);
+    assert_int_equal(gaps_of(side, coin, 9).count, 0);
+    assert_true(intake_forget(side->node.store));
+    assert_true(ledger_renew(side->ledger, side->pool.genesis_time + 9));
+    for (int i = 0; i < 2; i++) {
+        const struct gaps gaps = gaps_of(side, coin, 9);
+        assert_true(gaps.count == 1 && gaps.items[0].cause == GAP_NOT_TAKEN);
+        reopen(side);
+    }
+    merge(&test->earlier, side);
+    assert_int_equal(gaps_of(side, coin, 9).count, 0);
 }
 
 static void gap_of_a_store_ends_with_its_last_change_if_that_time_is_plausible(void **state)
@@ -445,6 +435,7 @@ static void gap_of_the_current_pool_and_damaged_gaps_are_not_stated(void **state
     assert_int_equal(gaps_of(&test->earlier, COIN_OWN, 0).count, 0);
     merge(&test->earlier, &test->used); // of a pool with the same id
     assert_int_equal(gaps_of(&test->used, COIN_OWN, 0).count, 0);
+    record_put(test->used.node.store, RECORD_TAKEN, (struct bytes_view){key + 1, 8}, RECORD_NO_KEY);
     test->used.pool.id.bytes[0] ^= 1;
     reopen(&test->used);
     assert_int_equal(gaps_of(&test->used, COIN_OWN, 0).count, 1);
@@ -536,7 +527,7 @@ int main(void)
         TEST(any_late_read_of_either_store_fails_the_merge),
         TEST(any_late_read_fails_the_load_of_a_ledger),
         TEST(pool_that_had_miners_here_leaves_a_gap_until_their_work_is_paid),
-        TEST(gap_of_another_coin_passes_from_store_to_store_and_no_older_copy_replaces_it),
+        TEST(other_coin_is_a_gap_from_a_repair_until_its_store_is_taken_in_again),
         TEST(ledger_takes_over_the_gaps_that_blocks_can_close),
         TEST(gap_of_a_store_ends_with_its_last_change_if_that_time_is_plausible),
         TEST(gap_of_the_current_pool_and_damaged_gaps_are_not_stated),

@@ -1082,7 +1082,7 @@ static void mark_of_a_repair_stays_until_the_payments_in_memory_are_written(void
     const uint8_t key = 1 << STORE_META;
     lose_payments(test, 1000);
     record_put(store, RECORD_DAMAGE, (struct bytes_view){&key, 1}, RECORD_NO_KEY);
-    assert_true(repair_open(&repair, test->clock_s) && repair_is_due(&repair));
+    assert_true(repair_open(&repair) && repair_is_due(&repair));
     repair_follow(&repair, test->ledger, now);
     assert_false(repair_is_due(&repair));
     assert_int_equal(record_any(store, RECORD_DAMAGE, RECORD_NO_KEY), FOUND_YES);
