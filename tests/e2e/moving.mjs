@@ -1,5 +1,5 @@
 // An owner moves a node away from a full disk: a backup, a stop, and a restore on another disk.
-import { appendFileSync, existsSync, statSync, writeFileSync } from 'node:fs';
+import { appendFileSync, existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -123,10 +123,11 @@ async function move() {
 // a backup on a full disk, which it reports after `healthyAnswers`.
 async function askRelease(healthyAnswers, status, ...command) {
     const data = folder('release-data');
+    const pool = readFileSync(new URL('../released/818c7855/data/pool', import.meta.url), 'utf8');
     const answerTo = (name) => {
         const store = healthyAnswers-- > 0 ? { health: 'healthy', problem: null }
                                            : { health: 'disk_full', problem: 'the disk is full' };
-        return { 'backup/begin': { schema: 2, config: '', pool: '', is_last: false, entries: '' },
+        return { 'backup/begin': { schema: 2, config: '', pool, is_last: false, entries: '' },
                  'backup/next': { ...status, is_last: true, entries: '' } }[name] ??
             { ...status, store };
     };
@@ -152,7 +153,10 @@ async function judgeRelease() {
     checkRefused('also if the disk fills meanwhile', await askRelease(2, {}, 'backup', target));
     check('and leaves nothing', !existsSync(target));
     const { error } = await askRelease(Infinity, { damaged: 3 }, 'backup', target);
-    check('a node that counts damaged records gets a warning', error.includes('damaged 3'), error);
+    check('a node that counts damaged records gets a warning', /warning: .*\b3\b/.test(error),
+          error);
+    check('and its backup the mark of a loss in all tables',
+          readFileSync(join(target, 'chain/store.mdb')).includes('damage\xff', 0, 'latin1'));
 }
 
 await script('moving', async () => {

@@ -157,5 +157,7 @@ add_store_story(old_backup outdated 1 3fe7fffffe00000018)
 # A repair loses payments without a gap, at a start or while the node runs.
 add_store_story(damage damaged 71 3fe1fffffe00000018)
 add_store_story(live_damage damaged 46 20081f7afe6002460c)
+# Neither the records of blocks nor the shares have the lost payments.
+add_store_story(read_again outdated 16 8200003fe62064200)
 # A running node loses the id of its pool, and then changes the pool.
 add_store_story(lost_pool_id damaged 1048 30c0feefe20000024)

@@ -138,7 +138,7 @@ static void read_message(struct judge *judge, const struct site *site, struct si
         news->heights[height].is_covered |= is_payment || is_summary;
         news->heights[height].retracted += strcmp(event, "lost_payment") == 0;
     }
-    if (!is_right)
+    if (!is_right && site->damaged_ms == 0) // the page may have had the marks of reported blocks
         judge_fail(judge, "repeated payment", "node %s announces again: \"%s. %s\"", site->name,
                    text_at(body, "title"), text_at(body, "text"));
 }
