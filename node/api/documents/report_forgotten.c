@@ -63,7 +63,7 @@ static void add_note(struct payment_csv *file, const struct zone *zone, int64_t 
 void report_note_forgotten(const struct report_sources *sources, struct report_call *call,
                            const struct report_period *period, struct payment_csv *file)
 {
-    struct gaps times;
+    struct gaps times = ledger_earlier(sources->books->ledger)->forgotten;
     struct payment_csv_note note;
     int64_t first_s, last_s, unpaired_s, now_s = wall_seconds(view_now(sources->view).wall);
     report_period_bounds(period, &first_s, &last_s);

@@ -13,7 +13,7 @@ struct earlier_book {
     // By the numbers of node/io/pool/pool_coins.h
     bool has_coin[COINS_RECORDED_MAX]; // the pool pays it, or it has payments or gaps
     struct gaps gaps[COINS_RECORDED_MAX];
-    bool lacks_store; // that of an earlier pool was not taken in since the last repair
+    struct gaps forgotten; // as in forgotten.h, for the stores that are to be taken in again
     // The payout scripts that have mined at this node.
     struct script *miners;
     size_t miners_count, miners_capacity;

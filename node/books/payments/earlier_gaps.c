@@ -1,9 +1,8 @@
 // Each earlier pool has a record for each coin and cause:
-//   RECORD_EARLIER_GAPS   coin || beginning of the pool id || cause -> as of || gaps || its
-//   beginning
-// The record of GAP_LEFT_POOL also has the gaps of the pool's ledger; earlier releases saved those
-// of GAP_NO_SOLO apart. Records pass from store to store with each change of pool, so two copies
-// can meet. The one as of the later time counts.
+//   RECORD_EARLIER_GAPS   coin || beginning of the pool id || cause -> as of || gaps || genesis
+// The record of GAP_LEFT_POOL also has the gaps of the pool's ledger. Earlier releases saved those
+// of GAP_NO_SOLO apart, and no genesis. Records pass from store to store with each change of pool,
+// so two copies can meet. The one as of the later time counts.
 #include "node/books/payments/earlier_gaps.h"
 #include <string.h>
 #include "node/books/miners/miners_merge.h"
@@ -190,7 +189,11 @@ static void doubt_pool(struct gaps_loading *loading, const struct gaps_record *r
     if (!is_readable && taken == FOUND_NO)
         gaps_add(&ledger->earlier.gaps[coin],
                  &(struct gap){GAP_NOT_TAKEN, record->genesis_s, record->as_of_s + DISORDER_S});
-    ledger->earlier.lacks_store |= taken == FOUND_NO;
+    if (taken == FOUND_NO)
+        gaps_add(
+            &ledger->earlier.forgotten,
+            &(struct gap){.since_s = record->genesis_s,
+                          record->as_of_s + earlier_gaps_window_s(sharechain_pool(ledger->chain))});
 }
 
 static bool load_record(void *context, struct bytes_view key, struct bytes_view value)
@@ -227,7 +230,12 @@ static void hand_over(struct ledger *ledger, struct gaps_record *record)
         ledger_add_gap(ledger, record->key[0], &record->gaps.items[i - 1]);
         gaps_remove(&record->gaps, i - 1);
     }
-    put_record(ledger->store, record);
+    // An empty record could replace a new one at the next merge.
+    if (record->gaps.count > 0 || record->key[KEY_SIZE - 1] == GAP_LEFT_POOL)
+        put_record(ledger->store, record);
+    else
+        record_remove(ledger->store, RECORD_EARLIER_GAPS,
+                      (struct bytes_view){record->key, KEY_SIZE});
 }
 
 bool earlier_gaps_load(struct ledger *ledger, int64_t repaired_s)
@@ -239,7 +247,13 @@ bool earlier_gaps_load(struct ledger *ledger, int64_t repaired_s)
         if (record_each(ledger->store, &walk) == FOUND_LATER || loading.is_late)
             return false;
         if (loading.due.gaps.count == 0)
-            return true;
+            break;
+        // A damaged store has also held the payments of the pools before its own.
+        if (repaired_s == 0 && loading.due.key[KEY_SIZE - 1] == GAP_DAMAGED)
+            repaired_s = loading.due.gaps.items[0].until_s;
         hand_over(ledger, &loading.due);
     }
+    for (enum coin coin = COIN_OWN; coin < COINS_COUNT && repaired_s != 0; coin++)
+        ledger_store_progress(ledger, &ledger->books[coin], PROGRESS_GAPS);
+    return true;
 }

@@ -40,6 +40,5 @@ enum found forgotten_read(struct store *store, struct gaps *times)
 {
     const struct record_walk walk = {
         .kind = RECORD_FORGOTTEN, .visitor = add_time, .context = times};
-    times->count = 0;
     return record_each(store, &walk);
 }

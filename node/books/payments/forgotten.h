@@ -10,7 +10,7 @@
 void forgotten_add(struct store *store, int64_t since_s, int64_t until_s);
 // Saves this time if the store has just lost records by a restore or a stop. FOUND_NO: it has not.
 MUST_USE enum found forgotten_date(struct store *store, int64_t since_s, int64_t until_s);
-// Reads all such times. They may end in the future, and their causes mean nothing.
+// Adds all such times. They may end in the future, and their causes mean nothing.
 MUST_USE enum found forgotten_read(struct store *store, struct gaps *times);
 
 #endif

@@ -4,7 +4,6 @@
 // The blocks in memory are written again from there, also without a daemon. All others are read
 // again from the daemon's chain, and are a gap until then.
 #include "node/books/payments/earlier_gaps.h"
-#include "node/books/payments/forgotten.h"
 #include "node/books/payments/ledger_state.h"
 
 void ledger_doubt_records(struct coin_book *book, struct ledger_block *block)
@@ -40,8 +39,6 @@ bool ledger_renew(struct ledger *ledger, int64_t now_s)
     const struct pool *pool = sharechain_pool(ledger->chain);
     if (!earlier_gaps_load(ledger, now_s))
         return false;
-    if (ledger->earlier.lacks_store) // only that store may still have the addresses of its pool
-        forgotten_add(ledger->store, 0, now_s);
     renew_book(ledger, &ledger->books[COIN_OWN], now_s);
     if (pool->aux_chain == NULL)
         return true;

@@ -174,13 +174,13 @@ WORLD_TEST(loss_among_the_miners_is_no_gap_but_may_hide_an_address)
     assert_contains(shoal_run(scene->node, "payouts --csv"), FORGOTTEN);
 }
 
-// Returns the file of the first pool's store.
-static const char *change_pool(struct owner *owner)
+// Returns the file in which the next start keeps the present store.
+static const char *change_pool(struct owner *owner, const char *name)
 {
     struct scene *scene = &owner->scene;
     struct pool_error error;
     const char *id = text_at(shoal_ask(scene->node, "status"), "pool.id");
-    const char *path = world_text(scene->world, "%s/second.conf", world_folder(scene->world));
+    const char *path = world_text(scene->world, "%s/%s.conf", world_folder(scene->world), name);
     struct buffer text;
     coin_daemon_mine(scene->daemon, 1);
     coin_daemon_mine(scene->aux_daemon, 1);
@@ -191,7 +191,7 @@ static const char *change_pool(struct owner *owner)
     coin_daemon_mine(scene->aux_daemon, 20);
     struct pool pool = coin_daemon_pool(scene->daemon);
     pool.aux_chain = scene->pool.aux_chain;
-    assert_true(pool_set(&pool, "name", "second", &error) && pool_finish(&pool, &error));
+    assert_true(pool_set(&pool, "name", name, &error) && pool_finish(&pool, &error));
     buffer_init(&text, SIZE_MAX);
     pool_write_text(&pool, &text);
     FILE *file = fopen(path, "w");
@@ -205,7 +205,7 @@ WORLD_TEST(payments_of_an_earlier_pool_return_from_its_store_or_from_the_chain)
 {
     struct owner owner = begin(world);
     struct shoal *node = owner.scene.node;
-    const char *kept = change_pool(&owner);
+    const char *kept = change_pool(&owner, "second");
     start(node);
     struct coin_daemon *daemon = owner.scene.daemon;
     for (int i = 0; i < 3; i++) {
@@ -230,7 +230,7 @@ WORLD_TEST(addresses_of_an_earlier_pool_that_a_repair_has_lost_are_noted)
     owner.scene.rig = rig;
     scene_share_payouts(&owner.scene);
     rig_submit(rig_start(node, "ana"), SHARE_BLOCK); // a finder would be known by its block
-    const char *kept = change_pool(&owner);
+    const char *kept = change_pool(&owner, "second");
     start(node);
     assert_contains(shoal_run(node, "payouts --csv"), rig_address(rig));
     assert_int_equal(unlink(kept), 0);
@@ -244,7 +244,10 @@ WORLD_TEST(damaged_store_of_an_earlier_pool_is_read_again_from_the_chain)
 {
     struct owner owner = begin(world);
     struct shoal *node = owner.scene.node;
-    change_pool(&owner);
+    const char *first = change_pool(&owner, "second");
+    start(node);
+    assert_int_equal(unlink(first), 0); // only the second store has the payments now
+    change_pool(&owner, "third");
     damage(node, "paid");
     damage(node, PAYMENT_KEY);
     start(node);
