@@ -18,7 +18,6 @@ const IDLE_MS = 4000;
 const COPIED_MS = 2000;
 const ADDRESS_MAX = 255; // bytes, as in the API
 const WORKER_MAX = 63;
-const OWN_WALLET = 'Use your own wallet: an exchange may not credit a payment from a block.';
 const HOME_IP = /^(10\.\d+|172\.(1[6-9]|2\d|3[01])|192\.168)\.\d+\.\d+$/;
 const VPN_IP = /^100\.(6[4-9]|[7-9]\d|1[01]\d|12[0-7])\./; // Tailscale
 const CONTAINER_IP = /^(172\.(1[7-9]|2\d|3[01])|10\.8[89])\./; // the defaults of Docker and podman
@@ -144,7 +143,7 @@ function* auxFields({ aux_name: name, aux_beginnings: beginnings }) {
     if (name === undefined)
         return;
     yield makeWideField({ name: 'aux_address', label: `Your ${name} address` },
-                        `It begins with ${beginnings}. The same work earns both coins. ${OWN_WALLET}`);
+                        `It begins with ${beginnings}. The same work earns both coins. Avoid exchanges.`);
     yield make('label', { class: 'option' }, make('input', { type: 'checkbox', name: 'no_aux' }),
                `Mine without a ${name} address, and give up these coins`);
 }
@@ -281,7 +280,8 @@ export class ConnectForm {
         const check = (name, problem) => this.check(name, sizeOf(this.text(name)) > ADDRESS_MAX ?
             'this is too long for an address' : problem);
         setFieldHint(partOf(this.root, '[name="address"]'),
-                     `It begins with ${answer.address_beginnings}. Blocks pay it directly. ${OWN_WALLET}`,
+                     `It begins with ${answer.address_beginnings}. ` +
+                     'Use your own wallet, not an exchange.',
                      factoryWarning(this.text('address')));
         check('address', answer.address_problem);
         check('aux_address', answer.aux_problem ?? null);
