@@ -265,12 +265,6 @@ static void lmdb_describe_health(const struct store *store, struct error *error)
         error_set(error,
                   "the store in %s is damaged and is being repaired; %llu bytes wait in memory",
                   folder, bytes);
-    else if (trouble == LMDB_NO_LINKS)
-        error_set(
-            error,
-            "the store in %s has an unreadable sector, and its repair needs a file system "
-            "with hard links: restore a new backup on another disk; %llu bytes wait in memory",
-            folder, bytes);
     else if (lmdb_result_is_damage(trouble))
         error_set(error,
                   "the store in %s is damaged beyond repair: stop the node, move that directory "

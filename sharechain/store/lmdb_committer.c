@@ -25,7 +25,9 @@
 // - LMDB never writes to a file with known damage in its pages. Each commit first checks the pages
 //   that LMDB will read, because damage may have arrived since the start.
 // - store.new replaces the file by a rename, and only when it is synced and has all commits. After
-//   a crash at any moment, the name store.mdb therefore refers to a complete store.
+//   a crash at any moment, the name store.mdb therefore refers to a complete store. Only a rescue
+//   on a file system without hard links frees that name for a moment, and the next start gives it
+//   back (settle_old_file).
 // - The directory is synced before the first commit to a file, so that a crash cannot bring back an
 //   earlier file that lacks this commit.
 // - A chore writes the mark of a loss (STORE_DAMAGE_KEY) no later than it removes the damage.
@@ -53,6 +55,7 @@
 
 #define DATA_NAME "store.mdb"
 #define NEW_NAME  "store.new" // while the file is created, compacted or rescued
+#define OLD_NAME  "store.old" // the file with an unreadable page, while a rescue replaces it
 
 #define MAP_SIZE_FIRST (64u << 20)
 #define STEP_BYTES     (1u << 20)
@@ -311,6 +314,29 @@ static int sync_name(struct lmdb_committer *committer)
     return 0;
 }
 
+static const char *kept_name(int directory)
+{
+    bool is_taken = faccessat(directory, STORE_KEPT_NAME, F_OK, AT_SYMLINK_NOFOLLOW) == 0;
+    return is_taken ? STORE_KEPT_LATER_NAME : STORE_KEPT_NAME;
+}
+
+// Ends what set_aside has begun, also after a crash. The old file is kept if a new one has replaced
+// it, and otherwise remains the store.
+static int settle_old_file(int directory)
+{
+    struct stat old, data;
+    if (fstatat(directory, OLD_NAME, &old, 0) != 0)
+        return errno == ENOENT ? 0 : errno;
+    int result;
+    if (fstatat(directory, DATA_NAME, &data, 0) != 0)
+        result = errno == ENOENT ? renameat(directory, OLD_NAME, directory, DATA_NAME) : -1;
+    else if (data.st_ino == old.st_ino)
+        result = unlinkat(directory, OLD_NAME, 0);
+    else if ((result = fsync(directory)) == 0) // the new file must have its name first
+        result = renameat(directory, OLD_NAME, directory, kept_name(directory));
+    return result == 0 ? 0 : errno;
+}
+
 // After a hand-over, this is the first write of the new process. The process before may have left
 // a store.new, and its own number in the lock. A failed commit closes the environment too, and a
 // sweep then continues where it was.
@@ -321,6 +347,9 @@ static int open_env(struct lmdb_committer *committer)
     if (committer->pass.kind == PASS_NONE)
         discard_chore(committer);
     lmdb_lock_sign(&committer->lock);
+    int result = settle_old_file(committer->lock.directory);
+    if (result != 0)
+        return result;
     return lmdb_library_open(&committer->env, committer->data_path, committer->map_size_first);
 }
 
@@ -346,34 +375,31 @@ static int write_checked(struct lmdb_committer *committer, const struct store_en
     return 0;
 }
 
-// Gives the file a second name, and returns that in *name. An attempt that failed or crashed before
-// its rename may have left the first name on this very file.
-static int keep_file(const struct lmdb_committer *committer, const char **name)
+// Gives the file a second name. A file system without hard links moves it to that name instead.
+static int set_aside(int directory)
 {
-    int directory = committer->lock.directory;
-    struct stat kept, file;
-    if (fstat(committer->snapshot.pages.fd, &file) != 0)
-        return errno;
-    bool is_taken = fstatat(directory, STORE_KEPT_NAME, &kept, AT_SYMLINK_NOFOLLOW) == 0;
-    *name = is_taken && kept.st_ino != file.st_ino ? STORE_KEPT_LATER_NAME : STORE_KEPT_NAME;
-    if (is_taken)
-        (void)unlinkat(directory, *name, 0);
-    bool is_kept = linkat(directory, DATA_NAME, directory, *name, 0) == 0 && fsync(directory) == 0;
-    if (is_kept)
-        return 0;
-    return errno == EPERM || errno == EOPNOTSUPP || errno == ENOSYS ? LMDB_NO_LINKS : errno;
+    bool is_aside = linkat(directory, DATA_NAME, directory, OLD_NAME, 0) == 0 ||
+                    ((errno == EPERM || errno == EOPNOTSUPP || errno == ENOSYS) &&
+                     renameat(directory, DATA_NAME, directory, OLD_NAME) == 0);
+    return is_aside && fsync(directory) == 0 ? 0 : errno;
 }
 
 static int finish_rescue(struct lmdb_committer *committer, struct lmdb_loss *loss)
 {
     struct lmdb_batch batch = {.first = NULL};
+    int directory = committer->lock.directory;
     uint8_t tables = lost_tables(committer, loss);
     add_mark(&batch, tables);
     int result = lmdb_batch_write(&batch, &committer->new_env);
-    if (result == 0 && committer->unreadable.count > 0)
-        result = keep_file(committer, &loss->kept);
+    if (result == 0)
+        result = settle_old_file(directory);
+    if (result == 0 && committer->unreadable.count > 0) {
+        loss->kept = kept_name(directory);
+        result = set_aside(directory);
+    }
     if (result == 0)
         result = adopt_new_file(committer);
+    (void)settle_old_file(directory); // open_env repeats it after a failure
     if (result != 0)
         return result;
     committer->snapshot.lost_tables = tables;
@@ -383,9 +409,9 @@ static int finish_rescue(struct lmdb_committer *committer, struct lmdb_loss *los
 
 // A rescue or a check reads the whole file, which strains the disk. Commits wait for the next one,
 // so the pause is long only if the failure is likely to last.
-static uint64_t end_of_pause(const struct lmdb_committer *committer, int result)
+static uint64_t end_of_pause(const struct lmdb_committer *committer)
 {
-    bool is_lasting = committer->unreadable.count == LMDB_UNREADABLE_MAX || result == LMDB_NO_LINKS;
+    bool is_lasting = committer->unreadable.count == LMDB_UNREADABLE_MAX;
     return thread_clock_us() + (is_lasting ? PAUSE_US : RETRY_US);
 }
 
@@ -412,7 +438,7 @@ static int rescue(struct lmdb_committer *committer)
         result = find_real_reason(committer->new_path, result);
     if (is_copying) {
         committer->rescue_result = result;
-        committer->next_rescue_us = result == 0 ? 0 : end_of_pause(committer, result);
+        committer->next_rescue_us = result == 0 ? 0 : end_of_pause(committer);
     }
     discard_chore(committer);
     return result;
@@ -489,7 +515,6 @@ static bool is_rescue_blocked(const struct lmdb_committer *committer)
 {
     const struct lmdb_snapshot *snapshot = &committer->snapshot;
     return lmdb_result_is_full(committer->rescue_result) ||
-           committer->rescue_result == LMDB_NO_LINKS ||
            (snapshot->error == 0 && !has_room(committer, lmdb_snapshot_used_bytes(snapshot)));
 }
 
@@ -503,7 +528,7 @@ static void check_again(struct lmdb_committer *committer)
     committer->damage = DAMAGE_NONE;
     if (lmdb_snapshot_renew(&committer->snapshot) != 0 || check_whole_file(committer) != 0)
         committer->damage = DAMAGE_PAGES;
-    committer->next_check_us = end_of_pause(committer, 0);
+    committer->next_check_us = end_of_pause(committer);
 }
 
 int lmdb_committer_commit(struct lmdb_committer *committer, const struct store_entry *first,
@@ -717,8 +742,10 @@ static bool is_supported(const struct lmdb_committer *committer, struct error *e
 // A shared file belongs to another process or to a backup, so LMDB does not open it yet.
 static bool open_data(struct lmdb_committer *committer, bool is_shared, struct error *error)
 {
+    int result = is_shared ? 0 : settle_old_file(committer->lock.directory);
     bool exists = faccessat(committer->lock.directory, DATA_NAME, F_OK, 0) == 0;
-    int result = exists ? open_snapshot(committer) : create_data(committer);
+    if (result == 0)
+        result = exists ? open_snapshot(committer) : create_data(committer);
     if (result == 0) {
         lmdb_read_ahead(committer->snapshot.pages.fd);
         result = check_whole_file(committer);

@@ -259,12 +259,6 @@ bool lmdb_result_describe(int result, const char *path, struct error *error)
     if (lmdb_result_is_full(result))
         return error_set(error, "cannot create or open %s, the disk is full (%s): free some space",
                          path, reason);
-    if (result == LMDB_NO_LINKS)
-        return error_set(error,
-                         "%s has an unreadable sector, and its repair needs a file system with "
-                         "hard links, such as ext4: copy the data directory to one, and use "
-                         "ddrescue for this file",
-                         path);
     if (lmdb_result_is_damage(result))
         return error_set(error,
                          "%s is damaged or not a shoal store (%s): move it away; the node then "

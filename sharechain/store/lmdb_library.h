@@ -8,9 +8,6 @@
 
 #include "sharechain/store/lmdb_checksum.h"
 
-// The result of a rescue that must keep the old file, on a file system without hard links.
-#define LMDB_NO_LINKS (-1)
-
 struct MDB_env;
 
 // A file that LMDB has open, in LMDB's words an environment.

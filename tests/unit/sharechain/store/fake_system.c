@@ -169,7 +169,7 @@ int linkat(int from_directory, const char *from, int to_directory, const char *t
 
 int renameat(int from_directory, const char *from, int to_directory, const char *to)
 {
-    if (fake_system()->rename_error != 0)
+    if (fake_system()->rename_error != 0 && fake_system()->good_renames-- <= 0)
         return fail_with(fake_system()->rename_error);
     return (int)syscall(SYS_renameat2, from_directory, from, to_directory, to, 0);
 }

@@ -17,6 +17,7 @@ struct fake_system {
     atomic_int adopt_error; // of opening store.new for the readers
     atomic_long reads_until_error; // read_error affects one read: this one, or for 0 the next
     atomic_int link_error;
+    atomic_int good_renames; // so many succeed before rename_error applies
     // Each read of these bytes of this file fails with EIO, except one below `cached_end`
     // that uses the kernel's cache.
     _Atomic uint64_t bad_inode, bad_from, bad_end, cached_end;

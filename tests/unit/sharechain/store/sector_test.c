@@ -154,7 +154,7 @@ static void file_is_replaced_only_when_it_is_kept_and_is_kept_only_once(void **s
 {
     struct sample *sample = *state;
     uint64_t inode = fail_record(sample, SHARE);
-    fake_system()->link_error = EPERM;
+    fake_system()->link_error = EIO;
     assert_false(sample_try_to_open(sample, 0));
     fake_system()->link_error = 0;
     fake_system()->rename_error = EIO;
@@ -247,20 +247,44 @@ static void rescue_that_fails_after_its_copy_is_repeated_after_a_minute(void **s
     lmdb_committer_close(committer);
 }
 
-static void file_system_without_links_is_named_and_waits_for_the_error_to_pass(void **state)
+// The renames fail from one on, which leaves the names as a crash at that point does.
+static void file_system_without_links_keeps_the_file_wherever_the_rescue_ends(void **state)
+{
+    struct sample *sample = *state;
+    struct buffer file = sample_read_file(sample);
+    char kept[TEST_PATH_SIZE];
+    fake_system()->link_error = EPERM;
+    for (int renames = 0; renames <= 3; renames++) {
+        sample_write_file(sample, file.data, file.size);
+        uint64_t inode = fail_record(sample, SHARE);
+        fake_system()->rename_error = EIO;
+        fake_system()->good_renames = renames;
+        if (sample_try_to_open(sample, 0))
+            sample_close(sample);
+        assert_int_equal(inode_of(sample, "store.mdb") == 0, renames == 1);
+        fake_system()->rename_error = 0;
+        sample_open(sample);
+        assert_true((sample_marks(sample->store) & 1 << STORE_SHARES) != 0);
+        assert_in_range(sample_count(sample->store, 0, END), END - END / 16, END - 1);
+        assert_int_equal(inode_of(sample, STORE_KEPT_NAME), inode);
+        sample_close(sample);
+        assert_int_equal(unlink(test_folder_file(&sample->folder, STORE_KEPT_NAME, kept)), 0);
+    }
+    buffer_clear(&file);
+}
+
+static void running_store_gets_its_name_back_after_a_failed_rescue_without_links(void **state)
 {
     struct lmdb_committer *committer = open_committer(*state);
     uint64_t inode = fail_record(*state, SHARE);
     fake_system()->link_error = EPERM;
-    assert_int_equal(commit_share(committer), LMDB_NO_LINKS);
-    assert_int_equal(commit_share(committer), LMDB_NO_LINKS); // with a check
-    fake_system()->bad_reads = 0;
-    assert_int_equal(commit_share(committer), LMDB_NO_LINKS);
-    assert_int_equal(fake_system()->bad_reads, 0);
-    fake_system()->bad_inode = 0;
+    fake_system()->rename_error = EACCES;
+    fake_system()->good_renames = 1;
+    assert_int_equal(commit_share(committer), EACCES);
+    fake_system()->rename_error = 0;
     fake_system()->skipped_us += MINUTE_US;
     assert_int_equal(commit_share(committer), 0);
-    assert_int_equal(inode_of(*state, "store.mdb"), inode);
+    assert_int_equal(inode_of(*state, STORE_KEPT_NAME), inode);
     lmdb_committer_close(committer);
 }
 
@@ -392,7 +416,8 @@ int main(void)
         WITH_SAMPLE(file_with_many_unreadable_pages_stays_and_is_tried_every_ten_minutes),
         WITH_SAMPLE(error_that_has_passed_needs_no_room_and_is_checked_once_a_minute),
         WITH_SAMPLE(rescue_that_fails_after_its_copy_is_repeated_after_a_minute),
-        WITH_SAMPLE(file_system_without_links_is_named_and_waits_for_the_error_to_pass),
+        WITH_SAMPLE(file_system_without_links_keeps_the_file_wherever_the_rescue_ends),
+        WITH_SAMPLE(running_store_gets_its_name_back_after_a_failed_rescue_without_links),
         WITH_SAMPLE(copy_of_a_file_leaves_out_a_few_unreadable_pages),
         WITH_SAMPLE(copy_counts_the_records_of_a_leaf_and_those_behind_a_branch),
         WITH_SAMPLE(copy_claims_no_count_for_a_table_that_changes_meanwhile),
