@@ -45,8 +45,9 @@ bool books_open_standings(struct books *books, struct error *error);
 bool books_open(struct books *books, struct error *error);
 // Saves and frees those that are open.
 void books_close(struct books *books);
-// Puts into the store what is otherwise saved now and then. With a counter, it works in turns as
-// miner_book_save_some does, and returns true after the last one. With NULL, it does all at once.
+// Puts into the store the records that the books otherwise save only at intervals. With a counter,
+// each call saves a part, as miner_book_save_some does, and the last one returns true. With NULL,
+// one call saves everything.
 bool books_save(struct books *books, size_t *done);
 
 void books_apply(struct books *books, const struct event *event);

@@ -59,12 +59,16 @@ bool intake_open(struct intake *intake, struct error *error)
 static void merge_records(const struct intake *intake, struct pool_merge *merge,
                           const struct pool_kept *kept)
 {
-    earlier_gaps_merge(merge, kept->id);
     if (intake->merge_others != NULL)
         intake->merge_others(merge);
     miners_merge(merge, intake->env, !kept->has_rules);
     pool_merge_plain_kinds(merge);
     ledger_merge(merge);
+    enum gap_cause lack = merge->result != POOL_MERGE_OK ? GAP_NOT_TAKEN
+                          : kept->has_lost               ? GAP_DAMAGED
+                                                         : EARLIER_COMPLETE;
+    if (!earlier_gaps_merge(merge, kept->id, lack) && merge->result == POOL_MERGE_OK)
+        merge->result = POOL_MERGE_READ_FAILED;
     if (!kept->has_lost) // otherwise the stores that it had taken in may have what it has lost
         pool_merge_kind(merge, RECORD_TAKEN);
 }

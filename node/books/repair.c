@@ -20,7 +20,7 @@ static void repair_fields(struct codec *codec, struct repair *repair)
 
 void repair_note(struct repair *repair, uint8_t lost_tables)
 {
-    if ((lost_tables >> STORE_META & 1) != 0)
+    if ((lost_tables & (1U << STORE_META | 1U << STORE_WORKERS)) != 0)
         repair->step = REPAIR_READ_MARKS;
     else if (repair->step != REPAIR_READ_MARKS)
         repair->step = REPAIR_RENEW;
@@ -44,8 +44,11 @@ static bool has_lost(const struct repair *repair, enum store_table table)
 // A store that has lost its pool could not be taken in after a change. False if a read is late.
 static bool renew_pools(const struct repair *repair)
 {
+    if (!has_lost(repair, STORE_META))
+        return earlier_gaps_renew(repair->store, EARLIER_COMPLETE);
     stored_pool_save(repair->store, &repair->pool->id);
-    return pool_kept_save_rules(repair->store, repair->pool) && intake_forget(repair->store);
+    return pool_kept_save_rules(repair->store, repair->pool) && intake_forget(repair->store) &&
+           earlier_gaps_renew(repair->store, GAP_DAMAGED);
 }
 
 // False if a read is late.
@@ -53,8 +56,7 @@ static bool read_marks(struct repair *repair)
 {
     const struct record_walk walk = {
         .kind = RECORD_DAMAGE, .visitor = read_mark, .context = repair};
-    if (record_each(repair->store, &walk) == FOUND_LATER ||
-        (has_lost(repair, STORE_META) && !renew_pools(repair)))
+    if (record_each(repair->store, &walk) == FOUND_LATER || !renew_pools(repair))
         return false;
     if (repair->step == REPAIR_READ_MARKS)
         repair->step = REPAIR_RENEW;

@@ -1,8 +1,8 @@
 // What the node does after a repair of its store, which the store marks with RECORD_DAMAGE:
 //
 //   any repair          It is dated, so that the owner gets a problem (view_problems.c).
-//   STORE_META lost     The ledger renews its records. The stores of earlier pools are taken in
-//                       again at the next intake.
+//   STORE_META lost     The ledger renews its records. Each earlier pool is a gap, until its blocks
+//                       are read or the next intake has taken in its store again.
 //   STORE_WORKERS lost  Files say that the node may have forgotten addresses (forgotten.h).
 //
 // The marks are removed last, so a start after a crash repeats all steps. A step whose read is late

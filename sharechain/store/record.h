@@ -60,6 +60,7 @@ enum record_kind {
     RECORD_EARLIER_FIND,    // books/payments/ledger_merge.c
     RECORD_EARLIER_BLOCK,   // the same
     RECORD_EARLIER_GAPS,    // books/payments/earlier_gaps.c
+    RECORD_EARLIER_SPARE,   // the same
     RECORD_NOTIFY_SECRET,   // notify/notify.c
     RECORD_NOTIFY_STATE,    // the same
     RECORD_NOTIFY_FAILURES, // the same

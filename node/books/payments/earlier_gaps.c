@@ -1,8 +1,12 @@
 // Each earlier pool has a record for each coin and cause:
-//   RECORD_EARLIER_GAPS   coin || beginning of the pool id || cause -> as of || gaps || genesis
+//   RECORD_EARLIER_GAPS   coin || beginning of the pool id || cause
+//                         -> as of || gaps || genesis || is doubted
 // The record of GAP_LEFT_POOL also has the gaps of the pool's ledger. Earlier releases saved those
-// of GAP_NO_SOLO apart, and no genesis. Records pass from store to store with each change of pool,
-// so two copies can meet. The one as of the later time counts.
+// of GAP_NO_SOLO apart, and their records end with the gaps. Records pass from store to store with
+// each change of pool, so two can meet. The one as of the later time counts.
+//
+// RECORD_EARLIER_SPARE repeats each record in another table. Otherwise one damaged page could take
+// a pool's payments together with the only record that shows them to be missing.
 #include "node/books/payments/earlier_gaps.h"
 #include <string.h>
 #include "node/books/miners/miners_merge.h"
@@ -10,13 +14,18 @@
 
 #define KEY_SIZE       (1 + POOL_KEPT_ID_SIZE + 1)
 #define VALUE_SIZE_MAX (24 + GAPS_MAX * 32)
+#define COPIES         2
 
 struct gaps_record {
     uint8_t key[KEY_SIZE];
     int64_t as_of_s;
     struct gaps gaps;
-    int64_t genesis_s; // with GAP_LEFT_POOL; 0: unknown
+    // With GAP_LEFT_POOL
+    int64_t genesis_s; // 0: unknown
+    bool is_doubted;   // the store may lack payments and miners of this pool
 };
+
+static const enum record_kind kinds[COPIES] = {RECORD_EARLIER_GAPS, RECORD_EARLIER_SPARE};
 
 static struct gaps_record record_of(enum coin coin, const uint8_t *id, enum gap_cause cause)
 {
@@ -29,17 +38,28 @@ static void record_fields(struct codec *codec, struct gaps_record *record)
 {
     codec_i64(codec, "as_of", &record->as_of_s);
     gaps_fields(codec, &record->gaps);
-    if (codec_has_more(codec))
-        codec_i64(codec, "genesis", &record->genesis_s);
+    if (!codec_has_more(codec))
+        return;
+    codec_i64(codec, "genesis", &record->genesis_s);
+    codec_bool(codec, "is_doubted", &record->is_doubted);
 }
 
-static struct bytes_view encode(struct gaps_record *record, uint8_t bytes[VALUE_SIZE_MAX])
+static void put_record(struct store *store, struct gaps_record *record)
 {
+    uint8_t bytes[VALUE_SIZE_MAX];
     struct buffer value;
-    buffer_init_fixed(&value, bytes, VALUE_SIZE_MAX);
+    buffer_init_fixed(&value, bytes, sizeof(bytes));
     struct codec codec = codec_writer(CODEC_PACKED, &value);
     record_fields(&codec, record);
-    return (struct bytes_view){bytes, value.size};
+    for (size_t i = 0; i < COPIES; i++)
+        record_put(store, kinds[i], (struct bytes_view){record->key, KEY_SIZE},
+                   (struct bytes_view){bytes, value.size});
+}
+
+static void remove_record(struct store *store, const struct gaps_record *record)
+{
+    for (size_t i = 0; i < COPIES; i++)
+        record_remove(store, kinds[i], (struct bytes_view){record->key, KEY_SIZE});
 }
 
 static bool decode(struct bytes_view value, struct gaps_record *record)
@@ -49,28 +69,62 @@ static bool decode(struct bytes_view value, struct gaps_record *record)
     return codec_is_done(&codec);
 }
 
-static void put_if_later(struct pool_merge *merge, struct gaps_record *record)
+// Reads one record at a time, so that the caller may change the store in between.
+struct cursor {
+    struct store *store;
+    enum record_kind kind;
+    struct gaps_record record;
+    bool has_record, is_late;
+};
+
+static bool take_record(void *context, struct bytes_view key, struct bytes_view value)
 {
-    const struct merge_place place = {.kind = RECORD_EARLIER_GAPS};
-    const struct bytes_view key = {record->key, KEY_SIZE};
+    struct cursor *cursor = context;
+    cursor->record = (struct gaps_record){.as_of_s = 0};
+    cursor->has_record = key.size == KEY_SIZE && decode(value, &cursor->record);
+    if (cursor->has_record)
+        memcpy(cursor->record.key, key.data, KEY_SIZE);
+    return !cursor->has_record;
+}
+
+static bool next_record(struct cursor *cursor)
+{
+    uint8_t after[KEY_SIZE + 1] = {0};
+    memcpy(after, cursor->record.key, KEY_SIZE);
+    const struct record_walk walk = {.kind = cursor->kind,
+                                     .from = {after, cursor->has_record ? sizeof(after) : 0},
+                                     .visitor = take_record,
+                                     .context = cursor};
+    cursor->has_record = false;
+    cursor->is_late = record_each(cursor->store, &walk) == FOUND_LATER;
+    return cursor->has_record && !cursor->is_late;
+}
+
+// Makes the pool's whole time a gap, until blocks close it or a complete store replaces the record.
+static void doubt(struct gaps_record *record, enum gap_cause cause)
+{
+    if (cause == EARLIER_COMPLETE || record->key[KEY_SIZE - 1] != GAP_LEFT_POOL)
+        return;
+    record->is_doubted = true;
+    gaps_add(&record->gaps, &(struct gap){cause, record->genesis_s, record->as_of_s + DISORDER_S});
+}
+
+// Of two records as of the same time, the one without doubt counts. False if a read is late.
+static bool put_if_later(struct store *store, struct gaps_record *record, enum gap_cause lack)
+{
     uint8_t bytes[VALUE_SIZE_MAX];
     struct gaps_record known = {.as_of_s = 0};
     struct buffer value;
+    doubt(record, lack);
     buffer_init_fixed(&value, bytes, sizeof(bytes));
-    if (pool_merge_get(merge, place, key, &value) != FOUND_YES ||
-        !decode((struct bytes_view){bytes, value.size}, &known) || known.as_of_s <= record->as_of_s)
-        pool_merge_put(merge, place, key, encode(record, bytes));
-}
-
-static bool copy_record(void *context, struct bytes_view key, struct bytes_view value)
-{
-    struct pool_merge *merge = context;
-    struct merge_coin coin;
-    if (key.size != KEY_SIZE || !pool_merge_coin(merge, key.data[0], &coin))
-        return true;
-    struct gaps_record record = record_of(coin.to, key.data + 1, key.data[KEY_SIZE - 1]);
-    if (decode(value, &record))
-        put_if_later(merge, &record);
+    enum found found =
+        record_get(store, RECORD_EARLIER_GAPS, (struct bytes_view){record->key, KEY_SIZE}, &value);
+    if (found == FOUND_LATER)
+        return false;
+    if (!decode((struct bytes_view){bytes, value.size}, &known) ||
+        known.as_of_s < record->as_of_s ||
+        (known.as_of_s == record->as_of_s && (known.is_doubted || !record->is_doubted)))
+        put_record(store, record);
     return true;
 }
 
@@ -104,26 +158,43 @@ static bool read_left(struct pool_merge *merge, enum coin coin, struct gaps_reco
     return true;
 }
 
-void earlier_gaps_merge(struct pool_merge *merge, const uint8_t id[POOL_KEPT_ID_SIZE])
+bool earlier_gaps_merge(struct pool_merge *merge, const uint8_t id[POOL_KEPT_ID_SIZE],
+                        enum gap_cause lack)
 {
     struct merge_coin coin;
-    pool_merge_each(merge, (struct merge_place){.kind = RECORD_EARLIER_GAPS}, copy_record, merge);
+    bool is_read = true;
+    for (size_t i = 0; i < COPIES; i++) {
+        struct cursor cursor = {merge->from, .kind = kinds[i]};
+        while (next_record(&cursor)) {
+            struct gaps_record record = cursor.record;
+            if (!pool_merge_coin(merge, record.key[0], &coin))
+                continue;
+            record.key[0] = (uint8_t)coin.to;
+            is_read &= put_if_later(merge->to, &record, lack);
+        }
+        is_read &= !cursor.is_late;
+    }
     for (unsigned i = 0; i < COINS_COUNT; i++) {
         if (!pool_merge_coin(merge, i, &coin))
             continue;
         struct gaps_record record = record_of(coin.to, id, GAP_LEFT_POOL);
-        if (read_left(merge, coin.from, &record))
-            put_if_later(merge, &record);
-        else
-            merge->result = POOL_MERGE_READ_FAILED;
+        is_read &= read_left(merge, coin.from, &record) && put_if_later(merge->to, &record, lack);
     }
+    return is_read;
 }
 
-static void put_record(struct store *store, struct gaps_record *record)
+bool earlier_gaps_renew(struct store *store, enum gap_cause lack)
 {
-    uint8_t bytes[VALUE_SIZE_MAX];
-    record_put(store, RECORD_EARLIER_GAPS, (struct bytes_view){record->key, KEY_SIZE},
-               encode(record, bytes));
+    for (size_t i = 0; i < COPIES; i++) {
+        struct cursor cursor = {store, .kind = kinds[i]};
+        while (next_record(&cursor)) {
+            doubt(&cursor.record, lack);
+            put_record(store, &cursor.record);
+        }
+        if (cursor.is_late)
+            return false;
+    }
+    return true;
 }
 
 // The gap of a store whose pool is unknown is stated for the coins of the current one.
@@ -148,22 +219,15 @@ bool earlier_gaps_close(struct store *store, const uint8_t id[POOL_KEPT_ID_SIZE]
 {
     for (unsigned coin = 0; coin < COINS_RECORDED_MAX; coin++) {
         const struct gaps_record record = record_of(coin, id, GAP_NOT_TAKEN);
-        const struct bytes_view key = {record.key, KEY_SIZE};
-        enum found found = record_any(store, RECORD_EARLIER_GAPS, key);
+        enum found found =
+            record_any(store, RECORD_EARLIER_GAPS, (struct bytes_view){record.key, KEY_SIZE});
         if (found == FOUND_LATER)
             return false;
         if (found == FOUND_YES)
-            record_remove(store, RECORD_EARLIER_GAPS, key);
+            remove_record(store, &record);
     }
     return true;
 }
-
-struct gaps_loading {
-    struct ledger *ledger;
-    int64_t repaired_s;     // 0: there is no repair
-    struct gaps_record due; // the first one with a gap for the ledger; no gaps: there is none
-    bool is_late;
-};
 
 // The ledger reads the blocks of all pools of its coins. A gap of an unknown pool has no beginning.
 // GAP_LEFT_POOL reaches into the future, and the node may have gone on to another coin by then.
@@ -173,87 +237,40 @@ static bool is_for_ledger(const struct gaps_record *record, const struct gap *ga
            gap->cause != GAP_NOT_TAKEN && gap->cause != GAP_LEFT_POOL;
 }
 
-// A repair removes the stamps of intake.c. The payments of a pool are then read again if the ledger
-// can do that. Otherwise they are a gap until its store is taken in again.
-static void doubt_pool(struct gaps_loading *loading, const struct gaps_record *record)
+static void load_record(struct ledger *ledger, struct gaps_record *record)
 {
-    struct ledger *ledger = loading->ledger;
+    const struct pool *pool = sharechain_pool(ledger->chain);
     enum coin coin = record->key[0];
-    enum found taken = record_any(ledger->store, RECORD_TAKEN,
-                                  (struct bytes_view){record->key + 1, POOL_KEPT_ID_SIZE});
-    bool is_readable = coin < COINS_COUNT && record->genesis_s != 0;
-    loading->is_late |= taken == FOUND_LATER;
-    if (is_readable && loading->repaired_s != 0)
-        gaps_add(&ledger->books[coin].gaps,
-                 &(struct gap){GAP_DAMAGED, record->genesis_s, loading->repaired_s});
-    if (!is_readable && taken == FOUND_NO)
-        gaps_add(&ledger->earlier.gaps[coin],
-                 &(struct gap){GAP_NOT_TAKEN, record->genesis_s, record->as_of_s + DISORDER_S});
-    if (taken == FOUND_NO)
-        gaps_add(
-            &ledger->earlier.forgotten,
-            &(struct gap){.since_s = record->genesis_s,
-                          record->as_of_s + earlier_gaps_window_s(sharechain_pool(ledger->chain))});
-}
-
-static bool load_record(void *context, struct bytes_view key, struct bytes_view value)
-{
-    struct gaps_loading *loading = context;
-    struct ledger *ledger = loading->ledger;
-    struct gaps_record record = {.as_of_s = 0};
-    if (key.size != KEY_SIZE || key.data[0] >= COINS_RECORDED_MAX ||
-        pool_coins_chain(sharechain_pool(ledger->chain), key.data[0]) == NULL ||
-        !decode(value, &record))
-        return true;
-    memcpy(record.key, key.data, KEY_SIZE);
-    enum gap_cause cause = record.key[KEY_SIZE - 1];
+    enum gap_cause cause = record->key[KEY_SIZE - 1];
+    size_t count = record->gaps.count;
     // If the node has left the current pool and returned, the ledger has the newer state of these.
-    if (memcmp(record.key + 1, sharechain_pool(ledger->chain)->id.bytes, POOL_KEPT_ID_SIZE) == 0 &&
-        (cause == GAP_LEFT_POOL || cause == GAP_NO_SOLO))
-        return true;
-    if (cause == GAP_LEFT_POOL)
-        doubt_pool(loading, &record);
-    for (size_t i = 0; i < record.gaps.count; i++) {
-        if (is_for_ledger(&record, &record.gaps.items[i]))
-            loading->due = record;
-        else
-            gaps_add(&ledger->earlier.gaps[record.key[0]], &record.gaps.items[i]);
-    }
-    return loading->due.gaps.count == 0;
-}
-
-static void hand_over(struct ledger *ledger, struct gaps_record *record)
-{
-    for (size_t i = record->gaps.count; i > 0; i--) {
-        if (!is_for_ledger(record, &record->gaps.items[i - 1]))
-            continue;
-        ledger_add_gap(ledger, record->key[0], &record->gaps.items[i - 1]);
-        gaps_remove(&record->gaps, i - 1);
+    bool is_outdated = memcmp(record->key + 1, pool->id.bytes, POOL_KEPT_ID_SIZE) == 0 &&
+                       (cause == GAP_LEFT_POOL || cause == GAP_NO_SOLO);
+    if (is_outdated || coin >= COINS_RECORDED_MAX || pool_coins_chain(pool, coin) == NULL)
+        return;
+    if (record->is_doubted)
+        gaps_add(&ledger->earlier.forgotten,
+                 &(struct gap){.since_s = record->genesis_s,
+                               record->as_of_s + earlier_gaps_window_s(pool)});
+    for (size_t i = count; i-- > 0;) {
+        if (is_for_ledger(record, &record->gaps.items[i])) {
+            ledger_add_gap(ledger, coin, &record->gaps.items[i]);
+            gaps_remove(&record->gaps, i);
+        } else {
+            gaps_add(&ledger->earlier.gaps[coin], &record->gaps.items[i]);
+        }
     }
     // An empty record could replace a new one at the next merge.
-    if (record->gaps.count > 0 || record->key[KEY_SIZE - 1] == GAP_LEFT_POOL)
+    if (record->gaps.count == 0 && cause != GAP_LEFT_POOL)
+        remove_record(ledger->store, record);
+    else if (record->gaps.count < count)
         put_record(ledger->store, record);
-    else
-        record_remove(ledger->store, RECORD_EARLIER_GAPS,
-                      (struct bytes_view){record->key, KEY_SIZE});
 }
 
-bool earlier_gaps_load(struct ledger *ledger, int64_t repaired_s)
+bool earlier_gaps_load(struct ledger *ledger)
 {
-    for (;;) {
-        struct gaps_loading loading = {ledger, .repaired_s = repaired_s};
-        const struct record_walk walk = {
-            .kind = RECORD_EARLIER_GAPS, .visitor = load_record, .context = &loading};
-        if (record_each(ledger->store, &walk) == FOUND_LATER || loading.is_late)
-            return false;
-        if (loading.due.gaps.count == 0)
-            break;
-        // A damaged store has also held the payments of the pools before its own.
-        if (repaired_s == 0 && loading.due.key[KEY_SIZE - 1] == GAP_DAMAGED)
-            repaired_s = loading.due.gaps.items[0].until_s;
-        hand_over(ledger, &loading.due);
-    }
-    for (enum coin coin = COIN_OWN; coin < COINS_COUNT && repaired_s != 0; coin++)
-        ledger_store_progress(ledger, &ledger->books[coin], PROGRESS_GAPS);
-    return true;
+    struct cursor cursor = {ledger->store, .kind = RECORD_EARLIER_GAPS};
+    while (next_record(&cursor))
+        load_record(ledger, &cursor.record);
+    return !cursor.is_late;
 }

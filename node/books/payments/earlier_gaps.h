@@ -9,18 +9,25 @@
 
 struct ledger;
 
+// `lack` is the reason why a store may lack records of earlier pools, or this.
+#define EARLIER_COMPLETE GAP_CAUSES_COUNT
+
 // How long a pool goes on paying a miner that has stopped.
 int64_t earlier_gaps_window_s(const struct pool *pool);
 // Copies the gaps of the earlier store: those of its own pool, and those that it has from pools
-// before it. Adds one for the time in which its pool may have gone on paying.
-void earlier_gaps_merge(struct pool_merge *merge, const uint8_t id[POOL_KEPT_ID_SIZE]);
+// before it. Adds one for the time in which its pool may have gone on paying. It must follow
+// the merge of the payments, also a failed one. False if a store cannot be read.
+bool earlier_gaps_merge(struct pool_merge *merge, const uint8_t id[POOL_KEPT_ID_SIZE],
+                        enum gap_cause lack);
+// Restores the records of gaps that a repair has lost. False if a read is late.
+bool earlier_gaps_renew(struct store *store, enum gap_cause lack);
 // Saves that any payment of an earlier store may be missing, with GAP_DAMAGED or GAP_NOT_TAKEN.
 void earlier_gaps_add(struct store *store, const struct pool *pool, const struct pool_kept *kept,
                       enum gap_cause cause, int64_t now_s);
 // Removes the gaps of GAP_NOT_TAKEN of a pool. False if the store cannot be read.
 bool earlier_gaps_close(struct store *store, const uint8_t id[POOL_KEPT_ID_SIZE]);
 // Gives the ledger its gaps, and adds the others to its earlier book. They may end in the future.
-// repaired_s: the time of a repair that may have lost payments; 0: none. False if a read is late.
-bool earlier_gaps_load(struct ledger *ledger, int64_t repaired_s);
+// False if a read is late.
+bool earlier_gaps_load(struct ledger *ledger);
 
 #endif

@@ -135,7 +135,7 @@ struct ledger *ledger_new(const struct env *env, struct sharechain *chain, struc
             .by_id = map_new(env),
             .scan = {.height = -1, .until_s = sharechain_pool(chain)->genesis_time}};
     ledger->is_loaded = ledger_load(ledger) && date_forgotten(ledger) &&
-                        earlier_gaps_load(ledger, 0) &&
+                        earlier_gaps_load(ledger) &&
                         earlier_book_load(&ledger->earlier, store, sharechain_pool(chain));
     // Documents count confirmations from these heights until the daemons report their tips.
     ledger->books[COIN_OWN].tip.height = header_chain_best(sharechain_headers(chain))->height;

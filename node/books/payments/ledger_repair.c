@@ -37,7 +37,7 @@ static void renew_book(struct ledger *ledger, struct coin_book *book, int64_t no
 bool ledger_renew(struct ledger *ledger, int64_t now_s)
 {
     const struct pool *pool = sharechain_pool(ledger->chain);
-    if (!earlier_gaps_load(ledger, now_s))
+    if (!earlier_gaps_load(ledger))
         return false;
     renew_book(ledger, &ledger->books[COIN_OWN], now_s);
     if (pool->aux_chain == NULL)

@@ -9,6 +9,7 @@
 #include "tests/world/actors/inbox.h"
 #include "tests/world/client.h"
 #include "tests/world/command.h"
+#include "tests/world/io/damage.h"
 #include "tests/world/scenes/loans.h"
 
 // A store that the release b0f5d6d9 has put aside, of a pool on devchain-scrypt.
@@ -412,6 +413,27 @@ WORLD_TEST(damaged_store_gives_its_intact_payments_and_a_gap_while_no_daemon_has
     assert_int_equal(shoal_logged(scene.node, "store of an earlier pool is damaged"), 1);
     assert_int_equal(count_kept(scene.node), KEPT_COUNT - 1);
     assert_contains(tax_file(scene.node), "the disk has damaged records");
+}
+
+WORLD_TEST(store_that_knows_only_the_first_visit_to_a_pool_does_not_close_the_gap_of_a_repair)
+{
+    struct owner owner = begin(scene_prepare(world));
+    struct shoal *node = owner.scene.node;
+    struct coin_daemon *scrypt = coin_daemon_new(world, "scrypt", "devchain-scrypt");
+    change(&owner, add_pool(world, scrypt, "second"), scrypt);
+    change(&owner, owner.first, owner.scene.daemon);
+    const char *block = pay(&owner, "ana.rig", NULL);
+    change(&owner, add_pool(world, scrypt, "third"), scrypt);
+    shoal_stop(node);
+    assert_int_equal(unlink(world_text(world, "%s/chain/%s.mdb", shoal_data(node), owner.first)),
+                     0);
+    assert_true(damage_store(node, DAMAGE_LEDGER, 0));
+    shoal_start(node);
+    world_advance(world, 2 * MINUTE);
+    assert_null(strstr(tax_file(node), block));
+    struct json_value payments = shoal_ask(node, "{\"command\":\"payments\",\"address\":\"%s\"}",
+                                           rig_address(owner.scene.rig));
+    assert_contains(json_as_text(world, payments), "\"damaged\"");
 }
 
 WORLD_TEST(unreadable_store_is_a_gap_until_it_is_replaced)

@@ -222,6 +222,26 @@ WORLD_TEST(payments_of_an_earlier_pool_return_from_its_store_or_from_the_chain)
     }
 }
 
+WORLD_TEST(earlier_pool_is_read_again_although_its_record_was_lost_with_its_payments)
+{
+    struct owner owner = begin(world);
+    struct shoal *node = owner.scene.node;
+    const char *kept = change_pool(&owner, "second");
+    start(node);
+    assert_int_equal(unlink(kept), 0);
+    for (int is_left = 0; is_left <= 1; is_left++) {
+        if (is_left)
+            change_pool(&owner, "third");
+        else
+            shoal_stop(node);
+        damage(node, "earlier_gaps");
+        damage(node, "paid");
+        damage(node, PAYMENT_KEY);
+        start(node);
+        assert_paid(&owner);
+    }
+}
+
 WORLD_TEST(addresses_of_an_earlier_pool_that_a_repair_has_lost_are_noted)
 {
     struct owner owner = begin(world);

@@ -1,6 +1,5 @@
 // The blocks, finds and gaps of two stores that disagree. tests/unit/node/books/intake_test.c takes
 // in a whole store.
-#include "node/books/intake.h"
 #include "node/books/payments/ledger_merge.h"
 #include <setjmp.h>
 #include <stdarg.h>
@@ -69,12 +68,10 @@ static const uint8_t earlier_id[POOL_KEPT_ID_SIZE] = {1};
 static enum pool_merge_result try_merge(const struct side *from, const struct side *to)
 {
     struct pool_merge merge = {from->node.store, to->node.store, &from->pool, .to_pool = &to->pool};
-    earlier_gaps_merge(&merge, earlier_id);
     pool_merge_plain_kinds(&merge);
     ledger_merge(&merge);
-    record_put(merge.to, RECORD_TAKEN, (struct bytes_view){earlier_id, sizeof(earlier_id)},
-               RECORD_NO_KEY);
-    return merge.result;
+    bool is_read = earlier_gaps_merge(&merge, earlier_id, EARLIER_COMPLETE);
+    return is_read ? merge.result : POOL_MERGE_READ_FAILED;
 }
 
 static void merge(const struct side *from, struct side *to)
@@ -388,11 +385,11 @@ static void other_coin_is_a_gap_from_a_repair_until_its_store_is_taken_in_again(
     enum coin coin = pool_coins_number(&side->pool, &test->earlier.pool.aux_chain->params);
     merge(&test->earlier, side);
     assert_int_equal(gaps_of(side, coin, 9).count, 0);
-    assert_true(intake_forget(side->node.store));
+    assert_true(earlier_gaps_renew(side->node.store, GAP_DAMAGED));
     assert_true(ledger_renew(side->ledger, side->pool.genesis_time + 9));
     for (int i = 0; i < 2; i++) {
         const struct gaps gaps = gaps_of(side, coin, 9);
-        assert_true(gaps.count == 1 && gaps.items[0].cause == GAP_NOT_TAKEN);
+        assert_true(gaps.count == 1 && gaps.items[0].cause == GAP_DAMAGED);
         reopen(side);
     }
     merge(&test->earlier, side);
@@ -435,7 +432,6 @@ static void gap_of_the_current_pool_and_damaged_gaps_are_not_stated(void **state
     assert_int_equal(gaps_of(&test->earlier, COIN_OWN, 0).count, 0);
     merge(&test->earlier, &test->used); // of a pool with the same id
     assert_int_equal(gaps_of(&test->used, COIN_OWN, 0).count, 0);
-    record_put(test->used.node.store, RECORD_TAKEN, (struct bytes_view){key + 1, 8}, RECORD_NO_KEY);
     test->used.pool.id.bytes[0] ^= 1;
     reopen(&test->used);
     assert_int_equal(gaps_of(&test->used, COIN_OWN, 0).count, 1);
