@@ -232,13 +232,18 @@ enum found stored_pool_read(struct store *store, struct hash256 *id)
     struct buffer buffer;
     buffer_init_fixed(&buffer, id->bytes, sizeof(id->bytes));
     enum found found = record_get(store, RECORD_POOL, RECORD_NO_KEY, &buffer);
+    if (found == FOUND_NO)
+        found = record_get(store, RECORD_POOL_SPARE, RECORD_NO_KEY, &buffer);
     return found == FOUND_YES && buffer.size != sizeof(id->bytes) ? FOUND_NO : found;
 }
 
+// The spare is in another table. A store that lost its pool with a damaged page would pass for a
+// new one, and a pool of another coin would take its payments for its own.
 uint64_t stored_pool_save(struct store *store, const struct hash256 *id)
 {
-    return record_put(store, RECORD_POOL, RECORD_NO_KEY,
-                      (struct bytes_view){id->bytes, sizeof(id->bytes)});
+    const struct bytes_view value = {id->bytes, sizeof(id->bytes)};
+    record_put(store, RECORD_POOL_SPARE, RECORD_NO_KEY, value);
+    return record_put(store, RECORD_POOL, RECORD_NO_KEY, value);
 }
 
 static bool fail_to_read(struct error *error)

@@ -41,12 +41,13 @@ static bool has_lost(const struct repair *repair, enum store_table table)
     return (repair->lost_tables >> table & 1) != 0;
 }
 
-// A store that has lost its pool could not be taken in after a change. False if a read is late.
+// Each start writes these records again, because stores of earlier releases lack their spares.
+// False if a read is late.
 static bool renew_pools(const struct repair *repair)
 {
+    stored_pool_save(repair->store, &repair->pool->id);
     if (!has_lost(repair, STORE_META))
         return earlier_gaps_renew(repair->store, EARLIER_COMPLETE);
-    stored_pool_save(repair->store, &repair->pool->id);
     return pool_kept_save_rules(repair->store, repair->pool) && intake_forget(repair->store) &&
            earlier_gaps_renew(repair->store, GAP_DAMAGED);
 }

@@ -143,7 +143,8 @@ function* auxFields({ aux_name: name, aux_beginnings: beginnings }) {
     if (name === undefined)
         return;
     yield makeWideField({ name: 'aux_address', label: `Your ${name} address` },
-                        `It begins with ${beginnings}. The same work earns both coins. Avoid exchanges.`);
+                        `It begins with ${beginnings}. The same work earns both coins. ` +
+                        'Use your own wallet.');
     yield make('label', { class: 'option' }, make('input', { type: 'checkbox', name: 'no_aux' }),
                `Mine without a ${name} address, and give up these coins`);
 }

@@ -55,7 +55,6 @@
 
 #define DATA_NAME "store.mdb"
 #define NEW_NAME  "store.new" // while the file is created, compacted or rescued
-#define OLD_NAME  "store.old" // the file with an unreadable page, while a rescue replaces it
 
 #define MAP_SIZE_FIRST (64u << 20)
 #define STEP_BYTES     (1u << 20)
@@ -320,20 +319,20 @@ static const char *kept_name(int directory)
     return is_taken ? STORE_KEPT_LATER_NAME : STORE_KEPT_NAME;
 }
 
-// Ends what set_aside has begun, also after a crash. The old file is kept if a new one has replaced
+// Completes or undoes set_aside, also after a crash. The old file is kept if a new one has replaced
 // it, and otherwise remains the store.
 static int settle_old_file(int directory)
 {
     struct stat old, data;
-    if (fstatat(directory, OLD_NAME, &old, 0) != 0)
+    if (fstatat(directory, STORE_OLD_NAME, &old, 0) != 0)
         return errno == ENOENT ? 0 : errno;
     int result;
     if (fstatat(directory, DATA_NAME, &data, 0) != 0)
-        result = errno == ENOENT ? renameat(directory, OLD_NAME, directory, DATA_NAME) : -1;
+        result = errno == ENOENT ? renameat(directory, STORE_OLD_NAME, directory, DATA_NAME) : -1;
     else if (data.st_ino == old.st_ino)
-        result = unlinkat(directory, OLD_NAME, 0);
+        result = unlinkat(directory, STORE_OLD_NAME, 0);
     else if ((result = fsync(directory)) == 0) // the new file must have its name first
-        result = renameat(directory, OLD_NAME, directory, kept_name(directory));
+        result = renameat(directory, STORE_OLD_NAME, directory, kept_name(directory));
     return result == 0 ? 0 : errno;
 }
 
@@ -378,9 +377,9 @@ static int write_checked(struct lmdb_committer *committer, const struct store_en
 // Gives the file a second name. A file system without hard links moves it to that name instead.
 static int set_aside(int directory)
 {
-    bool is_aside = linkat(directory, DATA_NAME, directory, OLD_NAME, 0) == 0 ||
+    bool is_aside = linkat(directory, DATA_NAME, directory, STORE_OLD_NAME, 0) == 0 ||
                     ((errno == EPERM || errno == EOPNOTSUPP || errno == ENOSYS) &&
-                     renameat(directory, DATA_NAME, directory, OLD_NAME) == 0);
+                     renameat(directory, DATA_NAME, directory, STORE_OLD_NAME) == 0);
     return is_aside && fsync(directory) == 0 ? 0 : errno;
 }
 
@@ -743,7 +742,7 @@ static bool is_supported(const struct lmdb_committer *committer, struct error *e
 static bool open_data(struct lmdb_committer *committer, bool is_shared, struct error *error)
 {
     int result = is_shared ? 0 : settle_old_file(committer->lock.directory);
-    bool exists = faccessat(committer->lock.directory, DATA_NAME, F_OK, 0) == 0;
+    bool exists = is_shared || faccessat(committer->lock.directory, DATA_NAME, F_OK, 0) == 0;
     if (result == 0)
         result = exists ? open_snapshot(committer) : create_data(committer);
     if (result == 0) {

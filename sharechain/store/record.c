@@ -19,6 +19,7 @@ struct record_row {
 // two more in STORE_META: "schema" and "checksums".
 static const struct record_row kinds[RECORD_KINDS_COUNT] = {
     [RECORD_POOL] = KIND(STORE_META, "pool"),
+    [RECORD_POOL_SPARE] = KIND(STORE_WORKERS, "\6"),
     [RECORD_ROOT] = KIND(STORE_META, "root"),
     [RECORD_OTHER_CHAIN] = KIND(STORE_META, "other"),
     [RECORD_SHARE] = KIND(STORE_SHARES, ""),

@@ -9,6 +9,7 @@
 // The file named beside each kind has the format of its keys and values.
 enum record_kind {
     RECORD_POOL,            // sharechain/load.c
+    RECORD_POOL_SPARE,      // the same
     RECORD_ROOT,            // sharechain/root.c
     RECORD_OTHER_CHAIN,     // the same
     RECORD_SHARE,           // sharechain/persist.c

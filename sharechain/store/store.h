@@ -121,6 +121,8 @@ struct store_notice {
 // name, each in place of the one before.
 #define STORE_KEPT_NAME       "store.unreadable"
 #define STORE_KEPT_LATER_NAME STORE_KEPT_NAME ".2"
+// Its name during that repair. After a crash, this can be the only name of the store.
+#define STORE_OLD_NAME "store.old"
 
 // Key and value are borrowed for the call. Return false to stop the walk.
 typedef bool store_visitor(void *context, const void *key, size_t key_size, const void *value,

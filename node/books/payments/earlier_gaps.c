@@ -10,6 +10,7 @@
 #include "node/books/payments/earlier_gaps.h"
 #include <string.h>
 #include "node/books/miners/miners_merge.h"
+#include "node/books/payments/forgotten.h"
 #include "node/books/payments/ledger_state.h"
 
 #define KEY_SIZE       (1 + POOL_KEPT_ID_SIZE + 1)
@@ -54,12 +55,6 @@ static void put_record(struct store *store, struct gaps_record *record)
     for (size_t i = 0; i < COPIES; i++)
         record_put(store, kinds[i], (struct bytes_view){record->key, KEY_SIZE},
                    (struct bytes_view){bytes, value.size});
-}
-
-static void remove_record(struct store *store, const struct gaps_record *record)
-{
-    for (size_t i = 0; i < COPIES; i++)
-        record_remove(store, kinds[i], (struct bytes_view){record->key, KEY_SIZE});
 }
 
 static bool decode(struct bytes_view value, struct gaps_record *record)
@@ -179,6 +174,12 @@ bool earlier_gaps_merge(struct pool_merge *merge, const uint8_t id[POOL_KEPT_ID_
             continue;
         struct gaps_record record = record_of(coin.to, id, GAP_LEFT_POOL);
         is_read &= read_left(merge, coin.from, &record) && put_if_later(merge->to, &record, lack);
+        // That record has all gaps that remain, so empty ones replace the others of this pool.
+        for (size_t n = 0; n < 2 && is_read && lack == EARLIER_COMPLETE; n++) {
+            struct gaps_record empty = record_of(coin.to, id, n == 0 ? GAP_DAMAGED : GAP_NO_SOLO);
+            empty.as_of_s = record.as_of_s;
+            is_read = put_if_later(merge->to, &empty, lack);
+        }
     }
     return is_read;
 }
@@ -210,6 +211,7 @@ void earlier_gaps_add(struct store *store, const struct pool *pool, const struct
         if (chain == NULL)
             continue;
         struct gaps_record record = record_of(pool_coins_number(pool, chain), kept->id, cause);
+        record.as_of_s = gap.until_s;
         gaps_add(&record.gaps, &gap);
         put_record(store, &record);
     }
@@ -219,12 +221,12 @@ bool earlier_gaps_close(struct store *store, const uint8_t id[POOL_KEPT_ID_SIZE]
 {
     for (unsigned coin = 0; coin < COINS_RECORDED_MAX; coin++) {
         const struct gaps_record record = record_of(coin, id, GAP_NOT_TAKEN);
-        enum found found =
-            record_any(store, RECORD_EARLIER_GAPS, (struct bytes_view){record.key, KEY_SIZE});
+        const struct bytes_view key = {record.key, KEY_SIZE};
+        enum found found = record_any(store, RECORD_EARLIER_GAPS, key);
         if (found == FOUND_LATER)
             return false;
-        if (found == FOUND_YES)
-            remove_record(store, &record);
+        for (size_t i = 0; i < COPIES && found == FOUND_YES; i++)
+            record_remove(store, kinds[i], key);
     }
     return true;
 }
@@ -246,12 +248,14 @@ static void load_record(struct ledger *ledger, struct gaps_record *record)
     // If the node has left the current pool and returned, the ledger has the newer state of these.
     bool is_outdated = memcmp(record->key + 1, pool->id.bytes, POOL_KEPT_ID_SIZE) == 0 &&
                        (cause == GAP_LEFT_POOL || cause == GAP_NO_SOLO);
+    int64_t paid_until_s = record->as_of_s + earlier_gaps_window_s(pool);
+    if (is_outdated && record->is_doubted) // the next change of pool replaces the record
+        forgotten_add(ledger->store, record->genesis_s, paid_until_s);
     if (is_outdated || coin >= COINS_RECORDED_MAX || pool_coins_chain(pool, coin) == NULL)
         return;
     if (record->is_doubted)
         gaps_add(&ledger->earlier.forgotten,
-                 &(struct gap){.since_s = record->genesis_s,
-                               record->as_of_s + earlier_gaps_window_s(pool)});
+                 &(struct gap){.since_s = record->genesis_s, paid_until_s});
     for (size_t i = count; i-- > 0;) {
         if (is_for_ledger(record, &record->gaps.items[i])) {
             ledger_add_gap(ledger, coin, &record->gaps.items[i]);
@@ -260,10 +264,7 @@ static void load_record(struct ledger *ledger, struct gaps_record *record)
             gaps_add(&ledger->earlier.gaps[coin], &record->gaps.items[i]);
         }
     }
-    // An empty record could replace a new one at the next merge.
-    if (record->gaps.count == 0 && cause != GAP_LEFT_POOL)
-        remove_record(ledger->store, record);
-    else if (record->gaps.count < count)
+    if (record->gaps.count < count)
         put_record(ledger->store, record);
 }
 

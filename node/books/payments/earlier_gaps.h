@@ -9,7 +9,8 @@
 
 struct ledger;
 
-// `lack` is the reason why a store may lack records of earlier pools, or this.
+// The parameter `lack` says why a store may lack records of earlier pools. This value says that it
+// has them all.
 #define EARLIER_COMPLETE GAP_CAUSES_COUNT
 
 // How long a pool goes on paying a miner that has stopped.

@@ -9,6 +9,7 @@
 #include "node/base/memory.h"
 #include "node/config/config_table.h"
 #include "node/io/pool/pool_value.h"
+#include "sharechain/store/store.h"
 
 void pool_earlier_id(const struct hash256 *id, char out[POOL_EARLIER_ID_SIZE])
 {
@@ -204,7 +205,10 @@ bool pool_earlier_keep_store(const char *data, const struct hash256 *id)
 bool pool_earlier_take_store(const char *data, const struct hash256 *id, bool *is_taken)
 {
     struct store_paths paths;
+    char old[CONFIG_PATH_SIZE];
     find_paths(data, id, &paths);
-    *is_taken = access(paths.used, F_OK) != 0 && access(paths.kept, F_OK) == 0;
+    snprintf(old, sizeof(old), "%s/chain/" STORE_OLD_NAME, data);
+    *is_taken =
+        access(paths.used, F_OK) != 0 && access(old, F_OK) != 0 && access(paths.kept, F_OK) == 0;
     return !*is_taken || rename(paths.kept, paths.used) == 0;
 }

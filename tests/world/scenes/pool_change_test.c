@@ -796,3 +796,35 @@ WORLD_TEST(failed_start_after_a_change_in_settings_returns_to_the_pool)
     assert_int_equal(shoal_logged(node, "pool changed"), 2);
     assert_memory_equal(pool_id(node), owner.first, 16);
 }
+
+WORLD_TEST(store_that_loses_its_pool_at_a_change_of_coin_is_not_used_for_the_new_one)
+{
+    struct owner owner = begin(scene_prepare(world));
+    struct coin_daemon *scrypt = coin_daemon_new(world, "scrypt", "devchain-scrypt");
+    pay(&owner, "ana.rig", NULL);
+    const char *second = add_pool(world, scrypt, "second");
+    assert_true(damage_store(owner.scene.node, DAMAGE_PAYMENTS, 0));
+    change(&owner, second, scrypt);
+    assert_contains(json_as_text(world, payments_of(&owner, rig_address(owner.scene.rig))),
+                    "\"damaged\"");
+}
+
+WORLD_TEST(gap_that_a_return_has_closed_stays_closed_in_the_pool_of_another_coin)
+{
+    struct owner owner = begin(scene_prepare(world));
+    struct shoal *node = owner.scene.node;
+    struct coin_daemon *scrypt = coin_daemon_new(world, "scrypt", "devchain-scrypt");
+    const char *block = pay(&owner, "ana.rig", NULL), *second = add_pool(world, scrypt, "second");
+    change(&owner, second, scrypt);
+    shoal_stop(node);
+    damage_first_payment(world_text(world, "%s/chain/%s.mdb", shoal_data(node), owner.first));
+    shoal_start(node);
+    scene_await_work(node);
+    assert_contains(tax_file(node), "disk has damaged records");
+    change(&owner, owner.first, owner.scene.daemon);
+    coin_daemon_mine(owner.scene.daemon, 1);
+    world_advance(world, 10 * MINUTE);
+    change(&owner, second, scrypt);
+    assert_contains(tax_file(node), block);
+    assert_null(strstr(tax_file(node), "disk has damaged records"));
+}

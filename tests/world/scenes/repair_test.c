@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
+#include "sharechain/store/store.h"
 #include "tests/world/actors/inbox.h"
 #include "tests/world/command.h"
 #include "tests/world/scenes/cluster.h"
@@ -201,6 +202,13 @@ static const char *change_pool(struct owner *owner, const char *name)
     return world_text(scene->world, "%s/chain/%.16s.mdb", shoal_data(scene->node), id);
 }
 
+static void stop_for_first_pool(struct shoal *node)
+{
+    const char *id = text_at(shoal_ask(node, "status"), "pool.id");
+    shoal_stop(node);
+    shoal_configure(node, "pool = %s.pool\nleave-pool = %s", shoal_data(node), id);
+}
+
 WORLD_TEST(payments_of_an_earlier_pool_return_from_its_store_or_from_the_chain)
 {
     struct owner owner = begin(world);
@@ -258,6 +266,9 @@ WORLD_TEST(addresses_of_an_earlier_pool_that_a_repair_has_lost_are_noted)
     const char *file = shoal_run(node, "payouts --csv");
     assert_null(strstr(file, rig_address(rig)));
     assert_contains(file, FORGOTTEN);
+    stop_for_first_pool(node);
+    start(node);
+    assert_contains(shoal_run(node, "payouts --csv"), FORGOTTEN);
 }
 
 WORLD_TEST(damaged_store_of_an_earlier_pool_is_read_again_from_the_chain)
@@ -376,4 +387,27 @@ WORLD_TEST(pair_that_a_repair_has_lost_returns_from_its_other_record_or_is_noted
         assert_int_equal(strstr(file_of_miner(scene), txid) != NULL, has_other);
         assert_int_equal(strstr(file_of_miner(scene), UNPAIRED) == NULL, has_other);
     }
+}
+
+// A rescue on a file system without hard links moves the store aside for a moment.
+WORLD_TEST(store_that_is_moved_aside_gives_way_to_neither_a_new_nor_a_kept_one)
+{
+    struct owner owner = begin(world);
+    struct shoal *node = owner.scene.node;
+    const char *chain = world_text(world, "%s/chain", shoal_data(node));
+    shoal_run(node, "backup %s/saved", world_folder(world));
+    const char *kept = change_pool(&owner, "second");
+    start(node);
+    stop_for_first_pool(node);
+    shoal_run(node, "restore %s/saved --replace", world_folder(world));
+    start(node);
+    assert_int_equal(rename(world_text(world, "%s/store.mdb", chain),
+                            world_text(world, "%s/" STORE_OLD_NAME, chain)),
+                     0);
+    assert_false(shoal_upgrade(node));
+    shoal_kill(node);
+    start(node);
+    assert_int_equal(access(kept, F_OK), 0);
+    assert_int_not_equal(access(world_text(world, "%s/" STORE_KEPT_NAME, chain), F_OK), 0);
+    assert_paid(&owner);
 }
