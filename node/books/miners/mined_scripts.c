@@ -1,34 +1,43 @@
 #include "node/books/miners/mined_scripts.h"
+#include <stdlib.h>
+#include <string.h>
+#include "node/base/memory.h"
 #include "node/books/miners/work_records.h"
-#include "node/coin/pow/sha256.h"
 
-// Guests can invent addresses. Beyond this number, those of the latest days are kept.
-#define SCRIPTS_MAX 16384
+#define HASH_OFFSET 2 // in a P2SH script
 
-static bool add_day(void *scripts, struct bytes_view stored, struct bytes_view value)
+static int compare(const void *a, const void *b)
 {
+    return memcmp(a, b, MINED_PREFIX_SIZE);
+}
+
+static bool add_day(void *context, struct bytes_view stored, struct bytes_view value)
+{
+    struct mined_scripts *scripts = context;
     struct work_key key;
-    struct hash256 hash;
     (void)value;
     if (work_key_decode(stored, &key) &&
         script_kind(key.payout.bytes, key.payout.size) == SCRIPT_P2SH) {
-        sha256_once(key.payout.bytes, key.payout.size, &hash);
-        hash_set_add(scripts, &hash);
+        scripts->items =
+            memory_grow(scripts->items, scripts->count, &scripts->capacity, MINED_PREFIX_SIZE);
+        memcpy(scripts->items[scripts->count++], key.payout.bytes + HASH_OFFSET, MINED_PREFIX_SIZE);
     }
     return true;
 }
 
-bool mined_scripts_load(struct hash_set *scripts, const struct env *env, struct store *store)
+bool mined_scripts_load(struct mined_scripts *scripts, struct store *store)
 {
     const struct record_walk days = {
         .kind = RECORD_WORK_DAY, .visitor = add_day, .context = scripts};
-    hash_set_init(scripts, env, SCRIPTS_MAX);
-    return record_each(store, &days) != FOUND_LATER;
+    if (record_each(store, &days) == FOUND_LATER)
+        return false;
+    if (scripts->count > 0)
+        qsort(scripts->items, scripts->count, MINED_PREFIX_SIZE, compare);
+    return true;
 }
 
-bool mined_scripts_has(const struct hash_set *scripts, const struct script *script)
+bool mined_scripts_has(const struct mined_scripts *scripts, const struct script *script)
 {
-    struct hash256 hash;
-    sha256_once(script->bytes, script->size, &hash);
-    return hash_set_has(scripts, &hash);
+    return scripts->count > 0 && bsearch(script->bytes + HASH_OFFSET, scripts->items,
+                                         scripts->count, MINED_PREFIX_SIZE, compare) != NULL;
 }

@@ -7,13 +7,22 @@
 #ifndef SHOAL_NODE_BOOKS_MINERS_MINED_SCRIPTS_H
 #define SHOAL_NODE_BOOKS_MINERS_MINED_SCRIPTS_H
 
-#include "node/base/map.h"
 #include "node/coin/script.h"
 #include "sharechain/store/store.h"
 
-// Call it before store_end_start. False if the store cannot be read. In any case, the caller ends
-// with hash_set_clear.
-bool mined_scripts_load(struct hash_set *scripts, const struct env *env, struct store *store);
-bool mined_scripts_has(const struct hash_set *scripts, const struct script *script);
+#define MINED_PREFIX_SIZE 8
+
+// The beginning of the hash, for each script and day. The list needs no limit of its own: guests
+// can add 2,048 records a day (work_days.c), which take 18 MB here after three years.
+struct mined_scripts {
+    uint8_t (*items)[MINED_PREFIX_SIZE]; // sorted
+    size_t count, capacity;
+};
+
+// Fills a zeroed list. Call it before store_end_start. False if the store cannot be read. In any
+// case, the caller frees the items.
+bool mined_scripts_load(struct mined_scripts *scripts, struct store *store);
+// The script must be P2SH.
+bool mined_scripts_has(const struct mined_scripts *scripts, const struct script *script);
 
 #endif

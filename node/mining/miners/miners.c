@@ -5,7 +5,6 @@
 #include <string.h>
 #include "node/mining/miners/v2_keys.h"
 #include "node/base/memory.h"
-#include "node/books/miners/mined_scripts.h"
 #include "node/mining/devices/devices.h"
 #include "node/mining/miners/handshakes.h"
 #include "node/mining/hasher.h"
@@ -588,7 +587,7 @@ bool miners_open(struct node_miners *miners, struct error *error)
     if (!restore_bans(miners, error))
         return false;
     if (chain_has_old_form(miners->core->pool->chain) &&
-        !mined_scripts_load(&miners->mined_scripts, miners->core->env, miners->core->store))
+        !mined_scripts_load(&miners->mined_scripts, miners->core->store))
         return error_set(error, "the work of miners" RECORD_UNREADABLE);
     miners_configure_devices(miners);
     feeds_start(miners->feeds);
@@ -617,7 +616,7 @@ void miners_close(struct node_miners *miners)
     feeds_free(miners->feeds);
     stratum_free(miners->stratum);
     map_free(miners->sockets);
-    hash_set_clear(&miners->mined_scripts);
+    free(miners->mined_scripts.items);
     free(miners->addresses.items);
     net_timer_free(miners->timer);
     devices_free(miners->devices);

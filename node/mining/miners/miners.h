@@ -4,6 +4,7 @@
 
 #include "node/base/error.h"
 #include "node/base/map.h"
+#include "node/books/miners/mined_scripts.h"
 #include "node/io/net/interfaces.h"
 #include "node/io/net/tcp.h"
 #include "node/mining/miners/home_address.h"
@@ -45,7 +46,7 @@ struct node_miners {
     struct devices *devices; // NULL unless configured
     struct net_listener *listeners[2 * CONFIG_LIST_MAX];
     size_t listeners_count;
-    struct hash_set mined_scripts; // only on a chain with an old form of addresses
+    struct mined_scripts mined_scripts; // only on a chain with an old form of addresses
     struct home_address home;
     struct net_addresses addresses; // of this machine
     struct mono_time addresses_until;

@@ -1,7 +1,6 @@
 // What the Stratum engine reports about miners: to the log, as events, and to
 // node/mining/devices.
 #include "node/books/books.h"
-#include "node/books/miners/mined_scripts.h"
 #include "node/mining/devices/devices.h"
 #include "node/mining/miners/miners.h"
 #include "node/io/net/tls_stream.h"
