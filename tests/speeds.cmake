@@ -20,6 +20,7 @@ set(LONG_TESTS chain_port_headers_test dht_network_test dht_sync_hostile_test
   world_rule_change world_search_154 world_search_292 world_search_635 world_seeds world_self_check
   world_search_57351 world_search_57374 world_search_160
   world_settings world_split world_surge world_tcp_join world_upstream_login world_paid_once
+  payments_ledger_repair_test
   notify_slow_worker_test world_miner_facts world_notify world_scope world_watch)
 
 # These need the most time under the sanitizers. Tests of foreign input do not belong here.

@@ -1,190 +1,10 @@
 // Which blocks the ledger wants from a daemon whose chain is a table, and the gaps that it states
 // meanwhile. tests/world/scenes/gaps_test.c has whole nodes.
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-#include <stdlib.h>
-#include <string.h>
-#include <cmocka.h>
-#include "node/books/payments/ledger_state.h"
-#include "node/books/repair.h"
-#include "node/coin/pow/sha256.h"
 #include "tests/support/hanging_store.h"
-#include "tests/support/share_maker.h"
 #include "tests/unit/node/books/payments/late_read.h"
-#include "tests/unit/node/mining/chain_port/chain_port_fixture.h"
+#include "tests/unit/node/books/payments/ledger_scan_fixture.h"
 
-// Of the auxiliary chain, with a block a minute.
-#define BLOCKS        16000
-#define WEEK_BLOCKS   10080
 #define NEWEST_BLOCKS 120
-#define MIDDLE        4 // the miner of the second output of a pool's block
-
-struct test {
-    struct pool pool;
-    struct port_node node;
-    struct ledger *ledger;
-    int64_t clock_s;
-    struct hash256 ids[BLOCKS + 1];
-    int64_t fork; // blocks above this height are those of another branch; 0: none
-    int64_t pruned_below, damaged;
-    int64_t solo_from, solo_until; // heights of solo blocks, both included
-    bool is_read[BLOCKS + 1];
-    size_t requests;
-};
-
-struct made_block {
-    uint8_t bytes[512];
-    size_t size;
-    struct hash256 txid;
-};
-
-static uint32_t time_at(const struct test *test, int64_t height)
-{
-    return test->pool.genesis_time + 60 * (uint32_t)height;
-}
-
-static struct made_block make_solo(struct aux_work work)
-{
-    const struct script payout = maker_script(1), aux = maker_aux_script(1);
-    const struct merkle_branch branch = {.count = 0};
-    uint8_t header[HEADER_SIZE], bytes[256];
-    struct made_block made = {.size = 0};
-    struct buffer coinbases, block;
-    buffer_init_fixed(&coinbases, bytes, sizeof(bytes));
-    buffer_init_fixed(&block, made.bytes, sizeof(made.bytes));
-    work.version = AUX_VERSION_AUXPOW;
-    aux_block_make_solo(&work, &payout, &coinbases, header); // serves as that of the parent
-    size_t parent_size = coinbases.size;
-    aux_block_make_solo(&work, &aux, &coinbases, header);
-    aux_block_write_begin(header, &(struct aux_proof){bytes, parent_size, &branch, header}, &block);
-    write_varint(&block, 1);
-    write_bytes(&block, bytes + parent_size, coinbases.size - parent_size);
-    made.size = block.size;
-    return made;
-}
-
-// Blocks 100 and 200 have the tag of a pool, and pay three unknown miners.
-static struct made_block block_at(const struct test *test, int64_t height)
-{
-    const struct coinbase_output output = {1000, maker_aux_script(1)};
-    const struct coinbase_output three[] = {
-        {500, maker_aux_script(3)}, {300, maker_aux_script(MIDDLE)}, {200, maker_aux_script(5)}};
-    const struct aux_work work = {.prev = test->ids[height - 1],
-                                  .time = time_at(test, height),
-                                  .bits = test->fork != 0 && height > test->fork,
-                                  .height = (uint32_t)height,
-                                  .value = output.amount};
-    if (height >= test->solo_from && height <= test->solo_until)
-        return make_solo(work);
-    struct made_block made = {.bytes[HEADER_SIZE] = 1};
-    struct buffer coinbase;
-    buffer_init_fixed(&coinbase, made.bytes + HEADER_SIZE + 1, 256);
-    if (height == 100 || height == 200)
-        aux_block_make(&work, three, 3, &coinbase, made.bytes);
-    else
-        aux_block_make_solo(&work, &output.script, &coinbase, made.bytes);
-    made.size = HEADER_SIZE + 1 + coinbase.size;
-    sha256d(coinbase.data, coinbase.size, &made.txid);
-    return made;
-}
-
-static void make_chain(struct test *test)
-{
-    for (int64_t height = 1; height <= BLOCKS; height++)
-        header_id(block_at(test, height).bytes, &test->ids[height]);
-}
-
-static void set_tip(struct test *test, int64_t height)
-{
-    ledger_set_tip(test->ledger, COIN_AUX,
-                   &(struct watch_tip){.id = test->ids[height], .height = height});
-    while (ledger_follow(test->ledger)) {
-    }
-}
-
-static void restart(struct test *test, int64_t tip)
-{
-    ledger_free(test->ledger);
-    test->ledger = ledger_new(&test->node.env, test->node.chain, test->node.store, test->clock_s);
-    assert_true(ledger_is_loaded(test->ledger));
-    set_tip(test, tip);
-}
-
-static int set_up(void **state)
-{
-    struct test *test = calloc(1, sizeof(*test));
-    port_pool_aux(&test->pool);
-    port_node_open(&test->node, &test->pool, 1);
-    test->clock_s = time_at(test, BLOCKS);
-    make_chain(test);
-    *state = test;
-    return 0;
-}
-
-static int tear_down(void **state)
-{
-    struct test *test = *state;
-    ledger_free(test->ledger);
-    port_node_close(&test->node);
-    free(test);
-    return 0;
-}
-
-// Answers the ledger's next request, and returns its height; 0 if there is none.
-static int64_t supply(struct test *test)
-{
-    int64_t height;
-    while (ledger_seek_txid(test->ledger, COIN_AUX)) {
-    }
-    bool is_scan = ledger_scan_height(test->ledger, COIN_AUX, &height);
-    bool is_unread = !is_scan && ledger_unread_height(test->ledger, COIN_AUX, &height);
-    if (!is_scan && !is_unread && !ledger_txid_height(test->ledger, COIN_AUX, &height))
-        return 0;
-    const struct made_block made = block_at(test, height);
-    const uint8_t *bytes =
-        height < test->pruned_below || height == test->damaged ? NULL : made.bytes;
-    test->requests++;
-    test->is_read[height] |= bytes != NULL;
-    if (is_scan)
-        ledger_scan_block(test->ledger, COIN_AUX, bytes, made.size);
-    else if (is_unread)
-        ledger_unread_block(test->ledger, COIN_AUX, bytes, made.size);
-    else
-        ledger_txid_block(test->ledger, COIN_AUX, bytes, made.size);
-    return height;
-}
-
-// Returns the number of requests.
-static size_t supply_all(struct test *test)
-{
-    test->requests = 0;
-    while (supply(test) != 0) {
-    }
-    return test->requests;
-}
-
-static size_t count_gaps(const struct test *test, enum gap_cause cause, struct gap *last)
-{
-    struct gaps gaps;
-    size_t count = 0;
-    ledger_gaps(test->ledger, COIN_AUX, test->clock_s, &gaps);
-    for (size_t i = 0; i < gaps.count; i++) {
-        if (gaps.items[i].cause == cause && ++count > 0 && last != NULL)
-            *last = gaps.items[i];
-    }
-    return count;
-}
-
-// The only gap with this cause has the times of these two blocks.
-static void assert_gap(const struct test *test, enum gap_cause cause, int64_t since, int64_t until)
-{
-    struct gap gap = {.since_s = 0};
-    assert_int_equal(count_gaps(test, cause, &gap), 1);
-    assert_int_equal(gap.since_s, time_at(test, since));
-    assert_int_equal(gap.until_s, time_at(test, until));
-}
 
 static void assert_all_read(const struct test *test, int64_t low, int64_t high)
 {
@@ -285,15 +105,6 @@ static void first_start_with_a_tip_that_was_far_too_high_is_repeated(void **stat
     supply_all(test);
     assert_all_read(test, 1, 1000);
     assert_int_equal(count_gaps(test, GAP_JOINED_LATER, NULL), 0);
-}
-
-static void answer_questions(const struct test *test)
-{
-    struct watch_question question;
-    while (ledger_questions(test->ledger, COIN_AUX, &question, 1) == 1)
-        ledger_receive(
-            test->ledger, COIN_AUX,
-            &(struct ledger_answer){.question = &question, .id = &test->ids[question.height]});
 }
 
 static void orphan_of_a_tip_that_was_far_too_high_is_checked_again(void **state)
@@ -973,18 +784,6 @@ static void solo_blocks_have_their_own_limit_and_keep_their_payments(void **stat
     assert_non_null(ledger_find(test->ledger, COIN_AUX, &test->ids[1]));
 }
 
-static size_t count_middle_payments(struct test *test)
-{
-    const struct script script = maker_aux_script(MIDDLE);
-    struct payment_list list;
-    answer_questions(test);
-    while (ledger_follow(test->ledger)) {
-    }
-    assert_int_not_equal(payments_read(test->node.store, COIN_AUX, &script, &list), FOUND_LATER);
-    free(list.items);
-    return list.count;
-}
-
 static void gap_of_a_block_that_a_release_has_left_out_is_read_again(void **state)
 {
     struct test *test = *state;
@@ -1001,115 +800,8 @@ static void gap_of_a_block_that_a_release_has_left_out_is_read_again(void **stat
     assert_int_equal(count_gaps(test, GAP_NO_SHARES, NULL), 0);
 }
 
-static void lose_middle_payment(const struct test *test, int64_t height)
-{
-    const struct script script = maker_aux_script(MIDDLE);
-    uint8_t bytes[PAYMENTS_KEY_SIZE_MAX];
-    struct buffer key;
-    buffer_init_fixed(&key, bytes, sizeof(bytes));
-    payments_write_key(&key, COIN_AUX, &script, (uint32_t)height);
-    write_bytes(&key, "\0\1", 2);
-    write_bytes(&key, test->ids[height].bytes, sizeof(test->ids[height].bytes));
-    record_remove(test->node.store, RECORD_PAYMENT, (struct bytes_view){bytes, key.size});
-}
-
-// Both blocks of a pool lose the payment of their second output. Only the newer one has a record.
-static void lose_payments(struct test *test, int64_t tip)
-{
-    restart(test, 1000);
-    supply_all(test);
-    set_tip(test, tip);
-    supply_all(test);
-    assert_int_equal(count_middle_payments(test), 2);
-    ledger_unstore_block(test->ledger, ledger_find(test->ledger, COIN_AUX, &test->ids[100]));
-    lose_middle_payment(test, 100);
-    lose_middle_payment(test, 200);
-    restart(test, tip);
-    assert_int_equal(count_middle_payments(test), 0);
-}
-
-static void renewal_takes_payments_from_memory_and_then_from_the_chain(void **state)
-{
-    struct test *test = *state;
-    lose_payments(test, 1000);
-    test->pruned_below = 600;
-    assert_true(ledger_renew(test->ledger, time_at(test, 1000)));
-    assert_gap(test, GAP_DAMAGED, 0, 1000);
-    assert_int_equal(count_middle_payments(test), 1);
-    assert_false(ledger_has_late_payments(test->ledger));
-    supply_all(test);
-    restart(test, 1000);
-    assert_gap(test, GAP_DAMAGED, 0, 600);
-    test->pruned_below = 0;
-    assert_int_equal(supply_all(test), 599);
-    assert_int_equal(count_middle_payments(test), 2);
-    assert_int_equal(count_gaps(test, GAP_DAMAGED, NULL), 0);
-}
-
-static void renewal_goes_back_more_than_a_week_also_if_the_scan_is_lost(void **state)
-{
-    struct test *test = *state;
-    lose_payments(test, BLOCKS);
-    record_remove(test->node.store, RECORD_SCAN, (struct bytes_view){(const uint8_t *)"\1", 1});
-    ledger_free(test->ledger);
-    test->ledger = ledger_new(&test->node.env, test->node.chain, test->node.store, test->clock_s);
-    assert_true(ledger_renew(test->ledger, test->clock_s));
-    assert_gap(test, GAP_DAMAGED, 0, BLOCKS);
-    set_tip(test, BLOCKS);
-    supply_all(test);
-    assert_int_equal(count_middle_payments(test), 2);
-    for (enum gap_cause cause = 0; cause < GAP_CAUSES_COUNT; cause++)
-        assert_int_equal(count_gaps(test, cause, NULL), 0);
-}
-
-static void renewal_leaves_out_the_time_before_the_first_start(void **state)
-{
-    struct test *test = *state;
-    restart(test, BLOCKS);
-    supply_all(test);
-    assert_true(ledger_renew(test->ledger, test->clock_s));
-    assert_in_range(supply_all(test), WEEK_BLOCKS, WEEK_BLOCKS + 200);
-    assert_int_equal(count_gaps(test, GAP_DAMAGED, NULL), 0);
-    assert_int_equal(count_gaps(test, GAP_JOINED_LATER, NULL), 1);
-}
-
-static void mark_of_a_repair_stays_until_the_payments_in_memory_are_written(void **state)
-{
-    struct test *test = *state;
-    struct store *store = test->node.store;
-    struct repair repair = {.store = store, .pool = &test->pool};
-    const struct now now = {.wall = {1000 * test->clock_s}};
-    const uint8_t key = 1 << STORE_META;
-    lose_payments(test, 1000);
-    record_put(store, RECORD_DAMAGE, (struct bytes_view){&key, 1}, RECORD_NO_KEY);
-    assert_true(repair_open(&repair) && repair_is_due(&repair));
-    repair_follow(&repair, test->ledger, now);
-    assert_false(repair_is_due(&repair));
-    assert_int_equal(record_any(store, RECORD_DAMAGE, RECORD_NO_KEY), FOUND_YES);
-    assert_int_equal(count_middle_payments(test), 1);
-    repair_follow(&repair, test->ledger, now);
-    assert_int_equal(record_any(store, RECORD_DAMAGE, RECORD_NO_KEY), FOUND_NO);
-}
-
-// More ranges than the list has room for, which overlap.
-static void repeated_renewals_leave_no_block_unread(void **state)
-{
-    struct test *test = *state;
-    lose_payments(test, 1000);
-    for (int64_t tip = 1001; tip <= 1002 + UNREAD_MAX; tip++) {
-        set_tip(test, tip);
-        assert_true(ledger_renew(test->ledger, time_at(test, tip)));
-        for (int i = 0; i < 5; i++)
-            supply(test);
-    }
-    assert_in_range(supply_all(test), 1000, 1100);
-    assert_int_equal(count_middle_payments(test), 2);
-    assert_int_equal(count_gaps(test, GAP_DAMAGED, NULL), 0);
-}
-
 int main(void)
 {
-#define SCAN_TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
     const struct CMUnitTest tests[] = {
         SCAN_TEST(newest_blocks_come_first_and_restarts_lose_no_range),
         SCAN_TEST(reorganisation_below_an_unread_range_is_read_again),
@@ -1153,11 +845,6 @@ int main(void)
         SCAN_TEST(backlog_that_a_release_has_begun_is_finished),
         SCAN_TEST(solo_blocks_have_their_own_limit_and_keep_their_payments),
         SCAN_TEST(gap_of_a_block_that_a_release_has_left_out_is_read_again),
-        SCAN_TEST(renewal_takes_payments_from_memory_and_then_from_the_chain),
-        SCAN_TEST(renewal_goes_back_more_than_a_week_also_if_the_scan_is_lost),
-        SCAN_TEST(renewal_leaves_out_the_time_before_the_first_start),
-        SCAN_TEST(mark_of_a_repair_stays_until_the_payments_in_memory_are_written),
-        SCAN_TEST(repeated_renewals_leave_no_block_unread),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
