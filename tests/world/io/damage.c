@@ -1,5 +1,6 @@
 #include "tests/world/io/damage.h"
 #include <fcntl.h>
+#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -46,8 +47,8 @@ static void overwrite(const struct lmdb_pages *pages, uint64_t number)
 }
 
 // Free pages keep old copies of records, so only a walk finds those in use.
-static bool damage_pages(const struct lmdb_snapshot *snapshot, enum damage_target target,
-                         struct seeded *rng)
+static unsigned damage_pages(const struct lmdb_snapshot *snapshot, enum damage_target target,
+                             struct seeded *rng)
 {
     const struct lmdb_pages *pages = &snapshot->pages;
     const struct lmdb_walk walk = {.tree = target == DAMAGE_ANY_PAGE ? draw_tree(snapshot, rng)
@@ -67,19 +68,21 @@ static bool damage_pages(const struct lmdb_snapshot *snapshot, enum damage_targe
             overwrite(pages, number);
     }
     free(walk.marks);
-    if (count > 0)
-        overwrite(pages, chosen);
-    return count > 0;
+    if (count == 0)
+        return 0;
+    overwrite(pages, chosen);
+    return walk.tree == LMDB_TREE_NAMES ? UINT_MAX
+                                        : 1u << walk.tree; // the names lead to all tables
 }
 
-bool damage_store(const struct shoal *node, enum damage_target target, uint64_t seed)
+unsigned damage_store(const struct shoal *node, enum damage_target target, uint64_t seed)
 {
     struct seeded rng = {seed};
     const char *path = world_text(shoal_world(node), "%s/chain/store.mdb", shoal_data(node));
     struct lmdb_snapshot snapshot = {.pages.fd = open(path, O_RDWR | O_CLOEXEC)};
     assert_true(snapshot.pages.fd >= 0);
     assert_int_equal(lmdb_snapshot_renew(&snapshot), 0);
-    bool is_damaged = damage_pages(&snapshot, target, &rng);
+    unsigned trees = damage_pages(&snapshot, target, &rng);
     close(snapshot.pages.fd);
-    return is_damaged;
+    return trees;
 }

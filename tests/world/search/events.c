@@ -115,8 +115,10 @@ static void reload(struct stage *stage, struct site *site, const struct plan_eve
         settings->fall_backs = settings->fall_backs == 0;
     if (event->way == RELOAD_SPLIT)
         settings->split_percent = settings->split_percent == 0 ? 90 : 0;
-    if (event->way == RELOAD_LENDERS)
+    if (event->way == RELOAD_LENDERS) {
         settings->lenders = settings->lenders == 0 ? ~(1u << site->number) : 0;
+        site->relisted_ms = stage_now(stage);
+    }
     if (settings->fall_backs == 0)
         settings->split_percent = 0;
     stage_apply_settings(stage, site);
@@ -147,13 +149,14 @@ static void back_up(struct stage *stage, struct site *site, const struct plan_ev
 {
     const char *path =
         world_text(stage->world, "%s-%lld.backup", shoal_data(site->node), (long long)event->at_ms);
-    site->backup = (struct site_backup){.at_ms = stage_now(stage),
-                                        .is_of_damaged_store = site->damaged_ms > site->started_ms};
+    site->backup = (struct site_backup){.at_ms = stage_now(stage)};
+    if (site->damaged_ms > site->started_ms)
+        site->backup.damaged_trees = site->damaged_trees;
     if (site->is_elsewhere || !shoal_is_running(site->node))
         return;
     site->backup.before = holdings_read(stage, site, site->backup.at_ms);
     // storage.md: a backup fails if it is the first to find the damage.
-    bool is_excused = may_refuse(stage, site) || (site->backup.is_of_damaged_store &&
+    bool is_excused = may_refuse(stage, site) || (site->backup.damaged_trees != 0 &&
                                                   shoal_logged(site->node, STAGE_REPAIR_LINE) == 0);
     struct command_output output = shoal_try(site->node, "backup %s", path);
     if (output.status == 0)
@@ -188,7 +191,9 @@ static void damage(struct stage *stage, struct site *site, const struct plan_eve
         stage->plan->store == PLAN_STORE_OUTDATED ? DAMAGE_LEDGER : DAMAGE_PAYMENTS;
     if (restarts)
         end_node(stage, site, event);
-    if (damage_store(site->node, is_any ? DAMAGE_ANY_PAGE : payments, stage->plan->seed)) {
+    site->damaged_trees =
+        damage_store(site->node, is_any ? DAMAGE_ANY_PAGE : payments, stage->plan->seed);
+    if (site->damaged_trees != 0) {
         site->damaged_ms = stage_now(stage);
         forget(stage, site, 0);
     }

@@ -20,12 +20,22 @@ static bool is_dead_payment(const struct stage *stage, const char *line, size_t 
     return block != NULL && !block->is_active;
 }
 
+// The trees that this line of the holdings needs. Payments are listed only for known addresses.
+static unsigned trees_of(const char *line)
+{
+    if (strncmp(line, "share", strlen("share")) == 0)
+        return STAGE_SHARE_TREES;
+    bool is_block = strncmp(line, "block", strlen("block")) == 0;
+    return 1u << STORE_META | 1u << (is_block ? STORE_BLOCKS : STORE_WORKERS);
+}
+
 static void compare(struct judge *judge, const struct site *site)
 {
     const struct site_backup *backup = &site->restored;
     for (const char *line = backup->before; *line != '\0'; line = strchr(line, '\n') + 1) {
         size_t size = strcspn(line, "\n");
         if (memmem(backup->after, strlen(backup->after), line, size + 1) == NULL &&
+            (backup->damaged_trees & trees_of(line)) == 0 &&
             !is_dead_payment(judge->stage, line, size))
             judge_fail(judge, "incomplete backup", "the backup of node %s at %s lacks the %.*s",
                        site->name, story_time(backup->at_ms).text, (int)size, line);
@@ -37,8 +47,7 @@ static void look(struct judge *judge, void *context)
     const char **compared = context;
     const struct stage *stage = judge->stage;
     for (const struct site *site = stage->sites; site < stage->sites + stage->sites_count; site++) {
-        if (site->restored.after != NULL && !site->restored.is_of_damaged_store &&
-            site->restored.after != compared[site->number])
+        if (site->restored.after != NULL && site->restored.after != compared[site->number])
             compare(judge, site);
         compared[site->number] = site->restored.after;
     }

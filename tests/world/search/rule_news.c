@@ -16,7 +16,7 @@
 // What an owner has heard of the blocks at one height.
 struct height_news {
     unsigned confirmed, unconfirmed; // messages that surely had one
-    unsigned retracted;              // messages that may have taken one back
+    unsigned repeats;                // that are allowed, after a retraction or the loss of a mark
     bool is_covered;                 // a message may have had it
 };
 
@@ -30,6 +30,7 @@ struct coin_news {
 
 struct site_news {
     size_t attempts, messages_count; // that the judge has read
+    int64_t damaged_ms;              // of the site, as the judge has last seen it
     struct coin_news coins[COINS_COUNT];
 };
 
@@ -61,7 +62,7 @@ static int64_t open_sats(const struct stage *stage, const struct announcement *m
                          const struct coin_news *news, int64_t height)
 {
     const struct chain *chain = coin_daemon_chain(message->site->daemons[message->coin]);
-    unsigned allowed = news->heights[height].retracted;
+    unsigned allowed = news->heights[height].repeats;
     int64_t most = 0;
     size_t cursor = 0;
     for (const struct block_entry *block; (block = chain_next(chain, &cursor)) != NULL;) {
@@ -95,7 +96,7 @@ static bool add_confirmed(const struct stage *stage, const struct announcement *
 static bool add_unconfirmed(const struct stage *stage, enum coin coin, struct coin_news *news,
                             int64_t height)
 {
-    unsigned allowed = 1 + news->heights[height].retracted;
+    unsigned allowed = 1 + news->heights[height].repeats;
     for (const struct find *find = stage->finds; find < stage->finds + stage->finds_count; find++) {
         if (!find->is_block[coin] || (coin == COIN_AUX && find->aux_height != height))
             continue;
@@ -136,9 +137,9 @@ static void read_message(struct judge *judge, const struct site *site, struct si
                     add_unconfirmed(stage, message.coin, news, message.first));
     for (int64_t height = message.first; height <= message.last; height++) {
         news->heights[height].is_covered |= is_payment || is_summary;
-        news->heights[height].retracted += strcmp(event, "lost_payment") == 0;
+        news->heights[height].repeats += strcmp(event, "lost_payment") == 0;
     }
-    if (!is_right && site->damaged_ms == 0) // the page may have had the marks of reported blocks
+    if (!is_right)
         judge_fail(judge, "repeated payment", "node %s announces again: \"%s. %s\"", site->name,
                    text_at(body, "title"), text_at(body, "text"));
 }
@@ -223,6 +224,19 @@ static void check_coverage(struct judge *judge, const struct site *site, enum co
     }
 }
 
+// A page of STORE_META may have had the marks of the blocks so far, so each may come once more.
+static void note_damage(const struct stage *stage, const struct site *site, struct site_news *news)
+{
+    if (news->damaged_ms == site->damaged_ms || (site->damaged_trees & 1u << STORE_META) == 0)
+        return;
+    news->damaged_ms = site->damaged_ms;
+    for (enum coin coin = 0; coin < stage->coins; coin++) {
+        int64_t tip = coin_daemon_height(stage->networks[coin]);
+        for (int64_t height = 0; height <= tip && height < HEIGHTS_MAX; height++)
+            news->coins[coin].heights[height].repeats++;
+    }
+}
+
 static void look(struct judge *judge, void *context)
 {
     struct news_memory *memory = context;
@@ -231,6 +245,7 @@ static void look(struct judge *judge, void *context)
         struct site_news *news = &memory->sites[site->number];
         if (site->has_lost_marks)
             continue;
+        note_damage(stage, site, news);
         read_inbox(judge, site, news);
         for (enum coin coin = 0; coin < stage->coins; coin++)
             check_coverage(judge, site, coin, &news->coins[coin]);

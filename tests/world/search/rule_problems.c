@@ -181,6 +181,18 @@ static bool has_lost_lender(const struct judge *judge, enum coin coin)
     return false;
 }
 
+// A new list of lenders can end a loan that the node needs, and the next one takes some seconds.
+static bool may_change_lender(const struct judge *judge, const struct site *site)
+{
+    const struct coin_sources *coins = judge->sources.sites[site->number].coins;
+    int64_t away_ms = DELAY_LOOK + judge_return_ms(judge, site);
+    bool needs_aux = site->settings.has_daemon[COIN_AUX] && site->settings.requires_aux;
+    bool needs_loan = !spell_has_lasted(&coins[COIN_OWN].is_current, away_ms) ||
+                      (needs_aux && !spell_has_lasted(&coins[COIN_AUX].is_current, away_ms));
+    return site->settings.borrows && needs_loan && site->relisted_ms > 0 &&
+           stage_now(judge->stage) - site->relisted_ms < away_ms;
+}
+
 static void update_causes(const struct judge *judge, const struct site *site,
                           struct problems_memory *memory)
 {
@@ -194,9 +206,6 @@ static void update_causes(const struct judge *judge, const struct site *site,
         is_reconnecting |= stage_now(stage) - stage->sites[i].changed_ms < DELAY_LOOK;
     bool is_due = stage->plan->activation != ACTIVATION_NEVER &&
                   stage_now(stage) + site->clock_ahead_ms >= stage->plan->activation_ms;
-    // A reload can end the trust in a lender, and the next loan takes some seconds.
-    bool may_change_lender = site->settings.borrows && site->changed_ms > 0 &&
-                             stage_now(stage) - site->changed_ms < DELAY_LOOK + return_ms;
     bool causes[CAUSES_COUNT] = {
         [CAUSE_ACTIVATION] = own->coins[COIN_OWN].disagrees.is_on,
         [CAUSE_UPGRADE] = own->coins[COIN_OWN].disagrees.is_on || (!own->has_work.is_on && is_due),
@@ -205,7 +214,7 @@ static void update_causes(const struct judge *judge, const struct site *site,
         [CAUSE_DRAFT] = stage->plan->activation != ACTIVATION_NEVER && !is_due,
         [CAUSE_NO_WORK] = !own->has_work.is_on,
         [CAUSE_AWAY] =
-            !spell_has_lasted(&own->has_work, return_ms) || may_change_lender ||
+            !spell_has_lasted(&own->has_work, return_ms) || may_change_lender(judge, site) ||
             (stage->plan->pool == PLAN_PUBLIC && !spell_has_lasted(&own->may_pool, return_ms)),
         [CAUSE_SILENCE] = own->coins[COIN_OWN].is_down.is_on ||
                           own->coins[COIN_AUX].is_down.is_on ||
@@ -217,8 +226,8 @@ static void update_causes(const struct judge *judge, const struct site *site,
         [CAUSE_NO_LENDING] = !site->settings.lends && stage->plan->pool != PLAN_PUBLIC,
         [CAUSE_CLOCK] = llabs(site->clock_ahead_ms) > DELAY_CLOCK,
         [CAUSE_DRAIN] = site->is_drained,
-        [CAUSE_CREDIT] =
-            rest_is_allowed(site) || problems->may_lack_credit || site->damaged_ms > 0};
+        [CAUSE_CREDIT] = rest_is_allowed(site) || problems->may_lack_credit ||
+                         (site->damaged_trees & STAGE_SHARE_TREES) != 0};
     causes[CAUSE_SOLO] = causes[CAUSE_PEER] || rest_is_allowed(site);
     find_device_causes(judge, site, problems, causes);
     for (enum coin coin = 0; coin < stage->coins; coin++) {

@@ -3,6 +3,7 @@
 #ifndef SHOAL_TESTS_WORLD_SEARCH_STAGE_H
 #define SHOAL_TESTS_WORLD_SEARCH_STAGE_H
 
+#include "sharechain/store/store.h"
 #include "tests/world/actors/cheat.h"
 #include "tests/world/actors/coin_daemon.h"
 #include "tests/world/actors/foreign_pool.h"
@@ -18,11 +19,13 @@
 
 #define STAGE_FAILING_WORKER "frail" // messages tell it from the others by this name
 #define STAGE_REPAIR_LINE    "damaged file repaired" // in a node's log
+// A share is lost with its record, with the body of a link below it, or with a coin header.
+#define STAGE_SHARE_TREES (1u << STORE_SHARES | 1u << STORE_BODIES | 1u << STORE_HEADERS)
 
 struct site_backup {
     const char *path; // NULL: none
     int64_t at_ms;
-    bool is_of_damaged_store; // the process may still have had records that its file had lost
+    unsigned damaged_trees; // whose lost records the process may still have had in memory
     // The node's holdings before the backup, and at its start after the restore; NULL: not yet.
     const char *before, *after;
 };
@@ -46,12 +49,14 @@ struct site {
     bool is_elsewhere;      // in a pool of its own
     int64_t started_ms;     // a live upgrade is no start
     int64_t changed_ms;     // of its last upgrade or reload
+    int64_t relisted_ms;    // when a reload last changed its list of lenders; 0: never
     int64_t forgot_ms;      // when a restore, or a stop on a full disk, last cost it records
     int64_t remembers_ms;   // it has kept those up to this time
     int64_t moved_ms;       // of its last change of pool
     int64_t readdressed_ms; // when it got a new address; 0: never
     int64_t restored_ms;    // of its last restore; 0: never
     int64_t damaged_ms;     // when its store lost a page; 0: never
+    unsigned damaged_trees; // the result of damage_store
     int64_t dropped_ms;     // when NODE_RESTS began; 0: never
     int64_t cut_until_ms;   // that event keeps it from the other nodes
     int64_t rejoined_ms;    // when the owner ended that rest; 0: never
@@ -121,8 +126,9 @@ struct stage {
     // Guests of site 0, who send shares to be paid.
     struct rig *newcomers[STAGE_NEWCOMERS_MAX];
     size_t newcomers_count;
-    const char *pruned_link;          // the block of POOL_PRUNES
-    const struct site *outdated_site; // from the end of that event on
+    const char *pruned_link; // the block of POOL_PRUNES
+    // This site has missed the links that POOL_PRUNES has pruned. It is NULL until that event ends.
+    const struct site *outdated_site;
     struct find *finds;
     size_t finds_count, finds_capacity;
     // Until then, a wrong clock can make a node hold back or ignore the links of another one.
