@@ -19,8 +19,13 @@
 static const struct device_model models[] = {
     // Stock firmware descends from cgminer, which demands two bytes and checks each nonce.
     {"S9",         "bmminer/2.0.0/Antminer S9/14000",             7650, OVERFLOW_SILENT, 2,
-     STOCK(64)},
-    {"S19",        "Antminer S19 XP/Fri Apr 12 14:53:57 CST 2024", 755, OVERFLOW_SILENT, 2,
+     STOCK(64), .extranonces_per_s = 14e12 / 0x1p32},
+    // It hashes four versions with each extranonce2.
+    {"S17",        "Antminer S17 Pro/Mon Jun 15 11:16:24 CST 2020", 758, OVERFLOW_SILENT, 2,
+     STOCK(256), .extranonces_per_s = 56e12 / 0x1p34},
+    {"S19",        "Antminer S19 XP/Fri Apr 12 14:53:57 CST 2024", 758, OVERFLOW_SILENT, 2,
+     STOCK(256)},
+    {"large S19",  "Antminer S19j Pro/Mon Apr 10 17:01:53 CST 2023",  0, OVERFLOW_SILENT, 2,
      STOCK(256)},
     {"S21",        "Antminer S21/Fri Oct 11 16:34:48 CST 2024",   2250, OVERFLOW_SILENT, 2,
      STOCK(256)},
@@ -48,7 +53,8 @@ static const struct device_model models[] = {
     // It restarts when its stack overflows. With two bytes it repeats its work within a day.
     {"NerdQAxe",   "NerdQAxe++/BM1370/v1.0.36", 2250, OVERFLOW_DISCONNECTS, 3, NERD(512)},
     {"NerdEKO",    "NerdEKO/BM1370/v1.0.36",    2250, OVERFLOW_DISCONNECTS, 3, NERD(2048)},
-    {"NerdMiner",  "NerdMinerV2/V1.7.0",         255, OVERFLOW_SPOILS, 2, KEEPS},
+    {"NerdMiner",  "NerdMinerV2/V1.7.0",         255, OVERFLOW_SPOILS, 2, KEEPS,
+     .needs_extranonce1 = true},
     // Marketplaces divide the extranonce among their sellers.
     {"NiceHash",   "NiceHash/1.0.0",             500, OVERFLOW_DISCONNECTS, 4,
      .difficulty_min = 524288},

@@ -36,6 +36,8 @@ struct device_model {
     double difficulty_min;
     bool keeps_extranonce; // in Stratum V1, it can use only the first one of a connection
     struct device_habits habits;
+    bool needs_extranonce1;   // that is not empty
+    double extranonces_per_s; // that the real device uses up; 0: too few to matter
 };
 
 // The test fails unless device_model.c has a model of this name, such as "S21 Pro".

@@ -9,23 +9,26 @@
 #include "node/base/json.h"
 #include "node/base/map.h"
 #include "node/base/memory.h"
+#include "node/coin/address.h"
 #include "node/coin/header.h"
 #include "node/coin/pow/sha256.h"
 #include "node/coin/pow/target.h"
 #include "node/io/net/tcp.h"
 
-#define PORT       3333
-#define JOB_MS     (30 * SECOND)
-#define TIME_AHEAD 600 // seconds, as at btcpool; most pools allow two hours
-#define JOBS_KEPT  64
-#define LINE_SIZE  1024
-#define USER_SIZE  256
-#define PARAMS_MAX 6
-#define BRANCH     "5555555555555555555555555555555555555555555555555555555555555555"
+#define PORT            3333
+#define TIME_AHEAD      600 // seconds, as at btcpool; most pools allow two hours
+#define JOBS_KEPT       64
+#define LINE_SIZE       4096
+#define USER_SIZE       256
+#define PARAMS_MAX      6
+#define RETARGET_SHARES 20 // a minute
+#define BAN_SHARES      51
+#define BAN_MS          (10 * MINUTE)
+#define BRANCH          "5555555555555555555555555555555555555555555555555555555555555555"
 // Around the script's size; the script is a height, the job's number and the extranonce.
 #define COINBASE_HEAD                                                                              \
     "01000000010000000000000000000000000000000000000000000000000000000000000000ffffffff"
-#define COINBASE_TAIL "ffffffff01205fa01200000000015100000000" // 3.125 coins for OP_TRUE
+#define COINBASE_TAIL "ffffffff01205fa01200000000%02zx%s00000000" // 3.125 coins for a script
 
 struct foreign_job {
     uint32_t number; // 0: none
@@ -46,7 +49,13 @@ struct foreign_session {
     uint32_t extranonce1;
     size_t extranonce2_size;
     uint32_t version_mask, wanted_mask;
-    double suggested; // and heeded; 0: none
+    double announced; // for its next job; 0: that of the settings
+    double hidden;    // applies in place of that; 0: none
+    double least;     // for retargets
+    bool is_fixed;
+    unsigned shares;          // accepted since the last retarget
+    unsigned judged, invalid; // shares since the last decision on a ban
+    char coinbase2[2 * SCRIPT_SIZE_MAX + 64];
     bool is_side;
     char user[USER_SIZE]; // empty before the login
     char password[USER_SIZE];
@@ -66,7 +75,9 @@ struct foreign_pool {
     const char *url;
     struct foreign_settings settings;
     struct net_listener *listeners[2]; // NULL while stopped
-    struct net_timer *timer;
+    struct net_timer *timer, *retarget_timer;
+    struct ip banned;
+    int64_t banned_until_ms;
     struct foreign_session *sessions;
     struct hash256 tip;
     uint32_t jobs_count, ticks;
@@ -108,13 +119,14 @@ static void send_notice(struct foreign_session *session, const char *method, con
 static void write_coinbase1(const struct foreign_job *job, char out[LINE_SIZE])
 {
     snprintf(out, LINE_SIZE, COINBASE_HEAD "%02zx03a08601%0*" PRIx32,
-             12 + job->padding + job->extranonce2_size, 8 + 2 * (int)job->padding, job->number);
+             (12 + job->padding + job->extranonce2_size) % 256, 8 + 2 * (int)job->padding,
+             job->number);
 }
 
 static double difficulty_for(const struct foreign_session *session)
 {
     const struct foreign_settings *settings = &session->pool->settings;
-    double first = session->suggested > 0 ? session->suggested : settings->difficulty;
+    double first = session->announced > 0 ? session->announced : settings->difficulty;
     return settings->fades ? first / pow(3, (double)session->jobs_sent) : first;
 }
 
@@ -137,9 +149,9 @@ static void write_job(struct foreign_session *session, const struct foreign_job 
               job->difficulty);
     send_line(session,
               "{\"id\":null,\"method\":\"mining.notify\",\"params\":[\"%" PRIx32 "\",\"%s\",\"%s\","
-              "\"" COINBASE_TAIL "\",[\"" BRANCH "\"],\"%08x\",\"%08x\",\"%08" PRIx32 "\",%s]}",
-              job->number, prev, coinbase1, job->version, FOREIGN_POOL_BITS, job->time,
-              is_clean ? "true" : "false");
+              "\"%s\",[\"" BRANCH "\"],\"%08x\",\"%08x\",\"%08" PRIx32 "\",%s]}",
+              job->number, prev, coinbase1, session->coinbase2, job->version, FOREIGN_POOL_BITS,
+              job->time, is_clean ? "true" : "false");
 }
 
 static void send_job(struct foreign_session *session, bool is_clean)
@@ -195,8 +207,9 @@ static struct hash256 hash_share(const struct foreign_session *session,
     uint8_t coinbase[LINE_SIZE], bytes[HEADER_SIZE];
     struct hash256 pair[2], hash;
     write_coinbase1(job, coinbase1);
-    size_t size = (size_t)snprintf(hex, sizeof hex, "%s%08" PRIx32 "%s" COINBASE_TAIL, coinbase1,
-                                   job->extranonce1, share->texts[SUBMIT_EXTRANONCE2]);
+    size_t size =
+        (size_t)snprintf(hex, sizeof hex, "%s%08" PRIx32 "%s%s", coinbase1, job->extranonce1,
+                         share->texts[SUBMIT_EXTRANONCE2], session->coinbase2);
     assert_true(hex_decode(hex, size, coinbase, size / 2));
     sha256d(coinbase, size / 2, &pair[0]);
     assert_true(hash_from_hex(&pair[1], BRANCH));
@@ -215,11 +228,19 @@ static struct hash256 hash_share(const struct foreign_session *session,
     return hash;
 }
 
+static double judged_by(const struct foreign_session *session, const struct foreign_job *job)
+{
+    if (session->hidden > 0)
+        return session->hidden;
+    bool has_changed = session->pool->settings.habits.judges_by_present && session->announced > 0;
+    return has_changed ? session->announced : job->difficulty;
+}
+
 static const char *find_error(const struct foreign_session *session, const struct foreign_job *job,
                               const struct foreign_params *share, const struct hash256 *hash)
 {
     struct u256 target =
-        target_from_difficulty(job->difficulty, pow_algorithm(session->pool->settings.pow));
+        target_from_difficulty(judged_by(session, job), pow_algorithm(session->pool->settings.pow));
     if (session->pool->settings.fault == FOREIGN_REJECTS ||
         hash_equal(hash, &session->pool->settings.rejected))
         return "20,\"Rejected\"";
@@ -246,22 +267,50 @@ static const char *judge(struct foreign_session *session, const struct foreign_p
     if (strlen(share->texts[SUBMIT_EXTRANONCE2]) != 2 * job->extranonce2_size)
         return "20,\"Invalid extranonce2\"";
     struct foreign_share received = {.hash = hash_share(session, job, share)};
-    if (map_find(pool->received, &received.hash) != NULL)
+    if (map_find(pool->received, &received.hash) != NULL) {
+        pool->counts.duplicates++;
         return "22,\"Duplicate share\"";
+    }
     const char *error = find_error(session, job, share, &received.hash);
+    double credit = error == NULL ? judged_by(session, job) : 0;
+    pool->counts.credited += credit;
+    pool->counts.lost += fmax(job->difficulty - credit, 0);
     if (error == NULL) {
         received.user = world_text(pool->world, "%s", session->user);
         received.password = world_text(pool->world, "%s", session->password);
         pool->counts.accepted++;
+        session->shares++;
     }
     map_set(pool->received, &received.hash, memory_copy(&received, sizeof(received)));
     return error;
+}
+
+static void consider_ban(struct foreign_session *session, bool is_invalid)
+{
+    struct foreign_pool *pool = session->pool;
+    session->invalid += is_invalid;
+    if (!pool->settings.habits.bans || ++session->judged < BAN_SHARES)
+        return;
+    if (2 * session->invalid >= session->judged) {
+        pool->counts.bans++;
+        pool->banned = net_connection_peer(session->connection)->ip;
+        pool->banned_until_ms = world_elapsed(pool->world) + BAN_MS;
+    }
+    session->judged = session->invalid = 0;
+}
+
+static bool is_banned(const struct foreign_session *session)
+{
+    const struct foreign_pool *pool = session->pool;
+    return world_elapsed(pool->world) < pool->banned_until_ms &&
+           ip_equal(&pool->banned, &net_connection_peer(session->connection)->ip);
 }
 
 static void submit(struct foreign_session *session, uint64_t id, const struct foreign_params *share)
 {
     const char *error = judge(session, share);
     session->pool->counts.rejected += error != NULL;
+    consider_ban(session, error != NULL);
     if (session->pool->settings.fault == FOREIGN_MUTE)
         return;
     if (error != NULL)
@@ -272,6 +321,20 @@ static void submit(struct foreign_session *session, uint64_t id, const struct fo
         foreign_pool_send_job(session->pool, false);
 }
 
+// False if the pool refuses this user.
+static bool write_coinbase2(struct foreign_session *session, const char *user)
+{
+    const struct chain_params *chain = session->pool->settings.habits.pays;
+    struct script script = {.size = 1, .bytes = {0x51}}; // OP_TRUE
+    char hex[2 * SCRIPT_SIZE_MAX + 1];
+    if (chain != NULL && address_decode(chain, user, strcspn(user, "."), &script) != ADDRESS_OK)
+        return false;
+    hex_encode(script.bytes, script.size, hex);
+    snprintf(session->coinbase2, sizeof session->coinbase2, COINBASE_TAIL, (size_t)script.size,
+             hex);
+    return true;
+}
+
 static void authorize(struct foreign_session *session, uint64_t id,
                       const struct foreign_params *login)
 {
@@ -280,7 +343,8 @@ static void authorize(struct foreign_session *session, uint64_t id,
     bool is_refused =
         settings->refused_user != NULL && strcmp(login->texts[0], settings->refused_user) == 0;
     pool->counts.refused_logins += is_refused;
-    if (settings->fault == FOREIGN_REFUSES || is_refused) {
+    if (settings->fault == FOREIGN_REFUSES || is_refused ||
+        !write_coinbase2(session, login->texts[0])) {
         send_error(session, id, "24,\"Unknown user\"");
         return;
     }
@@ -292,6 +356,10 @@ static void authorize(struct foreign_session *session, uint64_t id,
     send_result(session, id, "true");
     memcpy(session->user, login->texts[0], USER_SIZE);
     memcpy(session->password, login->texts[1], USER_SIZE);
+    const char *fixed = strstr(session->password, "d=");
+    session->is_fixed = settings->habits.heeds_password && fixed != NULL;
+    if (session->is_fixed)
+        session->announced = strtod(fixed + 2, NULL);
     pool->counts.side_logins += session->is_side;
     if (settings->reconnect != NULL && !session->is_side)
         send_notice(session, "client.reconnect", settings->reconnect);
@@ -326,11 +394,15 @@ static void suggest(struct foreign_session *session, struct json_value difficult
 {
     struct foreign_pool *pool = session->pool;
     assert_true(json_to_double(difficulty, &pool->counts.suggested));
-    if (!pool->settings.heeds_suggestion)
+    double wished = pool->counts.suggested, first = pool->settings.difficulty;
+    enum foreign_suggestion habit = pool->settings.habits.suggestion;
+    if (habit == FOREIGN_HIDES || habit == FOREIGN_MISREADS)
+        session->hidden = habit == FOREIGN_MISREADS && wished == floor(wished) ? first / 2 : wished;
+    if (habit != FOREIGN_ANNOUNCES && !(habit == FOREIGN_RAISES && wished > first))
         return;
-    session->suggested = pool->counts.suggested;
-    send_notice(session, "mining.set_difficulty",
-                world_text(pool->world, "[%.17g]", session->suggested));
+    session->announced = wished;
+    session->least = pool->settings.habits.judges_by_present ? 0 : wished; // as in ckpool
+    send_notice(session, "mining.set_difficulty", world_text(pool->world, "[%.17g]", wished));
 }
 
 static void handle(struct foreign_session *session, struct json_value request)
@@ -363,9 +435,12 @@ static void on_received(void *context, struct net_connection *connection, const 
 {
     struct foreign_session *session = context;
     struct buffer *input = &session->input;
-    (void)connection;
     if (session->pool->settings.fault == FOREIGN_HANGS)
         return;
+    if (is_banned(session)) {
+        net_connection_close(connection);
+        return;
+    }
     write_bytes(input, data, size);
     for (const uint8_t *end; (end = memchr(input->data, '\n', input->size)) != NULL;) {
         size_t line_size = (size_t)(end - input->data);
@@ -457,9 +532,40 @@ void foreign_pool_send_job(struct foreign_pool *pool, bool is_new_block)
         send_job(each, is_new_block);
 }
 
+static void await_job(struct foreign_pool *pool)
+{
+    unsigned job_s = pool->settings.habits.job_s > 0 ? pool->settings.habits.job_s : 30;
+    net_timer_start(pool->timer, mono_after(net_loop_now(pool->loop).mono, job_s * SECOND));
+}
+
+static void retarget(struct foreign_session *session)
+{
+    double factor = fmin(fmax((double)session->shares / RETARGET_SHARES, 0.5), 4);
+    double before = session->hidden > 0 ? session->hidden : difficulty_for(session);
+    session->shares = 0;
+    if (session->is_fixed || before * factor < session->least || (factor > 0.5 && factor < 2) ||
+        before * factor <
+            session->pool->settings.difficulty / session->pool->settings.habits.falls_by)
+        return;
+    session->announced = before * factor;
+    session->hidden = 0;
+    send_job(session, false);
+}
+
+static void on_retarget_timer(void *context, struct now now)
+{
+    struct foreign_pool *pool = context;
+    for (struct foreign_session *each = pool->sessions; each != NULL; each = each->next) {
+        if (pool->settings.habits.falls_by > 0)
+            retarget(each);
+    }
+    net_timer_start(pool->retarget_timer, mono_after(now.mono, MINUTE));
+}
+
 static void on_timer(void *context, struct now now)
 {
     struct foreign_pool *pool = context;
+    (void)now;
     bool is_resent = ++pool->ticks % (pool->settings.resends + 1) != 0;
     for (struct foreign_session *each = pool->sessions; each != NULL; each = each->next) {
         if (is_resent && each->jobs_sent > 0 && is_served(each))
@@ -467,7 +573,7 @@ static void on_timer(void *context, struct now now)
         else
             send_job(each, false);
     }
-    net_timer_start(pool->timer, mono_after(now.mono, JOB_MS));
+    await_job(pool);
 }
 
 void foreign_pool_start(struct foreign_pool *pool)
@@ -483,7 +589,7 @@ void foreign_pool_start(struct foreign_pool *pool)
         if (pool->listeners[i] == NULL)
             fail_msg("%s", error.text);
     }
-    net_timer_start(pool->timer, mono_after(net_loop_now(pool->loop).mono, JOB_MS));
+    await_job(pool);
 }
 
 void foreign_pool_stop(struct foreign_pool *pool)
@@ -509,6 +615,7 @@ static void end(void *context)
         free(share);
     map_free(pool->received);
     net_timer_free(pool->timer);
+    net_timer_free(pool->retarget_timer);
     free(pool);
 }
 
@@ -525,6 +632,8 @@ struct foreign_pool *foreign_pool_new(struct world *world, const char *name)
                                                .version = 0x20000000};
     pool->received = map_new(world_env(world));
     pool->timer = net_timer_new(pool->loop, on_timer, pool);
+    pool->retarget_timer = net_timer_new(pool->loop, on_retarget_timer, pool);
+    on_retarget_timer(pool, net_loop_now(pool->loop));
     world_at_end(world, end, pool);
     foreign_pool_send_job(pool, true);
     foreign_pool_start(pool);

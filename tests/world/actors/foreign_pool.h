@@ -5,6 +5,7 @@
 #define SHOAL_TESTS_WORLD_ACTORS_FOREIGN_POOL_H
 
 #include "node/base/hash.h"
+#include "node/coin/chain_params.h"
 #include "node/coin/pow/pow.h"
 #include "tests/world/world.h"
 
@@ -24,17 +25,44 @@ enum foreign_fault {
     FOREIGN_FAULTS_COUNT
 };
 
-#define FOREIGN_SIDE_PORT 3334 // it also listens there
+#define FOREIGN_COINBASE_SIZE 73   // without extranonce2, padding and a paid address
+#define FOREIGN_SIDE_PORT     3334 // it also listens there
+
+// What it does with mining.suggest_difficulty.
+enum foreign_suggestion {
+    FOREIGN_IGNORES,
+    FOREIGN_ANNOUNCES, // sends the new difficulty, but no job
+    FOREIGN_RAISES,    // the same, but only above its first difficulty, as Miningcore's fork does
+    FOREIGN_HIDES,     // applies it, and goes on announcing the old one
+    FOREIGN_MISREADS,  // the same, but takes a whole number for half its first one, as yiimp does
+    FOREIGN_SUGGESTIONS_COUNT
+};
+
+// The ways in which real pool programs differ. A zeroed struct is a pool without bad habits.
+struct foreign_habits {
+    enum foreign_suggestion suggestion;
+    // It judges and credits a share by the connection's present difficulty, not by that of the job.
+    bool judges_by_present;
+    bool heeds_password; // d= fixes the difficulty
+    bool bans;           // an IP address for ten minutes, if half of 51 shares are invalid
+    // Unless this is 0, it retargets each minute and then sends a job. An idle connection falls to
+    // its first difficulty divided by this.
+    unsigned falls_by;
+    unsigned job_s; // between two jobs; 0: 30
+    // It accepts only addresses of this chain as users, and its coinbase pays them. NULL: it
+    // accepts any name, and pays itself.
+    const struct chain_params *pays;
+};
 
 // A test may change these at any time. They apply from the pool's next message on.
 struct foreign_settings {
     enum foreign_fault fault;
     enum pow_kind pow; // SHA-256d
     double difficulty;
-    bool heeds_suggestion; // of a difficulty, from its next job on, as ckpool does
-    bool fades;            // each job of a connection has a third of the last difficulty
+    struct foreign_habits habits;
+    bool fades;       // each job of a connection has a third of the last difficulty
     unsigned resends; // of each job in place of a new one, with its id and time, as by Miningcore
-    size_t padding;   // further bytes of the coinbase, at most 200
+    size_t padding;   // further bytes of the coinbase, at most 1000
     size_t extranonce2_size; // 8
     uint32_t version_mask;   // 1fffe000; 0: no version rolling
     uint32_t version;        // of its jobs: 20000000
@@ -60,12 +88,16 @@ struct foreign_counts {
     size_t changed_extranonces; // of connections
     size_t accepted;
     size_t rejected;
+    size_t duplicates, bans; // the first are among the rejected shares
+    // Difficulties of shares: as the pool has credited them, and by how much that falls short of
+    // what it had announced for their jobs.
+    double credited, lost;
     double suggested, minimum; // the latest difficulties that were requested
 };
 
 struct foreign_pool;
 
-// A running pool on the host of this name. It sends a job every 30 seconds.
+// A running pool on the host of this name.
 struct foreign_pool *foreign_pool_new(struct world *world, const char *name);
 const char *foreign_pool_url(const struct foreign_pool *pool);
 struct foreign_settings *foreign_pool_settings(struct foreign_pool *pool);

@@ -8,6 +8,10 @@ void repeats_begin_job(struct repeats *repeats, const struct device_channel *cha
     uint8_t bytes[HEADER_SIZE];
     struct hashed_job *job = &repeats->jobs[repeats->jobs_count++ % REPEATS_JOBS];
     *job = (struct hashed_job){.restarts = !channel->keeps_counter || channel->job.has_root};
+    job->lasts_ms =
+        repeats->extranonces_per_s > 0 && !channel->job.has_root
+            ? 1000 * pow(256, (double)channel->extranonce.second_size) / repeats->extranonces_per_s
+            : INFINITY;
     device_job_header(&channel->job, &channel->extranonce, zeros, 0, bytes);
     header_decode(bytes, &job->first);
 }
@@ -36,5 +40,6 @@ void repeats_add_time(struct repeats *repeats, int64_t ms)
         repeats->time.repeated_ms += fmin(ahead_ms, (double)ms) / (repeats->rolled_s + 1);
     }
     job->hashed_ms += ms;
+    repeats->time.repeated_ms += fmin(fmax((double)job->hashed_ms - job->lasts_ms, 0), (double)ms);
     repeats->time.all_ms += (double)ms;
 }

@@ -12,15 +12,17 @@ struct hashing_time {
     double all_ms, repeated_ms;
 };
 
-// Begins zeroed, except for `rolled_s`.
+// Begins zeroed, except for the first two members.
 struct repeats {
-    uint32_t rolled_s; // that the device adds to the time of a job, at most
+    uint32_t rolled_s;        // that the device adds to the time of a job, at most
+    double extranonces_per_s; // as in struct device_model
     struct hashing_time time;
     size_t jobs_count;
     struct hashed_job {
         struct header first;
         bool restarts;
         int64_t hashed_ms;
+        double lasts_ms;  // until the device has used up its extranonce2
     } jobs[REPEATS_JOBS]; // a ring
 };
 

@@ -27,6 +27,7 @@
 struct rig {
     struct world *world;
     struct shoal *node;
+    const char *server; // NULL: the node
     uint16_t port;
     struct net_loop *loop;
     const char *address, *aux_address, *user;
@@ -159,6 +160,8 @@ static enum rig_lack find_lack(const struct rig *rig, const struct device_channe
         return RIG_LACKS_WHOLE_DIFFICULTY;
     if (!channel->job.has_root && channel->extranonce.second_size < model->extranonce2_min)
         return RIG_LACKS_EXTRANONCE_SIZE;
+    if (model->needs_extranonce1 && channel->extranonce.first_size == 0)
+        return RIG_LACKS_EXTRANONCE_SIZE;
     if (model->keeps_extranonce && !rig->settings.pools.list[0].is_v2 &&
         !is_same_extranonce(&channel->extranonce, &rig->first_extranonce))
         return RIG_LACKS_FIRST_EXTRANONCE;
@@ -233,8 +236,9 @@ void rig_dial(struct rig *rig)
 {
     static const struct net_connection_events events = {
         .connected = on_connected, .received = on_received, .closed = on_closed};
-    const struct net_connect_options options = {.host = host_ip(shoal_host(rig->node)),
-                                                .port = rig->port};
+    const struct net_connect_options options = {
+        .host = rig->server != NULL ? rig->server : host_ip(shoal_host(rig->node)),
+        .port = rig->port};
     rig_disconnect(rig);
     rig->error = "";
     rig->connection = net_connect(rig->loop, &options, &events, rig);
@@ -301,6 +305,7 @@ static void follow_model(struct rig *rig, const struct rig_options *options)
     rig->settings.wants_extranonce = !rig->model.keeps_extranonce;
     rig->settings.keeps_counter = rig->model.habits.keeps_counter;
     rig->repeats.rolled_s = rig->model.habits.rolled_s;
+    rig->repeats.extranonces_per_s = rig->model.extranonces_per_s;
     if (!world_is_scaled(rig->world))
         rig->model.habits = (struct device_habits){0};
     rig->silence_s = rig->model.habits.warm_up_s;
@@ -325,6 +330,7 @@ struct rig *rig_new(struct shoal *node, const struct rig_options *options)
     rig->world = world;
     rig->port = options->port != 0 ? options->port : SHOAL_STRATUM_PORT;
     rig->node = node;
+    rig->server = options->server;
     rig->loop = host_loop(world_host(world, options->host != NULL ? options->host : "rigs"));
     rig->address = options->address != NULL
                        ? options->address
@@ -343,6 +349,8 @@ struct rig *rig_new(struct shoal *node, const struct rig_options *options)
         .doge = options->has_no_aux_address ? "none" : rig->aux_address,
         .agent = options->agent != NULL ? options->agent : "shoal-miner/" SHOAL_VERSION,
         .pow = pool->chain->pow,
+        .hashrate = options->hashrate,
+        .suggest_difficulty = options->suggested,
         .connections = 1,
         .channels = 1,
         .extranonce_min = options->extranonce_min,

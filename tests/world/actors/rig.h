@@ -37,6 +37,9 @@ struct rig_options {
     bool has_vardiff;     // the node chooses the difficulty
     const char *agent;
     const char *host;          // NULL: "rigs"
+    const char *server;        // the IP address to which it connects; NULL: that of the node
+    uint64_t hashrate;         // that a channel of Stratum V2 reports
+    double suggested;          // by mining.suggest_difficulty; 0: nothing
     uint16_t port;             // of the node; 0: SHOAL_STRATUM_PORT
     uint32_t version_mask;     // bits that it rolls; 0: 1fffe000
     bool has_fixed_version;    // it rolls none

@@ -105,7 +105,7 @@ WORLD_TEST(miner_that_no_fall_back_pool_suits_is_a_loss_until_it_has_work)
     keep_dialing(&home, rig, 2);
     assert_true(has_loss(&home, "miner_unserved"));
     assert_int_equal(inbox_count(home.hook, SOLVED), 0);
-    foreign_pool_settings(home.pool)->heeds_suggestion = true;
+    foreign_pool_settings(home.pool)->habits.suggestion = FOREIGN_ANNOUNCES;
     keep_dialing(&home, rig, 5);
     assert_true(rig_works_on(rig, foreign_pool_tip(home.pool)));
     assert_false(has_loss(&home, NULL));

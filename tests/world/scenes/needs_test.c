@@ -115,7 +115,7 @@ WORLD_TEST(split_that_leaves_some_miners_out_is_a_problem_until_it_takes_them)
             text_at(status, "banner.text"),
             "The split leaves out 2 miners. The fall-back pool pays each miner's own address.");
     }
-    stage.settings->heeds_suggestion = true;
+    stage.settings->habits.suggestion = FOREIGN_ANNOUNCES;
     world_until(world, works_for(rig, stage.pool), 3 * MINUTE);
     world_advance(world, 5 * SECOND);
     assert_true(json_is_null(value_at(shoal_ask(stage.node, "status"), "banner")));
@@ -155,7 +155,7 @@ WORLD_TEST(nicehash_is_split_only_at_its_least_difficulty)
     struct rig *rig =
         add_miner(&stage, (struct rig_options){.agent = "NiceHash/1.0.0", .has_vardiff = true});
     assert_stays(&stage, rig, "difficulty 16384, but a miner needs at least 524288");
-    stage.settings->heeds_suggestion = true;
+    stage.settings->habits.suggestion = FOREIGN_ANNOUNCES;
     world_until(world, works_for(rig, stage.pool), 2 * MINUTE);
     assert_true(rig_difficulty(rig) > 524287);
     assert_true(foreign_pool_counts(stage.pool).minimum == 524288);
@@ -217,7 +217,7 @@ WORLD_TEST(pool_gets_the_wish_of_a_small_miner_and_then_its_shares)
 {
     struct stage stage = begin(world, SPLIT);
     stage.settings->difficulty = 10000;
-    stage.settings->heeds_suggestion = true;
+    stage.settings->habits.suggestion = FOREIGN_ANNOUNCES;
     struct rig *rig = add_miner(&stage, (struct rig_options){.password = "d=0.000001"});
     assert_contains(shoal_run(stage.node, "status"), "shares: 0 accepted");
     assert_contains(shoal_run(stage.node, "status"), "Its difficulty is 10000.");

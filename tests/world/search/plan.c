@@ -241,6 +241,17 @@ static void draw_device_events(struct seeded *rng, struct plan *plan, unsigned s
     }
 }
 
+static void draw_pool_habits(struct seeded *rng, struct plan_terms *terms)
+{
+    static const unsigned jobs_s[] = {10, 30, 30, 55, 85};
+    terms->habits.suggestion = below(rng, FOREIGN_SUGGESTIONS_COUNT);
+    terms->habits.judges_by_present = chance(rng, 50);
+    terms->habits.heeds_password = chance(rng, 50);
+    terms->habits.bans = chance(rng, 50);
+    terms->habits.job_s = PICK(rng, jobs_s);
+    terms->pays_address = chance(rng, 50);
+}
+
 static void draw_real_devices(struct seeded *rng, struct plan *plan, unsigned sites)
 {
     static const size_t sizes[] = {2, 3, 4, 6, 8, 8, 8};
@@ -454,7 +465,7 @@ struct plan plan_draw(struct plan_origin origin)
     struct plan plan = {.seed = origin.seed,
                         .activation = origin.activation,
                         .store = origin.store,
-                        .terms = {{8, 1, 0, 0}, {8, 1, 0, 0}}};
+                        .terms = {{8, .difficulty_factor = 1}, {8, .difficulty_factor = 1}}};
     plan.coin = PICK(&rng, coins);
     if (plan.activation != ACTIVATION_NEVER)
         plan.coin = PLAN_CASH;
@@ -494,6 +505,8 @@ struct plan plan_draw(struct plan_origin origin)
     draw_retarget(&rng, &plan);
     if (sites > 1 && !origin.has_rest)
         draw_majority(&rng, &plan, sites);
+    for (size_t i = 0; i < PLAN_FALL_BACKS; i++)
+        draw_pool_habits(&rng, &plan.terms[i]);
     return plan;
 }
 

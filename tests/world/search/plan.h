@@ -5,6 +5,7 @@
 #define SHOAL_TESTS_WORLD_SEARCH_PLAN_H
 
 #include "node/base/coin.h"
+#include "tests/world/actors/foreign_pool.h"
 #include "tests/world/actors/rig.h"
 #include "tests/world/search/kinds.h"
 
@@ -72,6 +73,8 @@ struct plan_terms {
     double difficulty_factor; // times the difficulty that devices ask for
     size_t padding;           // of its coinbase
     unsigned resends;         // of each job
+    struct foreign_habits habits;
+    bool pays_address;
 };
 
 // Site 0 is always present and reachable. It is the first node, and the only seed.

@@ -8,7 +8,6 @@
 #define COINBASE_REST_MIN 140
 #define COINBASE_REST_MAX 215
 
-#define FOREIGN_COINBASE_SIZE 75 // at least, without padding
 
 // The highest auxiliary tip that the shares of other nodes have named since this time.
 static int64_t aux_height_named(const struct stage *stage, const struct site *site,

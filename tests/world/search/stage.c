@@ -284,6 +284,8 @@ struct stage *stage_new(struct world *world, const struct plan *plan)
         settings->extranonce2_size = plan->terms[i].extranonce2_size;
         settings->padding = plan->terms[i].padding;
         settings->resends = plan->terms[i].resends;
+        settings->habits = plan->terms[i].habits;
+        settings->habits.pays = plan->terms[i].pays_address ? stage->pool.chain : NULL;
     }
     for (unsigned number = 0; number < PLAN_SITES_MAX; number++) {
         if (plan->sites[number].is_present)

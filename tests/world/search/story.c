@@ -41,6 +41,22 @@ static void print_habits(const struct device_habits *habits)
         printf(", returns after %u s", habits->return_s);
 }
 
+static void print_pool_habits(const struct plan_terms *terms, unsigned number)
+{
+    static const char *const suggestions[FOREIGN_SUGGESTIONS_COUNT] = {
+        [FOREIGN_IGNORES] = "ignores",
+        [FOREIGN_ANNOUNCES] = "announces",
+        [FOREIGN_RAISES] = "announces higher",
+        [FOREIGN_HIDES] = "silently applies",
+        [FOREIGN_MISREADS] = "misreads"};
+    const struct foreign_habits *habits = &terms->habits;
+    printf("  fall-back pool %u: a job every %u s, %s suggestions%s%s%s%s\n", number + 1,
+           habits->job_s, suggestions[habits->suggestion],
+           habits->judges_by_present ? ", judges by the present difficulty" : "",
+           habits->heeds_password ? ", heeds d=" : "", habits->bans ? ", bans" : "",
+           terms->pays_address ? ", pays the address" : "");
+}
+
 static void print_site(const struct plan *plan, unsigned number)
 {
     static const char *const protocols[] = {
@@ -119,6 +135,8 @@ void story_print(const struct plan *plan)
                plan->terms[i].padding > 0 ? ", long coinbase" : "");
     printf("  the fall-back pools send each job %u and %u times\n", plan->terms[0].resends + 1,
            plan->terms[1].resends + 1);
+    for (unsigned i = 0; i < PLAN_FALL_BACKS; i++)
+        print_pool_habits(&plan->terms[i], i);
     for (unsigned i = 0; i < PLAN_SITES_MAX; i++) {
         if (plan->sites[i].is_present)
             print_site(plan, i);
