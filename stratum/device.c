@@ -63,32 +63,40 @@ static uint32_t message_room(const struct channel *channel, const struct workbas
     return sent + channel->extranonce.fixed + channel->extranonce.rolled;
 }
 
-// 0 stands for no limit.
-static uint32_t lower_limit(uint32_t a, uint32_t b)
+uint32_t device_lower_limit(uint32_t a, uint32_t b)
 {
     return a == 0 || (b != 0 && b < a) ? b : a;
 }
 
-static uint32_t coinbase_max_in(const struct channel *channel, const struct workbase *work)
+static uint32_t limit_in(const struct channel *channel, const struct workbase *work, bool presumes)
 {
     const struct miner_kind *kind = channel->session->kind;
     if (channel->is_standard)
         return 0;
     uint32_t most = miner_kind_coinbase_max(kind, channel->is_early);
     if (kind->message_max > 0)
-        most = lower_limit(most, message_room(channel, work));
-    return channel->session->v2 != NULL ? lower_limit(most, V2_COINBASE_MAX) : most;
+        most = device_lower_limit(most, message_room(channel, work));
+    if (kind->coinbase_basis == MINER_PRESUMED && !presumes && !channel->is_diverted)
+        most = 0;
+    return channel->session->v2 != NULL ? device_lower_limit(most, V2_COINBASE_MAX) : most;
+}
+
+// The owner of another feed knows whether a presumed limit applies there (struct stratum_needs).
+static uint32_t coinbase_max_in(const struct channel *channel, const struct workbase *work)
+{
+    return limit_in(channel, work, work == NULL || work->received == NULL);
 }
 
 uint32_t device_coinbase_max(const struct channel *channel)
 {
-    return coinbase_max_in(channel, channel->feed->work);
+    return limit_in(channel, channel->feed->work, true);
 }
 
-uint32_t device_coinbase_allowed(const struct channel *channel)
+uint32_t device_coinbase_allowed(const struct channel *channel, bool presumes)
 {
-    return lower_limit(is_trusted(channel) ? 0 : device_coinbase_max(channel),
-                       watch_coinbase_max(channel));
+    return device_lower_limit(
+        is_trusted(channel) ? 0 : limit_in(channel, channel->feed->work, presumes),
+        watch_coinbase_max(channel));
 }
 
 static bool is_within(const struct channel *channel, const struct workbase *work, uint32_t most)
@@ -195,7 +203,7 @@ static void set_limit(struct stratum_refused_device *device, const struct miner_
 void device_report_foreign_coinbase(const struct channel *channel, size_t size, const char *reason)
 {
     struct stratum_refused_device device = device_describe(channel, reason);
-    uint32_t most = device_coinbase_allowed(channel);
+    uint32_t most = device_coinbase_allowed(channel, true);
     if (most != watch_coinbase_max(channel))
         set_limit(&device, channel->session->kind, size, most);
     report(channel, device, "");

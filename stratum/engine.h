@@ -133,7 +133,7 @@ enum dismissal {
 
 struct demand_sum {
     struct stratum_demand demand;
-    double without_wish; // the difficulty of the miners that have none
+    bool lacks_wish; // of one of the miners
 };
 
 // The miners of a feed. They change to another feed in no time, by a change of `feed`; each miner
@@ -838,7 +838,9 @@ void device_note_working(const struct channel *channel);
 // Bytes of the largest coinbase that the channel's device accepts; 0: no known limit.
 uint32_t device_coinbase_max(const struct channel *channel);
 // The same with the operator's trust and the verdict of the watch.
-uint32_t device_coinbase_allowed(const struct channel *channel);
+// Unless `presumes` is set, a presumed limit counts only for a diverted miner.
+uint32_t device_coinbase_allowed(const struct channel *channel, bool presumes);
+uint32_t device_lower_limit(uint32_t a, uint32_t b); // 0 stands for no limit
 // Reports that jobs of this difficulty are below the miner's minimum.
 void device_report_too_easy(struct channel *channel, double difficulty);
 

@@ -18,9 +18,9 @@ static size_t max_size(size_t a, size_t b)
     return a > b ? a : b;
 }
 
-static bool rolls_powers_of_two(const struct channel *channel)
+static bool is_nerdminer(const struct channel *channel)
 {
-    return channel->v2 == NULL && channel->session->kind->rolls_powers_of_two;
+    return channel->v2 == NULL && channel->session->kind->is_nerdminer;
 }
 
 static size_t rolled_min(const struct channel *channel)
@@ -28,14 +28,13 @@ static size_t rolled_min(const struct channel *channel)
     return channel->v2 != NULL ? channel->v2->rolled_min : channel->session->kind->extranonce2_min;
 }
 
-// Miners of Stratum V1 need a fixed byte: some firmware disconnects if extranonce1 is empty.
 size_t extranonce_min(const struct channel *channel)
 {
-    return max_size(rolled_min(channel) + (channel->v2 == NULL ? 1 : 0), STRATUM_EXTRANONCE_MIN);
+    return max_size(rolled_min(channel) + (is_nerdminer(channel) ? 1 : 0), STRATUM_EXTRANONCE_MIN);
 }
 
-// Four rolled bytes suffice for any single device. Returns false if the miner can use no part of
-// this room.
+// Four rolled bytes suffice for any single device. A miner that needs the whole room gets no fixed
+// byte, so it cannot share its feed. Returns false if the miner can use no part of this room.
 static bool divide(const struct channel *channel, size_t room, struct extranonce_parts *parts)
 {
     const struct session *session = channel->session;
@@ -48,7 +47,7 @@ static bool divide(const struct channel *channel, size_t room, struct extranonce
     rolled = max_size(rolled, rolled_min(channel));
     if (channel->v2 == NULL && session->kind->may_be_proxy)
         rolled = max_size(rolled, min_size(used - 1, PROXY_ROLLED));
-    if (rolls_powers_of_two(channel))
+    if (is_nerdminer(channel))
         rolled = rolled >= 8 ? 8 : rolled >= 4 ? 4 : 2;
     parts->fixed = (uint8_t)min_size(used - rolled, EXTRANONCE_NUMBER_SIZE);
     parts->rolled = (uint8_t)rolled;
@@ -65,7 +64,9 @@ static bool plan(const struct channel *channel, size_t room, struct extranonce_p
         *parts = (struct extranonce_parts){.fixed = EXTRANONCE_NUMBER_SIZE, .rolled = 7};
         return true;
     }
-    bool fits = parts->rolled > 0 && (size_t)parts->fixed + parts->rolled <= size;
+    // Before a live upgrade, an earlier release may have given it too few bytes.
+    bool fits = parts->rolled > 0 && parts->rolled >= rolled_min(channel) &&
+                (size_t)parts->fixed + parts->rolled <= size;
     return fits || divide(channel, size, parts);
 }
 

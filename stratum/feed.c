@@ -241,8 +241,10 @@ void stratum_set_work(struct stratum *stratum, const struct stratum_work *source
     struct stratum_work rollable = *source;
     rollable.version &= ~stratum->config.version_mask | source->version_fixed;
     struct workbase *work = workbase_new(&rollable, feed->era, stratum->now.mono);
-    if (feed->work != NULL && workbase_is_resent(work, feed->work))
+    if (feed->work != NULL && workbase_is_resent(work, feed->work)) {
         work->made = feed->work->made; // Otherwise the time of its jobs would step back.
+        work->undivided_time = feed->work->undivided_time;
+    }
     work->feed = feed_hold(feed);
     work->templates_size = feed->templates_size += source->new_template_size;
     stratum->totals.works++;

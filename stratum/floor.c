@@ -93,11 +93,16 @@ bool floor_update(struct channel *channel)
     return channel->floor.difficulty != before;
 }
 
+uint16_t floor_of_chips(const struct channel *channel)
+{
+    bool is_asic = channel->session->kind->hardware == MINER_ASIC || mines_as_asic(channel);
+    return is_asic ? channel->floor.difficulty : 0;
+}
+
 uint8_t floor_foreign_shift(const struct channel *channel, const struct u256 *target)
 {
     const struct stratum *stratum = channel->session->engine;
-    bool is_asic = channel->session->kind->hardware == MINER_ASIC || mines_as_asic(channel);
-    if (!is_asic || channel->floor.difficulty == 0 || chain_has_cheap_blocks(stratum->config.chain))
+    if (floor_of_chips(channel) == 0 || chain_has_cheap_blocks(stratum->config.chain))
         return 0;
     int exponent = ilogb(target_to_difficulty(target, stratum->algorithm));
     return exponent < 0 ? (uint8_t)-exponent : 0;

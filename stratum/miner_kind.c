@@ -12,7 +12,7 @@
 #define PROCESSOR       .hardware = MINER_PROCESSOR
 #define PROXY           .may_be_proxy = true
 #define DROPS_LONG_JOBS .drops_long_jobs = true
-#define ROLLS_2_4_8     .rolls_powers_of_two = true
+#define NERDMINER       .is_nerdminer = true
 #define POWERS_OF_TWO   .wants_powers_of_two = true
 #define EXTENDED_ONLY   .is_extended_only = true
 #define ESP_MINER       .failover = MINER_FAILS_WITHOUT_ANSWER
@@ -37,6 +37,8 @@
 // only if a longer name is another product.
 // Unless a comment says otherwise, a presumed coinbase size above 255 is the one that the DATUM
 // gateway sends to that kind. It shows that this size works, not that a larger one fails.
+// Antminers accept two bytes of extranonce2. But an S9 without AsicBoost, or an S17 with its four
+// versions, uses these up in 20 seconds.
 // clang-format off
 static const struct miner_kind kinds[] = {
     // name                match           pattern          coinbase         extranonce2: min, size
@@ -52,28 +54,28 @@ static const struct miner_kind kinds[] = {
     {"LuxOS",              MINER_CONTAINS, "LUXminer",      PRESUMED(0),     PRESUMED(3), 8,
      100e12, EARLY, ASIC, POWERS_OF_TWO},
     // The S21 is reported to work with 2250 bytes. No size is known to fail.
-    {"Antminer S21",       MINER_PREFIX,   "Antminer S21",  PRESUMED(0),     PRESUMED(2), 8,
+    {"Antminer S21",       MINER_PREFIX,   "Antminer S21",  PRESUMED(0),     PRESUMED(3), 8,
      200e12, EARLY, ASIC, POWERS_OF_TWO, .devices = "Antminer S21, S21 Pro, S21+, S21 XP"},
-    {"Antminer T21",       MINER_PREFIX,   "Antminer T21",  PRESUMED(0),     PRESUMED(2), 8,
+    {"Antminer T21",       MINER_PREFIX,   "Antminer T21",  PRESUMED(0),     PRESUMED(3), 8,
      200e12, EARLY, ASIC, POWERS_OF_TWO},
     {"Antminer L",         MINER_PREFIX,   "Antminer L",    PRESUMED(0),     PRESUMED(2), 8,
      0, LATE, ASIC, POWERS_OF_TWO, .devices = "Antminer L models"},
     // Coinbase and merkle branches share a buffer of 8192 bytes.
-    {"Antminer S9",        MINER_PREFIX,   "bmminer/2.0",   READ(7650),      READ(2),     8,
+    {"Antminer S9",        MINER_PREFIX,   "bmminer/2.0",   READ(7650),      READ(3),     8,
      14e12, LATE, ASIC, POWERS_OF_TWO},
-    {"Antminer S9",        MINER_PREFIX,   "Antminer S9",   READ(7650),      READ(2),     8,
+    {"Antminer S9",        MINER_PREFIX,   "Antminer S9",   READ(7650),      READ(3),     8,
      14e12, LATE, ASIC, POWERS_OF_TWO},
     // DATUM sends these a late extranonce after about 160 bytes; here up to 739 precede it. BHB42
-    // is a hashboard of the S19j.
-    {"Antminer (stock)",   MINER_PREFIX,   "Antminer S1",   PRESUMED(755),   PRESUMED(2), 8,
+    // is a hashboard of the S19j. DATUM's limit is 755 bytes, but its count leaves out three.
+    {"Antminer (stock)",   MINER_PREFIX,   "Antminer S1",   PRESUMED(758),   PRESUMED(3), 8,
      100e12, OLD_ANTMINER, ASIC},
-    {"Antminer (stock)",   MINER_PREFIX,   "Antminer T1",   PRESUMED(755),   PRESUMED(2), 8,
+    {"Antminer (stock)",   MINER_PREFIX,   "Antminer T1",   PRESUMED(758),   PRESUMED(3), 8,
      100e12, OLD_ANTMINER, ASIC},
-    {"Antminer (stock)",   MINER_PREFIX,   "Antminer BHB42",PRESUMED(755),   PRESUMED(2), 8,
+    {"Antminer (stock)",   MINER_PREFIX,   "Antminer BHB42",PRESUMED(758),   PRESUMED(3), 8,
      100e12, OLD_ANTMINER, ASIC},
-    {"Antminer (bmminer)", MINER_PREFIX,   "bmminer",       PRESUMED(755),   PRESUMED(2), 8,
+    {"Antminer (bmminer)", MINER_PREFIX,   "bmminer",       PRESUMED(758),   PRESUMED(3), 8,
      50e12, OLD_ANTMINER, ASIC},
-    {"Antminer",           MINER_PREFIX,   "Antminer",      PRESUMED(0),     PRESUMED(2), 8,
+    {"Antminer",           MINER_PREFIX,   "Antminer",      PRESUMED(0),     PRESUMED(3), 8,
      200e12, EARLY, ASIC, POWERS_OF_TWO, .devices = "later Antminers"},
     {"Braiins OS",         MINER_CONTAINS, "bosminer-plus", PRESUMED(2250),  PRESUMED(3), 8,
      80e12, EARLY, ASIC},
@@ -120,19 +122,19 @@ static const struct miner_kind kinds[] = {
     {"bitaxe",             MINER_PREFIX,   "bitaxe",        PRESUMED(6500),  READ(2),     7,
      1e12, EARLY, ASIC, ESP_MINER, .devices = "Bitaxe up to 2.15"},
     {"NerdMiner",          MINER_PREFIX,   "NerdMiner",     READ(255),       READ(2),     8,
-     70e3, LATE, PROCESSOR, ROLLS_2_4_8},
+     70e3, LATE, PROCESSOR, NERDMINER},
     {"NerdMiner",          MINER_PREFIX,   "HAN_SOLOminer", READ(255),       READ(2),     8,
-     70e3, LATE, PROCESSOR, ROLLS_2_4_8, .devices = "HAN SOLOminer"},
+     70e3, LATE, PROCESSOR, NERDMINER, .devices = "HAN SOLOminer"},
     {"SparkMiner",         MINER_PREFIX,   "SparkMiner",    PRESUMED(255),   PRESUMED(2), 8,
-     70e3, LATE, PROCESSOR, ROLLS_2_4_8},
+     70e3, LATE, PROCESSOR, NERDMINER},
     // These begin like the ASICs below. Their names and versions suggest forks of NerdMiner.
     {"NerdMiner",          MINER_PREFIX,   "Nerd Miner",    PRESUMED(0),     PRESUMED(2), 8,
-     0, LATE, ROLLS_2_4_8, .devices = "Nerd Miner"},
+     0, LATE, NERDMINER, .devices = "Nerd Miner"},
     {"LuckyMiner",         MINER_PREFIX,   "LuckyMiner/V1.",PRESUMED(0),     PRESUMED(2), 8,
-     0, LATE, ROLLS_2_4_8, .devices = "LuckyMiner without an ASIC"},
+     0, LATE, NERDMINER, .devices = "LuckyMiner without an ASIC"},
     // NerdMiner firmware with an ASIC.
     {"NerdNOS",            MINER_PREFIX,   "NerdNOS",       PRESUMED(255),   PRESUMED(2), 8,
-     2e11, LATE, ASIC, ROLLS_2_4_8},
+     2e11, LATE, ASIC, NERDMINER},
     // Up to version 1.0.36 it stores the coinbase three times on a stack of 8192 bytes, and
     // restarts on overflow; the rest of that stack is estimated. It never resets its extranonce2,
     // so with two bytes it repeats its work after nine hours.
@@ -160,7 +162,7 @@ static const struct miner_kind kinds[] = {
     // A proxy for many miners.
     {"ckpool",             MINER_PREFIX,   "ckpool",        PRESUMED(0),     PRESUMED(4), 8,
      0, LATE, PROXY, .reads_late = true},
-    {"bfgminer",           MINER_PREFIX,   "bfgminer",      PRESUMED(0),     PRESUMED(2), 8,
+    {"bfgminer",           MINER_PREFIX,   "bfgminer",      PRESUMED(0),     PRESUMED(3), 8,
      0, LATE},
     {"cpuminer",           MINER_PREFIX,   "cpuminer",      READ(0),         READ(1),     8,
      20e6, LATE, PROCESSOR},
@@ -173,7 +175,7 @@ static const struct miner_kind kinds[] = {
     // Braiins Hashpower divides seven bytes among its machines, and is presumed to send no agent.
     {"unknown",            MINER_EXACT,    "",              PRESUMED(0),     PRESUMED(7), 8,
      0, LATE, PROXY, .devices = "no user agent, as presumed for Braiins Hashpower"},
-    // No firmware above needs more than three bytes. Four would rule out every pool that leaves 4.
+    // No firmware above needs more than three bytes. Four would rule out every pool that leaves 3.
     {"unknown",            MINER_PREFIX,   "",              PRESUMED(0),     PRESUMED(3), 8,
      0, LATE, PROXY, .devices = "all others"},
 };

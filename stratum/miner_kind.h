@@ -46,7 +46,8 @@ struct miner_kind {
     const char *pattern;             // case-insensitive
     uint32_t coinbase_max;           // bytes; 0: no known limit
     enum miner_basis coinbase_basis; // also of `before_max` and `message_max`
-    // Fewest bytes that it must roll with Stratum V1. A channel of V2 states its own minimum.
+    // Fewest bytes that it accepts with Stratum V1, and that last it until the next job. A channel
+    // of V2 states its own minimum.
     uint8_t extranonce2_min;
     enum miner_basis extranonce2_basis;
     // 7 if the firmware reads the bytes after the extranonce as a sequence and an output count:
@@ -63,7 +64,9 @@ struct miner_kind {
     enum miner_failover failover;
     bool may_be_proxy; // it may divide its extranonce2 among many devices
     bool wants_powers_of_two;
-    bool rolls_powers_of_two; // its extranonce2 must have 2, 4 or 8 bytes
+    // It has that firmware: its extranonce2 must have 2, 4 or 8 bytes, and it disconnects if
+    // extranonce1 is empty.
+    bool is_nerdminer;
     // It reads lines that arrive together with the answer to mining.authorize only when more data
     // follows, half a minute later.
     bool reads_late;

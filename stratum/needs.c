@@ -27,7 +27,8 @@ struct stratum_needs needs_of(const struct channel *channel)
     const struct session *session = channel->session;
     return (struct stratum_needs){
         .room_min = extranonce_min(channel),
-        .coinbase_max = device_coinbase_allowed(channel),
+        .coinbase_max = device_coinbase_allowed(channel, false),
+        .coinbase_presumed = device_coinbase_allowed(channel, true),
         // Devices for slow algorithms roll no version, whatever they negotiate.
         .version_mask = session->engine->algorithm->is_slow ? 0 : session->version_mask,
         .difficulty_min = least_difficulty(channel)};
@@ -37,17 +38,18 @@ void stratum_needs_add(struct stratum_needs *all, const struct stratum_needs *on
 {
     if (one->room_min > all->room_min)
         all->room_min = one->room_min;
-    if (all->coinbase_max == 0 || (one->coinbase_max > 0 && one->coinbase_max < all->coinbase_max))
-        all->coinbase_max = one->coinbase_max;
+    all->coinbase_max = device_lower_limit(all->coinbase_max, one->coinbase_max);
+    all->coinbase_presumed = device_lower_limit(all->coinbase_presumed, one->coinbase_presumed);
     all->version_mask |= one->version_mask;
     all->difficulty_min = fmax(all->difficulty_min, one->difficulty_min);
 }
 
+// The suggestion of a channel of Stratum V2 follows from its hashrate, and no device has sent it.
 static double wished_difficulty(const struct channel *channel)
 {
     const struct difficulty_wishes *wishes = &channel->wishes;
-    double first = wishes->start > 0 ? wishes->start : wishes->suggested;
-    return fmax(wishes->fixed > 0 ? wishes->fixed : first, least_difficulty(channel));
+    bool has_wish = channel->v2 == NULL && wishes->suggested > 0 && wishes->fixed <= 0;
+    return has_wish ? fmax(wishes->suggested, least_difficulty(channel)) : 0;
 }
 
 static void add_demand(struct demand_sum *sum, const struct channel *channel, struct mono_time now)
@@ -58,8 +60,9 @@ static void add_demand(struct demand_sum *sum, const struct channel *channel, st
     struct mono_time turn_at = channel->feed == channel->assigned ? now : channel->switch_at;
     stratum_needs_add(&demand->needs, &needs);
     demand->difficulty_wished += wished;
-    sum->without_wish += wished > 0 ? 0 : channel->vardiff.difficulty;
+    sum->lacks_wish |= wished <= 0;
     demand->difficulty_here += channel->vardiff.difficulty;
+    demand->difficulty_floor = fmax(demand->difficulty_floor, floor_of_chips(channel));
     demand->turn_at = demand->miners++ == 0 ? turn_at : mono_min(demand->turn_at, turn_at);
 }
 
@@ -77,7 +80,7 @@ void needs_recount(const struct channel *channel, uint64_t round)
     if (list->round != round) {
         list->round = round;
         list->counted = list->counting;
-        list->counting = (struct demand_sum){.without_wish = 0};
+        list->counting = (struct demand_sum){.lacks_wish = false};
     }
     add_demand(&list->counting, channel, channel->session->engine->now.mono);
 }
@@ -89,13 +92,13 @@ struct stratum_demand stratum_feed_demand(const struct stratum_feed *feed, struc
         return (struct stratum_demand){.turn_at = MONO_NEVER};
     struct demand_sum sum = list->counted;
     if (walk_has_time(list->items[0]->session->engine, list->count, WALK_LOOK)) {
-        sum = (struct demand_sum){.without_wish = 0};
+        sum = (struct demand_sum){.lacks_wish = false};
         for (size_t i = 0; i < list->count; i++)
             add_demand(&sum, list->items[i], now.mono);
     }
     struct stratum_demand demand = sum.demand;
     // The wish of one small miner must not make the large ones flood the pool.
-    demand.difficulty_wished += demand.difficulty_wished > 0 ? sum.without_wish : 0;
+    demand.difficulty_wished = sum.lacks_wish ? 0 : demand.difficulty_wished;
     // An earlier count includes miners that have left.
     double part = (double)list->count / (double)demand.miners;
     demand.difficulty_wished *= part;

@@ -442,8 +442,10 @@ void stratum_feed_disconnect(struct stratum *stratum, struct stratum_feed *feed,
 
 // What a miner needs of another pool. A zeroed struct needs nothing.
 struct stratum_needs {
-    size_t room_min;       // bytes of extranonce2 that the pool must leave
-    uint32_t coinbase_max; // 0: no known limit
+    size_t room_min; // bytes of extranonce2 that the pool must leave
+    // A limit that is only presumed must not keep a miner from the pool that its owner has chosen
+    // for it. So the first of these has none, unless the miner is diverted. 0: no known limit.
+    uint32_t coinbase_max, coinbase_presumed;
     uint32_t version_mask; // bits that it may roll; the pool must grant some of them
     double difficulty_min;
 };
@@ -460,8 +462,9 @@ enum stratum_lack {
 struct stratum_demand {
     size_t miners;
     struct stratum_needs needs;
-    double difficulty_wished; // 0: no miner has a wish
+    double difficulty_wished; // by mining.suggest_difficulty; 0 unless each miner has sent that
     double difficulty_here;   // that they have at present
+    double difficulty_floor;  // no sum: below it, the chips of one of them may not report shares
     struct mono_time turn_at; // when the first one gets the feed's jobs; now, if one has them
 };
 // If a turn has no time to visit the miners, their figures can be 20 seconds old.

@@ -246,8 +246,8 @@ static const struct config_row rows[] = {
     {"upstream-password", "upstream", CONFIG_SECRET, FIELD(upstream_password), "", NO_RANGE,
      .value_name = "TEXT", .range = "at most 255 characters",
      .help = "Password at fall-back pools. {address}, {worker} and {doge} stand for those of the "
-             "miner, and {options} for its options doge=, solo and team. By default, the password "
-             "is these options, or x if the miner has none",
+             "miner, and {options} for its options doge=, solo, team and d=. By default, the "
+             "password is these options, or x if the miner has none",
      .reload = CONFIG_AT_ONCE},
     {"upstream-share", "upstream", CONFIG_COUNT, FIELD(upstream_share), "0", .min = 0, .max = 100,
      .is_percent = true, .value_name = "PERCENT", .range = "a percentage from 0 to 100",

@@ -226,8 +226,8 @@ static void see_problem(void *context, const struct view_problem *problem)
         keep_open(check->watch, problem->kind, problem->coin);
         return;
     }
-    // A refused or lost block is no short interruption that might end by itself. Nor are the
-    // reminder and a repair, which would lose their advice in a message about another problem.
+    // A refused or lost block is no short interruption that might end by itself. Nor is the
+    // reminder, which would lose its advice in a message about another problem.
     const struct watch_problem seen = {
         .code = view_problem_code(problem->kind, problem->coin),
         .text = problem->text,
@@ -235,8 +235,7 @@ static void see_problem(void *context, const struct view_problem *problem)
         .payee = problem->payee,
         .effect = problem->names_upstream ? view_problem_code(PROBLEM_UPSTREAM, COIN_OWN) : NULL,
         .is_urgent = view_problem_row(problem->kind)->is_about_block ||
-                     problem->kind == PROBLEM_UPDATE_REMINDER ||
-                     problem->kind == PROBLEM_STORE_REPAIRED,
+                     problem->kind == PROBLEM_UPDATE_REMINDER || problem->is_urgent,
         .happened_at = problem->happened_at,
         .affected = problem->affected};
     watch_node_see(check->watch, &seen, check->look);

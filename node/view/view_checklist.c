@@ -142,7 +142,7 @@ static void describe_miner(const struct view *view, bool is_private, struct chec
     } else if (view_upstream_host(view, host)) {
         error_set(&step->title, "%s at your old pool", subject);
         if (is_private)
-            error_set(&step->text, "%s pays %s for this work.", host,
+            error_set(&step->text, "%s pays for this work. The login there is %s.", host,
                       view_upstream_user(view).text);
         else
             error_set(&step->text, "%s pays for this work.", host);

@@ -25,8 +25,9 @@ enum problem_kind {
     PROBLEM_NETWORK,
     PROBLEM_CUT_OFF, // for so long that the other nodes cannot credit new shares
     PROBLEM_UPSTREAM_REJECTS,
-    PROBLEM_UPSTREAM, // miners work for a fall-back pool
-    PROBLEM_SPLIT,    // a fall-back pool does not get its part
+    PROBLEM_UPSTREAM_UNSUITED, // no fall-back pool meets the needs of a device
+    PROBLEM_UPSTREAM,          // miners work for a fall-back pool
+    PROBLEM_SPLIT,             // a fall-back pool does not get its part
     PROBLEM_SOLO,
     PROBLEM_NO_SOLO, // a miner asks for solo jobs, and no peer would accept their blocks
     PROBLEM_PAUSED,

@@ -55,6 +55,7 @@ static void find_repair(struct problem_search *search)
     write_text(&search->advice,
                "The log names the loss, and the old file if the node has kept it.");
     problem_add(search, (struct view_problem){.kind = PROBLEM_STORE_REPAIRED,
+                                              .is_urgent = true,
                                               .happened_at = {1000 * repair->at_s}});
 }
 
@@ -423,12 +424,37 @@ static bool find_refused_name(struct problem_search *search)
     problem_end_sentence(&search->advice);
     write_text(&search->advice,
                " If it lasts, check the pool's URL and user name (upstream-url, upstream-user).");
-    bool is_owners = view_turned_away(search->view).nearby.unserved > 0;
-    problem_add(search, (struct view_problem){.kind = PROBLEM_UPSTREAM_REJECTS,
-                                              .may_be_stranger = !is_owners,
-                                              .idles_miner = search->mining->work.plan.jobs ==
-                                                             WORK_JOBS_NONE});
+    const struct work_plan *plan = &search->mining->work.plan;
+    bool goes_solo = plan->supply[STRATUM_ONE_COIN] == SUPPLY_RESERVE;
+    bool is_owners = view_turned_away(search->view).nearby.unserved > 0 ||
+                     (goes_solo && view_has_miners(search->view));
+    problem_add(search,
+                (struct view_problem){.kind = PROBLEM_UPSTREAM_REJECTS,
+                                      .may_be_stranger = !is_owners,
+                                      .idles_miner = goes_solo || plan->jobs == WORK_JOBS_NONE});
     return true;
+}
+
+// The miners get the node's own work in place of the steady income that their owner expects.
+static void find_unsuited(struct problem_search *search)
+{
+    struct feeds_view feeds;
+    struct view_upstream upstream;
+    feeds_view(search->mining->miners.feeds, &feeds);
+    if (feeds.unsuited == 0 || !view_upstream(search->view, &upstream))
+        return;
+    write_format(&search->text, "No fall-back pool can serve %zu %s.", feeds.unsuited,
+                 feeds.unsuited == 1 ? "miner" : "miners");
+    if (error_is_set(&upstream.warning))
+        write_format(&search->advice, "At %s. ", upstream.warning.text);
+    write_format(&search->advice,
+                 "Such a miner does all its work %s. Add another fall-back pool (upstream-url), or "
+                 "point the miner directly at its pool.",
+                 work_is_alone(&search->mining->work) ? "solo" : "for this pool");
+    problem_add(search, (struct view_problem){.kind = PROBLEM_UPSTREAM_UNSUITED,
+                                              .is_error = true,
+                                              .is_urgent = true,
+                                              .may_be_stranger = !view_has_miners(search->view)});
 }
 
 static void find_rejecting_upstream(struct problem_search *search)
@@ -752,6 +778,7 @@ static void find_all(struct problem_search *search)
     for_each_coin(search, problem_find_no_lender);
     problem_find_lost_credit(search);
     find_rejecting_upstream(search);
+    find_unsuited(search);
     find_upstream(search);
     find_failing_split(search);
     find_solo(search);

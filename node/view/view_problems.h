@@ -17,12 +17,13 @@ struct view_problem {
     bool names_upstream; // its text says that miners work for a fall-back pool
     bool is_pause_cause; // its text is the reason to give while miners are not served
     bool is_about_seeds;
-    bool idles_miner;     // a warning by which one miner earns nothing
+    bool is_urgent;       // it is notified at once and on its own, as a problem about a block is
+    bool idles_miner;     // a warning by which one miner earns nothing, or only solo
     bool may_be_stranger; // the affected miner is outside the node's network, so it is no loss
     bool is_step;         // of a new node, and no fault (view_checklist.h)
     const char *text;     // sentences; the first one names the problem
     const char *advice;   // what to do
-    // Whom the fall-back pool pays, if the problem is about one; else NULL. Not for visitors, so
+    // The user at the fall-back pool, if the problem is about one; else NULL. Not for visitors, so
     // `text` includes it only in a private search.
     const char *payee;
     // For a problem that is an incident and not a state: the time of the newest one. For one

@@ -37,7 +37,7 @@ struct error view_upstream_payee(const struct view *view)
 {
     struct error payee = {0};
     if (upstreams_is_configured(feeds_upstreams(view->mining->miners.feeds)))
-        error_set(&payee, "The fall-back pool pays %s.", view_upstream_user(view).text);
+        error_set(&payee, "The login at the fall-back pool is %s.", view_upstream_user(view).text);
     return payee;
 }
 
@@ -82,6 +82,11 @@ static void find_troubles(const struct upstreams_view *upstreams, struct view_up
             error_set(&upstream->problem, "%s: %s", pool->url, pool->error);
         if (pool->warning[0] != '\0' && (!error_is_set(&upstream->warning) || pool->is_current))
             error_set(&upstream->warning, "%s: %s", pool->url, pool->warning);
+    }
+    for (size_t i = 0; i < upstreams->pools_count && !error_is_set(&upstream->warning); i++) {
+        if (upstreams->pools[i].doubt[0] != '\0')
+            error_set(&upstream->warning, "%s: %s", upstreams->pools[i].url,
+                      upstreams->pools[i].doubt);
     }
 }
 

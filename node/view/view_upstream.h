@@ -39,7 +39,8 @@ bool view_upstream(const struct view *view, struct view_upstream *upstream);
 
 // Host and port of the other pool that miners of this node work for. False if there is none.
 bool view_upstream_host(const struct view *view, char host[VIEW_HOST_SIZE]);
-// Whom the fall-back pool pays, such as "the user ana". Not for visitors.
+// The login at the fall-back pool, such as "the user ana". The node cannot know whom that pool
+// pays. Not for visitors.
 struct error view_upstream_user(const struct view *view);
 // The same as a sentence; clear without such a pool.
 struct error view_upstream_payee(const struct view *view);

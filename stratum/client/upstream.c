@@ -2,7 +2,7 @@
 //
 //   SUBSCRIBING -> AUTHORIZING  the pool has answered mining.subscribe with an extranonce
 //   AUTHORIZING -> SETTLING     the pool has accepted the user name
-//   SETTLING    -> WORKING      a job, a difficulty of at least the minimum and the answer to
+//   SETTLING    -> WORKING      a job, at least the difficulty asked for and the answer to
 //                               mining.configure are there, or a job has waited UPSTREAM_SETTLE_MS
 //   any         -> ENDED        a deadline has passed, or the pool refuses or sends nonsense
 //
@@ -19,6 +19,9 @@
 // Invariants:
 // - No event follows `ended`, and a submitted share is answered at most once.
 // - The terms of a job id never change: with a new mask or difficulty, the job gets a new id.
+// - No suggestion makes the pool reject a share. Some pools apply one at once, even without saying
+//   so, and judge the shares of earlier jobs by it. So a difficulty above the pool's is suggested
+//   only before the first job, and the caller uses the connection only if the pool confirms it.
 // - The pool is not trusted: sizes are checked before anything is stored, and its texts reach the
 //   caller as printable ASCII of a limited length.
 #include "stratum/client/upstream.h"
@@ -105,6 +108,7 @@ struct upstream {
     uint32_t version_mask; // granted by the pool
     struct upstream_extranonce extranonce;
     double difficulty; // 0: the pool has set none, which means 1
+    bool has_asked;    // for difficulty_asked
 
     struct upstream_job job; // id 0: none. Its coinbase is in `coinbase`
     uint8_t *coinbase;
@@ -180,16 +184,16 @@ static void expect_answer(struct upstream *upstream)
 }
 
 // ckpool reads only integers.
-static void write_difficulty(struct json_writer *json, const char *name, double difficulty)
+static double as_sent(double difficulty)
 {
-    json_write_double(json, name, difficulty >= 1 ? ceil(difficulty) : difficulty);
+    return difficulty >= 1 ? ceil(difficulty) : difficulty;
 }
 
 static void send_suggestion(struct upstream *upstream, double difficulty)
 {
     struct json_writer json;
     begin_request(upstream, &json, UPSTREAM_SUGGEST, "mining.suggest_difficulty");
-    write_difficulty(&json, NULL, difficulty);
+    json_write_double(&json, NULL, as_sent(difficulty));
     end_request(upstream, &json);
 }
 
@@ -208,7 +212,8 @@ static void send_configure(struct upstream *upstream)
     write_hex32(&json, "version-rolling.mask", upstream->options.version_mask);
     json_write_u64(&json, "version-rolling.min-bit-count", 2);
     if (upstream->options.difficulty_min > 0)
-        write_difficulty(&json, "minimum-difficulty.value", upstream->options.difficulty_min);
+        json_write_double(&json, "minimum-difficulty.value",
+                          as_sent(upstream->options.difficulty_min));
     json_end_object(&json);
     end_request(upstream, &json);
 }
@@ -261,13 +266,19 @@ static void announce(struct upstream *upstream, const char *name)
         return;
     upstream->job_by = mono_after(upstream->now.mono, upstream->options.job_ms);
     bool is_settled = upstream->difficulty > 0 &&
-                      job->difficulty >= upstream->options.difficulty_min &&
+                      job->difficulty >= upstream->options.difficulty_asked &&
                       upstream->rolling != UPSTREAM_ROLLING_ASKED;
-    if (upstream->step == STEP_WORKING || is_settled)
+    if (upstream->step == STEP_WORKING || is_settled) {
         report_job(upstream);
-    else
-        upstream->settle_by =
-            mono_min(upstream->settle_by, mono_after(upstream->now.mono, UPSTREAM_SETTLE_MS));
+        return;
+    }
+    upstream->settle_by =
+        mono_min(upstream->settle_by, mono_after(upstream->now.mono, UPSTREAM_SETTLE_MS));
+    if (upstream->difficulty > 0 && job->difficulty < upstream->options.difficulty_asked &&
+        !upstream->has_asked) {
+        upstream->has_asked = true;
+        send_suggestion(upstream, upstream->options.difficulty_asked);
+    }
 }
 
 // The pool's terms have changed, so miners need the current job again, if there is one.
@@ -288,15 +299,16 @@ static void begin_settling(struct upstream *upstream)
     struct json_writer json;
     begin_request(upstream, &json, UPSTREAM_WISH, "mining.extranonce.subscribe");
     end_request(upstream, &json);
-    if (upstream->options.difficulty_wished > 0)
-        send_suggestion(upstream, upstream->options.difficulty_wished);
     revise(upstream);
 }
 
-void upstream_suggest(struct upstream *upstream, double difficulty)
+double upstream_suggest(struct upstream *upstream, double difficulty)
 {
+    if (as_sent(difficulty) >= fmin(upstream->job.difficulty, upstream->difficulty))
+        return 0;
     send_suggestion(upstream, difficulty);
     flush(upstream);
+    return as_sent(difficulty);
 }
 
 static void write_submit(struct upstream *upstream, const struct upstream_old_job *job,
@@ -677,7 +689,7 @@ static void on_notify(struct upstream *upstream, struct json_value params)
 
 // A difficulty applies from the next job on. The first one also applies to a job that came before
 // it, because some pools send them in this order. So does a higher one while the first job waits
-// for the minimum: pools answer a suggestion without a new job, and accept harder shares.
+// for the one asked for: pools answer a suggestion without a new job, and accept harder shares.
 static void on_set_difficulty(struct upstream *upstream, struct json_value params)
 {
     double difficulty;
@@ -686,8 +698,9 @@ static void on_set_difficulty(struct upstream *upstream, struct json_value param
         fail(upstream, UPSTREAM_INVALID, "pool set an invalid difficulty");
         return;
     }
-    bool is_awaited = upstream->step != STEP_WORKING &&
-                      upstream->job.difficulty < fmin(difficulty, upstream->options.difficulty_min);
+    bool is_awaited =
+        upstream->step != STEP_WORKING &&
+        upstream->job.difficulty < fmin(difficulty, upstream->options.difficulty_asked);
     bool is_late = (upstream->difficulty == 0 || is_awaited) && upstream->job.id != 0;
     upstream->difficulty = difficulty;
     if (!is_late)

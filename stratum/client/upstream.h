@@ -98,14 +98,16 @@ struct upstream_events {
 struct upstream_options {
     const char *user;
     const char *password;
-    const char *agent;        // "shoal/1.2"
-    uint32_t version_mask;    // bits that miners want to change
-    uint32_t number;          // of the connection; part of the ids of its jobs
-    double difficulty_wished; // suggested after the login; 0: none
-    double difficulty_min;    // requested by BIP 310; 0: none. A pool may ignore both
-    int64_t answer_ms;        // longest wait for an answer
-    int64_t first_job_ms;     // longest wait for the first job after the login
-    int64_t job_ms;           // the same for each further job
+    const char *agent;     // "shoal/1.2"
+    uint32_t version_mask; // bits that miners want to change
+    uint32_t number;       // of the connection; part of the ids of its jobs
+    double difficulty_min; // requested by BIP 310; 0: none
+    // Suggested if the pool begins below it. If the first job is still below it, the pool may have
+    // applied it silently, so close the connection. 0: none.
+    double difficulty_asked;
+    int64_t answer_ms;    // longest wait for an answer
+    int64_t first_job_ms; // longest wait for the first job after the login
+    int64_t job_ms;       // the same for each further job
 };
 
 struct upstream;
@@ -118,8 +120,9 @@ void upstream_receive(struct upstream *upstream, const void *bytes, size_t size,
 void upstream_tick(struct upstream *upstream, struct now now);
 struct mono_time upstream_next_deadline(const struct upstream *upstream);
 
-// Sends mining.suggest_difficulty. Call it only after the first job.
-void upstream_suggest(struct upstream *upstream, double difficulty);
+// Sends mining.suggest_difficulty if this lowers the pool's difficulty. Returns the value as it was
+// sent, or 0. Call it only after the first job.
+double upstream_suggest(struct upstream *upstream, double difficulty);
 // Sends a share, even if a clean job has replaced its own: the pool decides whether it is stale.
 // False if the job is unknown or the connection has ended: nothing is sent. Else `answered`
 // follows, unless the connection ends first.

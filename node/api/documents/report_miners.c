@@ -184,7 +184,7 @@ static const struct column miners_columns[] = {
     COLUMN_NEXT(miners_page, page.next),
     COLUMNS_IDLE(miners_page, workers, ""),
     COLUMN("upstream_payee", miners_page, payee.text, TEXT,
-           "Whom the fall-back pool pays, in one sentence; null: there is none, or a request "
+           "The login at the fall-back pool, in one sentence; null: there is none, or a request "
            "without a role.",
            .null = IF_ZERO),
     LIST("refused", put_refusals, refusal_schema,

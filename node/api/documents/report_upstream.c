@@ -41,7 +41,7 @@ static const struct column upstream_columns[] = {
     COLUMN("pool", view_upstream, pool, TEXT, "Address of the fall-back pool in use, or null.",
            .null = IF_ZERO),
     COLUMN("payee", view_upstream, payee.text, TEXT,
-           "Whom that pool pays, in one sentence; null for requests without a role.",
+           "The login at that pool, in one sentence; null for requests without a role.",
            .null = IF_ZERO),
     COLUMN("problem", view_upstream, problem.text, TEXT,
            "Why no fall-back pool provides work; null: one does, or none is needed.",

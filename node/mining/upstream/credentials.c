@@ -18,11 +18,11 @@ void credentials_read_miner(struct credentials_miner *out, const struct stratum_
                             const struct aux_chain *chain)
 {
     char address[ADDRESS_SIZE_MAX + 1];
-    // Difficulties are left out: miners share logins, and some pools refuse such a password. The
-    // pool gets them by mining.suggest_difficulty.
+    // Of the difficulties, other pools know only d=. yiimp would take md= and sd= for it.
     const struct miner_options passed = {.aux = miner->options.aux,
                                          .solo_percent = miner->options.solo_percent,
-                                         .team = miner->options.team};
+                                         .team = miner->options.team,
+                                         .fixed = miner->options.fixed};
     bool has_address = chain != NULL && passed.aux.size > 0 &&
                        address_encode(&chain->params, &passed.aux, address);
     size_t size = strlen(miner->user) - strlen(miner->worker);

@@ -13,8 +13,8 @@ struct credentials_miner {
     char address[CREDENTIALS_PART_SIZE];
     char worker[CREDENTIALS_PART_SIZE];
     char aux_address[CREDENTIALS_PART_SIZE];
-    char options[MINER_OPTIONS_TEXT_SIZE]; // that decide how it is paid, as a password
-    char mode[sizeof("solo=100")];         // the same without the second address and the team
+    char options[MINER_OPTIONS_TEXT_SIZE]; // that other pools know, as a password
+    char mode[sizeof("solo=100")];         // of these, only solo
 };
 
 struct credentials {

@@ -39,7 +39,7 @@ struct pool_client {
     bool is_password_secret;
     char refused_host[UPSTREAM_WORDS_SIZE]; // to which the pool asked to connect; "": none
     uint32_t number;
-    double difficulty_wished, difficulty_min;
+    double difficulty_min, difficulty_asked;
     enum pool_client_state state;
     bool is_busy;          // an event of the engine may be running
     enum upstream_end end; // valid from ENDING on, like the error
@@ -182,8 +182,8 @@ static void on_connected(void *context)
                                              .agent = STRATUM_NODE_AGENT SHOAL_VERSION,
                                              .version_mask = POOL_CLIENT_VERSION_MASK,
                                              .number = client->number,
-                                             .difficulty_wished = client->difficulty_wished,
                                              .difficulty_min = client->difficulty_min,
+                                             .difficulty_asked = client->difficulty_asked,
                                              .answer_ms = ANSWER_MS,
                                              .first_job_ms = FIRST_JOB_MS,
                                              .job_ms = JOB_MS};
@@ -228,8 +228,8 @@ struct pool_client *pool_client_open(const struct pool_client_options *options,
     client->loop = options->loop;
     client->log = options->log;
     client->number = options->number;
-    client->difficulty_wished = options->difficulty_wished;
     client->difficulty_min = options->difficulty_min;
+    client->difficulty_asked = options->difficulty_asked;
     client->port = options->pool->port;
     client->is_password_secret = options->is_password_secret;
     snprintf(client->host, sizeof(client->host), "%s", options->pool->host);
@@ -267,7 +267,7 @@ bool pool_client_submit(struct pool_client *client, const struct upstream_share 
     return is_sent;
 }
 
-void pool_client_suggest(struct pool_client *client, double difficulty)
+double pool_client_suggest(struct pool_client *client, double difficulty)
 {
-    upstream_suggest(client->upstream, difficulty);
+    return upstream_suggest(client->upstream, difficulty);
 }

@@ -29,9 +29,9 @@ struct pool_client_options {
     struct log *log;
     const struct pool_url *pool;
     const char *user, *password;
-    bool is_password_secret;                  // it is then removed from the pool's texts
-    uint32_t number;                          // of the connection (struct upstream_options)
-    double difficulty_wished, difficulty_min; // as there
+    bool is_password_secret;                 // it is then removed from the pool's texts
+    uint32_t number;                         // of the connection (struct upstream_options)
+    double difficulty_min, difficulty_asked; // as there
 };
 
 // Copies options and events. NULL if the thread that connects cannot start.
@@ -42,6 +42,6 @@ void pool_client_close(struct pool_client *client); // accepts NULL
 // As upstream_submit. Call it only after the first job.
 bool pool_client_submit(struct pool_client *client, const struct upstream_share *share);
 // As upstream_suggest.
-void pool_client_suggest(struct pool_client *client, double difficulty);
+double pool_client_suggest(struct pool_client *client, double difficulty);
 
 #endif

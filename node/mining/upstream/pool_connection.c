@@ -36,7 +36,6 @@
 #define REFUSED_MS 120000 // Refusals expire: a pool without its daemon refuses all names.
 #define AVOIDED_MS 300000 // Then a login tries a pool again that served only the others.
 
-#define WISH_FACTOR  2 // The pool is told again when the wished difficulty has changed so much.
 #define FADED_FACTOR 8 // A pool's difficulty that is so far below that of the miners is too low.
 
 #define REDIRECTS_MAX    5     // More requests to reconnect in quick succession are a loop.
@@ -149,6 +148,13 @@ static bool pays(const struct upstream_job *job, const struct script *payout)
             memmem(job->before, job->before_size, payout->bytes, payout->size) != NULL);
 }
 
+// A pool is expected to hold the pay if the operator has chosen an account there.
+bool pool_connection_lacks_payment(const struct pool_connection *connection)
+{
+    return !connection->has_paid && !pool_of(connection)->url.is_own_pool &&
+           strstr(connection->logins->pools->patterns.user, UPSTREAM_ADDRESS) != NULL;
+}
+
 static void on_miner_left(void *context)
 {
     const struct pool_connection *connection = context;
@@ -161,20 +167,24 @@ static bool has_worked_for(const struct pool_connection *connection, int64_t ms)
            mono_is_due(mono_after(connection->job_since, ms), pool_logins_now(connection->logins));
 }
 
+// A device suggests a difficulty once for each connection, and so does the node. A pool that has
+// not confirmed a suggestion may have applied it silently, and credited too little. A split opens
+// many connections, so such a pool gets no further one.
 static void pass_wish(struct pool_connection *connection, double wished)
 {
-    double sent = connection->difficulty_wished;
-    if (wished <= 0 || (wished < sent * WISH_FACTOR && sent < wished * WISH_FACTOR))
+    struct pool_login *login = connection->login;
+    if (wished <= 0 || connection->has_wished ||
+        (login->suggested > 0 && login->suggested_pool == connection->pool))
         return;
-    connection->difficulty_wished = wished;
-    pool_client_suggest(connection->client, wished);
+    connection->has_wished = true;
+    login->suggested = pool_client_suggest(connection->client, wished);
+    login->suggested_pool = connection->pool;
 }
 
-// The first wish goes out at once. Changes wait for the pool's next job, which limits their rate.
 static void on_miner_wished(void *context)
 {
     struct pool_connection *connection = context;
-    if (connection->login != NULL && connection->difficulty_wished <= 0)
+    if (connection->login != NULL && !connection->has_wished)
         pass_wish(connection,
                   stratum_feed_demand(connection->feed, pool_logins_now(connection->logins))
                       .difficulty_wished);
@@ -209,13 +219,13 @@ bool pool_connection_check_terms(struct pool_connection *connection,
 static double hold_difficulty(struct pool_connection *connection,
                               const struct stratum_demand *demand, double offered)
 {
-    double least = fmax(demand->needs.difficulty_min, demand->difficulty_here / FADED_FACTOR);
+    double least = fmax(fmax(demand->needs.difficulty_min, demand->difficulty_floor),
+                        demand->difficulty_here / FADED_FACTOR);
     connection->renew_at = MONO_NEVER;
     if (offered >= fmin(least, connection->terms.difficulty) ||
         demand->turn_at.ms == MONO_NEVER.ms ||
         mono_is_due(demand->turn_at, pool_logins_now(connection->logins)))
         return offered;
-    connection->login->has_faded = true;
     connection->renew_at.ms = demand->turn_at.ms - CHANGE_MS;
     return connection->terms.difficulty;
 }
@@ -238,11 +248,11 @@ static void begin_work(struct pool_connection *connection, const struct upstream
     struct pool_logins *logins = connection->logins;
     struct pool_login *login = connection->login;
     struct listed_pool *pool = pool_of(connection);
-    bool is_paid_directly = pays(job, &login->profile.payout);
     pool_connection_drop(login->current);
     if (error_is_set(&login->obstacle))
         error_clear(&pool->warnings.terms);
     error_clear(&login->obstacle);
+    login->is_unsuited = false;
     login->current = connection;
     login->next = NULL;
     logins->connecting--;
@@ -251,10 +261,8 @@ static void begin_work(struct pool_connection *connection, const struct upstream
     log_event(logins->options->env->log, LOG_INFO, "upstream", "connected to fall-back pool",
               LOG_TEXT("pool", pool->text), LOG_TEXT("user", login->profile.credentials.user),
               LOG_NUMBER("difficulty", job->difficulty),
-              LOG_BOOL("pays_miner_directly", is_paid_directly));
-    // A pool is expected to hold the pay if the operator has chosen an account there.
-    if (!is_paid_directly && !pool->url.is_own_pool &&
-        strstr(logins->pools->patterns.user, UPSTREAM_ADDRESS) != NULL)
+              LOG_BOOL("pays_miner_directly", connection->has_paid));
+    if (pool_connection_lacks_payment(connection))
         warnings_payment(&pool->warnings, login->profile.credentials.user);
     if ((login->reduced >> connection->pool & 1) != 0)
         warnings_options(&pool->warnings, login->profile.credentials.user, &login->profile.miner);
@@ -278,14 +286,24 @@ static void on_job(void *context, const struct upstream_job *job)
         pool_connection_drop(connection);
         return;
     }
+    // Below the floor of the chips, work goes unreported. But that is no reason to leave the pool.
+    if (is_first && job->difficulty < connection->floor_asked) {
+        login->deaf |= 1u << connection->pool;
+        pool_connection_drop(connection);
+        return;
+    }
     const struct stratum_demand demand = pool_login_update_needs(login, pool_logins_now(logins));
     const struct pool_needs needs = pool_login_needs(logins, login);
     struct upstream_job passed = *job;
     passed.difficulty = hold_difficulty(connection, &demand, job->difficulty);
     connection->terms = terms_of(&passed);
+    connection->terms.is_own_pool = pool_of(connection)->url.is_own_pool;
     if (!pool_connection_check_terms(connection, &needs.miners, needs.rolled))
         return;
+    if (job->difficulty == login->suggested)
+        login->suggested = 0;
     pass_wish(connection, demand.difficulty_wished);
+    connection->has_paid = connection->has_paid || pays(job, &login->profile.payout);
     if (is_first)
         begin_work(connection, job);
     pool_logins_store_room(logins, job->extranonce2_size);
@@ -524,8 +542,8 @@ struct pool_connection *pool_connection_open(struct pool_logins *logins,
         credentials_write(NULL, &miner, &credentials);
     }
     bool is_reduced = (names->reduced >> route->pool & 1) != 0;
-    connection->difficulty_wished =
-        pool_login_update_needs(names, pool_logins_now(logins)).difficulty_wished;
+    double floor = pool_login_update_needs(names, pool_logins_now(logins)).difficulty_floor;
+    connection->floor_asked = (names->deaf >> route->pool & 1) != 0 ? 0 : floor;
     logins->connections_count++;
     const struct pool_client_options options = {
         .loop = whole->loop,
@@ -534,8 +552,8 @@ struct pool_connection *pool_connection_open(struct pool_logins *logins,
         .user = credentials.user,
         .password = is_reduced ? names->profile.miner.mode : credentials.password,
         .is_password_secret = !url->is_own_pool && logins->pools->patterns.password[0] != '\0',
-        .difficulty_wished = connection->difficulty_wished,
         .difficulty_min = names->profile.needs.difficulty_min,
+        .difficulty_asked = fmax(names->profile.needs.difficulty_min, connection->floor_asked),
         .number = logins->connections_count};
     connection->client = has_url ? pool_client_open(&options, &client_events, connection) : NULL;
     if (connection->client != NULL) {

@@ -19,6 +19,14 @@ static bool read_url(const struct pool_list *list, const char *text, struct pool
     return !(url->is_own_pool && list->skips_own_pool);
 }
 
+// The default user has the worker's name too, but the owner has not asked for it.
+static bool names_workers(const struct config *config)
+{
+    return strstr(config->upstream_password, UPSTREAM_WORKER) != NULL ||
+           (strstr(config->upstream_user, UPSTREAM_WORKER) != NULL &&
+            config_layer_of(config, "upstream-user") != CONFIG_LAYER_DEFAULT);
+}
+
 bool pool_list_matches(const struct pool_list *list, const struct config *config)
 {
     size_t count = 0;
@@ -29,7 +37,8 @@ bool pool_list_matches(const struct pool_list *list, const struct config *config
             return false;
     }
     return count == list->count && strcmp(config->upstream_user, list->patterns.user) == 0 &&
-           strcmp(config->upstream_password, list->patterns.password) == 0;
+           strcmp(config->upstream_password, list->patterns.password) == 0 &&
+           names_workers(config) == list->names_workers;
 }
 
 void pool_list_clear(struct pool_list *list)
@@ -54,6 +63,7 @@ void pool_list_read(struct pool_list *list, const struct config *config, struct 
         pool->warnings = (struct pool_warnings){.all = &list->warnings, .url = pool->text};
         list->has_own_pool = list->has_own_pool || pool->url.is_own_pool;
     }
+    list->names_workers = names_workers(config);
     struct credentials *patterns = &list->patterns;
     snprintf(patterns->user, sizeof(patterns->user), "%s", config->upstream_user);
     snprintf(patterns->password, sizeof(patterns->password), "%s", config->upstream_password);

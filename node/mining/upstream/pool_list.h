@@ -44,6 +44,7 @@ struct pool_list {
     bool has_own_pool;           // one of them is the node's own
     bool skips_own_pool;         // the caller sets it: that entry of the configuration is left out
     struct credentials patterns; // as configured
+    bool names_workers;          // the owner has set one with {worker}
     struct pool_choice choice;   // valid if there are pools
     struct warnings warnings;
 };

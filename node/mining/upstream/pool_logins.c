@@ -12,22 +12,24 @@
 #define CONNECTING_MAX 16    // Each connection needs a thread until it is established.
 #define SPREAD_MS      30000 // Logins return to a better pool within this time, not all at once.
 #define IDLE_MAX_MS    60000 // Miners without work for so long are disconnected.
+#define NOTICE_MS      35000 // The notifications find a problem within this time.
 #define UNUSED_MS      1000  // No event tells when a feed expects no more shares, so a timer looks.
 
 // Miners with own work in reserve first wait for a new connection, as a change may cost them
-// theirs.
+// theirs. If no pool suits them, that work is solo for good, so the owner is told first.
 static struct mono_time yield_at(const struct pool_logins *logins, const struct pool_login *login)
 {
     bool has_reserve =
         login->current == NULL && pool_login_use(logins, login) == UPSTREAMS_PREFERRED;
-    return has_reserve ? mono_after(login->idle_since, CHANGE_MS) : MONO_NEVER;
+    int64_t wait_ms = login->is_unsuited && !login->has_yielded ? NOTICE_MS : CHANGE_MS;
+    return has_reserve ? mono_after(login->idle_since, wait_ms) : MONO_NEVER;
 }
 
-static void update_yield(const struct pool_logins *logins, const struct pool_login *login)
+static void update_yield(const struct pool_logins *logins, struct pool_login *login)
 {
-    stratum_feed_yield(logins->options->stratum, login->waiting,
-                       mono_is_due(yield_at(logins, login), pool_logins_now(logins)),
-                       pool_logins_now(logins));
+    bool yields = mono_is_due(yield_at(logins, login), pool_logins_now(logins));
+    login->has_yielded |= yields && login->is_unsuited;
+    stratum_feed_yield(logins->options->stratum, login->waiting, yields, pool_logins_now(logins));
 }
 
 static bool is_refused(const struct pool_login *login, struct now now)
@@ -133,6 +135,18 @@ static enum stratum_lack explain_lack(struct pool_logins *logins, const struct p
                                   : terms_find_lack(terms, &needs.miners, needs.rolled, reason);
 }
 
+static bool excludes_all_pools(const struct pool_logins *logins, const struct pool_login *login)
+{
+    const struct pool_needs needs = pool_login_needs(logins, login);
+    for (size_t i = 0; i < logins->pools->count; i++) {
+        if ((needs.refusing >> i & 1) == 0 &&
+            pool_list_find_lack(&logins->pools->items[i], &needs, pool_logins_now(logins), NULL) ==
+                STRATUM_LACKS_NOTHING)
+            return false;
+    }
+    return true;
+}
+
 // Miners that no working pool suits are refused, without a connection to any pool, unless they have
 // the node's own work.
 static void handle_unserved(struct pool_logins *logins, struct pool_login *login, struct now now)
@@ -142,6 +156,7 @@ static void handle_unserved(struct pool_logins *logins, struct pool_login *login
     login->served_until = mono_min(login->served_until, now.mono);
     enum stratum_lack lack = explain_lack(logins, login, &terms, &reason);
     error_clear(&login->obstacle);
+    login->is_unsuited = lack != STRATUM_LACKS_NOTHING && excludes_all_pools(logins, login);
     if (lack == STRATUM_LACKS_NOTHING)
         return;
     error_set(&login->obstacle, STRATUM_STAYS "the fall-back %s.", reason.text);
@@ -292,12 +307,14 @@ bool pool_logins_add(struct pool_logins *logins, const struct login_profile *pro
 }
 
 void pool_logins_join(struct pool_logins *logins, size_t number, struct channel_id miner,
-                      const struct stratum_needs *needs)
+                      const struct stratum_needs *needs, bool shares_name)
 {
     struct pool_login *login = logins->items[number];
     struct now now = pool_logins_now(logins);
-    if (stratum_feed_view(pool_login_feed(login), now).miners == 0 && !is_refused(login, now))
+    if (stratum_feed_view(pool_login_feed(login), now).miners == 0 && !is_refused(login, now) &&
+        !login->is_unsuited)
         login->idle_since = now.mono;
+    login->shares_name |= shares_name;
     stratum_needs_add(&login->profile.needs, needs);
     if (login->current != NULL)
         pool_connection_check_terms(login->current, &login->profile.needs, login->rolled);
@@ -320,6 +337,10 @@ struct login_view pool_logins_view(const struct pool_logins *logins, size_t numb
     view.is_diverted = login->profile.is_diverted;
     view.yields = mono_is_due(yield_at(logins, login), now);
     view.is_refused = is_refused(login, now);
+    view.is_unsuited = login->is_unsuited && pool_login_use(logins, login) != UPSTREAMS_FALL_BACK;
+    view.pool = view.has_work ? login->current->pool : CHOICE_NONE;
+    view.doubts.shares_name = login->shares_name;
+    view.doubts.lacks_payment = view.has_work && pool_connection_lacks_payment(login->current);
     view.is_served = view.has_work || !mono_is_due(login->served_until, now);
     view.is_idle = !view.has_work && view.miners > 0 &&
                    mono_is_due(mono_after(login->idle_since, IDLE_MAX_MS), now);

@@ -45,9 +45,9 @@ size_t pool_logins_count(const struct pool_logins *logins);
 // Adds a login without miners, with the last number. False if there is no room. Guests get half
 // of POOL_LOGINS_MAX, and give way to the owner's miners, which changes the numbers.
 bool pool_logins_add(struct pool_logins *logins, const struct login_profile *profile);
-// Moves the miner, which has these needs, to the login.
+// Moves the miner, which has these needs, to the login. `shares_name` is as in struct login_doubts.
 void pool_logins_join(struct pool_logins *logins, size_t number, struct channel_id miner,
-                      const struct stratum_needs *needs);
+                      const struct stratum_needs *needs, bool shares_name);
 const struct login_profile *pool_logins_profile(const struct pool_logins *logins, size_t number);
 
 struct login_view {
@@ -57,7 +57,10 @@ struct login_view {
     bool yields;     // its miners have the node's own jobs until a pool serves it
     bool is_refused; // it has no work, and a pool has refused its user name lately
     bool is_diverted;
+    bool is_unsuited; // no pool suits its miners, so they have or will get the node's own jobs
     bool has_work;
+    size_t pool; // of that work
+    struct login_doubts doubts;
     bool is_served; // it has work, or has had some a moment ago
     bool is_idle;   // it has miners, and has had no work for a minute
 };

@@ -47,9 +47,6 @@ struct stratum_demand pool_login_update_needs(struct pool_login *login, struct n
     struct stratum_demand demand = stratum_feed_demand(pool_login_feed(login), now);
     if (demand.miners > 0)
         login->profile.needs = demand.needs;
-    // The pool's default may be far too high for miners that no longer wait for it to fall.
-    if (login->has_faded && demand.difficulty_wished <= 0)
-        demand.difficulty_wished = demand.difficulty_here;
     return demand;
 }
 

@@ -42,8 +42,10 @@ struct pool_connection {
     struct mono_time quiet_since; // its last share, or else its first job
     unsigned redirects;           // requests to connect again that led to it, in quick succession
     struct pool_terms terms;      // of its last job
-    double difficulty_wished;     // as sent last; 0: none
     struct mono_time renew_at;    // see hold_difficulty; MONO_NEVER: no new connection is due
+    double floor_asked;           // that of the chips, as in struct stratum_demand; 0: none
+    bool has_wished;              // see pass_wish
+    bool has_paid;                // the coinbase of one of its jobs has the address of its login
     bool is_guest;                // its names are those of a guest
     uint64_t unanswered;          // shares
     struct pool_connection *next_retired;
@@ -59,7 +61,10 @@ struct pool_route {
 // The miners with one user name at the pool.
 struct pool_login {
     struct login_profile profile;
+    bool shares_name;      // as in struct login_doubts
     uint32_t rolled;       // version bits that its miners roll even if a pool forbids it
+    bool is_unsuited;      // no pool of the list can serve them, even if all are up
+    bool has_yielded;      // they have had the node's own jobs while they waited
     struct error obstacle; // why no pool suits them; clear if that is not why they wait
 
     struct pool_connection *current; // its feed has the miners
@@ -69,12 +74,14 @@ struct pool_login {
     struct pool_connection *next;    // replaces `current` with its first job
     struct pool_route redirect;      // for the next connection; none if `redirects` is 0
     uint32_t reduced;                // bit mask of the pools that get `miner.mode` as password
+    uint32_t deaf;                   // bit mask of the pools that have not confirmed `floor_asked`
     uint32_t refusing;               // bit mask of the pools that refuse the user name
     struct mono_time refusing_until; // then they are asked again, unless it has work
     uint32_t unsuitable; // bit mask of the pools with an unusable coinbase or difficulty
     struct pool_terms unsuitable_terms; // of the latest one
     struct mono_time unsuited_until;    // as refusing_until
-    bool has_faded;                     // see hold_difficulty
+    double suggested; // to `suggested_pool`, which has sent no job with it since; 0: none
+    size_t suggested_pool;
     uint32_t avoided; // bit mask of the pools that serve others, and gave it no job
     struct mono_time avoided_until;
     size_t wait_pool; // the login connects to it no earlier than wait_until
@@ -132,6 +139,8 @@ void pool_connection_drop(struct pool_connection *connection);
 // Drops a connection whose terms do not suit these needs of its login, and then returns false.
 bool pool_connection_check_terms(struct pool_connection *connection,
                                  const struct stratum_needs *needs, uint32_t rolled);
+// True if the pool should pay the login's address, and no job of the connection has done so.
+bool pool_connection_lacks_payment(const struct pool_connection *connection);
 void pool_connection_continue_ballot(struct pool_logins *logins, size_t pool);
 // A test needs a user name, and borrows that of the first login which the pool has not refused.
 void pool_connection_open_test(struct pool_logins *logins, const struct pool_route *route);

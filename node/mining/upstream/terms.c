@@ -12,6 +12,11 @@ struct pool_terms terms_of(const struct upstream_job *job)
                                .difficulty = job->difficulty};
 }
 
+static uint32_t coinbase_max(const struct pool_terms *terms, const struct stratum_needs *needs)
+{
+    return terms->is_own_pool ? needs->coinbase_presumed : needs->coinbase_max;
+}
+
 // A miner that rolls the version needs some bits, because most devices cannot stop rolling. A mask
 // that is smaller than its own suits it until a share shows that it does not keep to that mask.
 static enum stratum_lack compare(const struct pool_terms *terms, const struct stratum_needs *needs,
@@ -22,7 +27,7 @@ static enum stratum_lack compare(const struct pool_terms *terms, const struct st
     if ((needs->version_mask != 0 && (needs->version_mask & terms->version_mask) == 0) ||
         (rolled & ~terms->version_mask) != 0)
         return STRATUM_LACKS_VERSION_BITS;
-    if (needs->coinbase_max > 0 && terms->coinbase_size > needs->coinbase_max)
+    if (coinbase_max(terms, needs) > 0 && terms->coinbase_size > coinbase_max(terms, needs))
         return STRATUM_LACKS_SHORT_COINBASE;
     if (terms->difficulty < needs->difficulty_min * (1 - DIFFICULTY_PRECISION))
         return STRATUM_LACKS_DIFFICULTY;
@@ -53,7 +58,7 @@ enum stratum_lack terms_find_lack(const struct pool_terms *terms, const struct s
         break;
     case STRATUM_LACKS_SHORT_COINBASE:
         error_set(reason, "pool has a coinbase of %zu bytes, but a miner accepts at most %u",
-                  terms->coinbase_size, (unsigned)needs->coinbase_max);
+                  terms->coinbase_size, (unsigned)coinbase_max(terms, needs));
         break;
     case STRATUM_LACKS_DIFFICULTY:
         error_set(reason, "pool sets difficulty %.10g, but a miner needs at least %.10g",

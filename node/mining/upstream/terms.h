@@ -11,6 +11,7 @@ struct pool_terms {
     size_t coinbase_size;
     uint32_t version_mask;
     double difficulty;
+    bool is_own_pool; // so presumed limits of the coinbase apply
 };
 
 struct pool_terms terms_of(const struct upstream_job *job);

@@ -22,6 +22,9 @@
 // Further workers of an address share these logins, because pools disconnect many small
 // connections from one host.
 #define LOGINS_PER_ADDRESS 8
+// Workers whose names the owner has asked for share only beyond so many logins of the owner. The
+// other logins remain for further addresses.
+#define NAMED_LOGINS_MAX (POOL_LOGINS_MAX / 2)
 
 struct upstreams {
     struct upstreams_options options;
@@ -104,6 +107,7 @@ static enum stratum_group group_of(const struct stratum_session_view *miner)
 static bool needs_the_same(const struct stratum_needs *a, const struct stratum_needs *b)
 {
     return a->room_min == b->room_min && a->coinbase_max == b->coinbase_max &&
+           a->coinbase_presumed == b->coinbase_presumed &&
            (a->version_mask != 0) == (b->version_mask != 0) &&
            ilogb(a->difficulty_min) == ilogb(b->difficulty_min);
 }
@@ -116,15 +120,22 @@ static bool is_alike(const struct login_profile *a, const struct login_profile *
            needs_the_same(&a->needs, &b->needs);
 }
 
+// Other nodes of the own pool allow a guest only few connections.
+static bool has_own_name(const struct upstreams *upstreams, const struct login_profile *wanted)
+{
+    return upstreams->pools.names_workers && !wanted->is_guest && !upstreams->pools.has_own_pool;
+}
+
 // The number of a login that the miner can share: one with its credentials, or one of its address
-// if that has many. The count of logins if it needs one of its own.
+// if there are many. The count of logins if it needs one of its own.
 static size_t find_shared(const struct upstreams *upstreams, struct channel_id miner,
                           const struct login_profile *wanted)
 {
-    size_t count = pool_logins_count(upstreams->logins), of_address = 0;
+    size_t count = pool_logins_count(upstreams->logins), of_address = 0, of_owner = 0;
     size_t emptiest = count, fewest = SIZE_MAX;
     for (size_t i = 0; i < count; i++) {
         const struct login_profile *profile = pool_logins_profile(upstreams->logins, i);
+        of_owner += profile->is_guest ? 0 : 1;
         bool is_same_address = script_equal(&profile->payout, &wanted->payout);
         bool is_same = strcmp(profile->credentials.user, wanted->credentials.user) == 0 &&
                        strcmp(profile->credentials.password, wanted->credentials.password) == 0 &&
@@ -142,7 +153,9 @@ static size_t find_shared(const struct upstreams *upstreams, struct channel_id m
             fewest = login.miners;
         }
     }
-    return of_address >= LOGINS_PER_ADDRESS ? emptiest : count;
+    bool has_many = has_own_name(upstreams, wanted) ? of_owner >= NAMED_LOGINS_MAX
+                                                    : of_address >= LOGINS_PER_ADDRESS;
+    return has_many ? emptiest : count;
 }
 
 // Returns false if the miner needs a further login, and none is allowed.
@@ -162,7 +175,15 @@ static bool log_in(struct upstreams *upstreams, const struct stratum_session_vie
             return false;
         number = pool_logins_count(logins) - 1;
     }
-    pool_logins_join(logins, number, miner->channel, &wanted.needs);
+    const struct credentials *names = &pool_logins_profile(logins, number)->credentials;
+    bool shares_name = upstreams->pools.names_workers && !wanted.is_guest &&
+                       (strcmp(names->user, wanted.credentials.user) != 0 ||
+                        strcmp(names->password, wanted.credentials.password) != 0);
+    if (shares_name)
+        warnings_shared_name(&upstreams->pools.warnings, wanted.credentials.user,
+                             has_own_name(upstreams, &wanted) ? NAMED_LOGINS_MAX
+                                                              : LOGINS_PER_ADDRESS);
+    pool_logins_join(logins, number, miner->channel, &wanted.needs, shares_name);
     return true;
 }
 
@@ -325,6 +346,7 @@ void upstreams_view(const struct upstreams *upstreams, struct upstreams_view *vi
 {
     const struct pool_list *pools = &upstreams->pools;
     struct now now = now_of(upstreams);
+    struct login_doubts doubts[CONFIG_LIST_MAX] = {{.shares_name = false}};
     *view = (struct upstreams_view){.shares = upstreams->shares, .pools_count = pools->count};
     for (size_t i = 0; i < pool_logins_count(upstreams->logins); i++) {
         struct login_view login = pool_logins_view(upstreams->logins, i);
@@ -332,6 +354,11 @@ void upstreams_view(const struct upstreams *upstreams, struct upstreams_view *vi
         bool is_owners = !pool_logins_profile(upstreams->logins, i)->is_guest;
         view->is_yielding |= is_owners && login.yields && login.miners > 0;
         view->is_owner_refused |= is_owners && login.is_refused;
+        view->unsuited += is_owners && login.is_unsuited ? login.miners : 0;
+        if (is_owners && login.has_work) {
+            doubts[login.pool].shares_name |= login.doubts.shares_name;
+            doubts[login.pool].lacks_payment |= login.doubts.lacks_payment;
+        }
         view->is_refusing = view->is_refusing || login.is_refused;
         view->is_serving = view->is_serving || login.is_served;
         view->is_waiting = view->is_waiting || !login.has_work;
@@ -346,6 +373,7 @@ void upstreams_view(const struct upstreams *upstreams, struct upstreams_view *vi
                                     .is_in_use = pool->connections > 0,
                                     .is_suspended = choice_is_suspended(&pools->choice, i, now),
                                     .warning = warnings_text(&pool->warnings, now),
+                                    .doubt = warnings_doubt_text(&doubts[i]),
                                     .accepted = pool->accepted,
                                     .rejected = pool->rejected,
                                     .difficulty = pool->terms.difficulty};

@@ -107,11 +107,13 @@ struct upstreams_pool {
     bool is_suspended;           // because it has rejected most shares; `error` has the reason
     const char *error;           // of the last failure since it worked; "" if none
     const char *warning;         // why it does not suit some miners; "" if it suits all
+    const char *doubt;           // a lesser warning; "" if none
     uint64_t accepted, rejected; // shares, since the start or the last change of the configuration
     double difficulty;           // of its last job; 0: none
 };
 struct upstreams_view {
     size_t group_miners[STRATUM_GROUPS_COUNT]; // with a login that does not yield to the own work
+    size_t unsuited;  // the owner's miners that stay with the node because no pool suits them
     bool is_yielding; // a miner of the owner has the node's own jobs, because no pool serves it
     bool is_refusing; // a login has no work, and a pool has refused its user name lately
     bool is_owner_refused; // that login is not of guests

@@ -75,7 +75,9 @@ void warnings_options(struct pool_warnings *pool, const char *user,
     pool->refuses_options = true;
     log_event(
         pool->all->log, LOG_WARN, "upstream",
-        "fall-back pool accepts a miner only without its second address and team",
+        strncmp(miner->options, "d=", 2) == 0
+            ? "fall-back pool accepts a miner only without d="
+            : "fall-back pool accepts a miner only without its second address and team",
         LOG_TEXT("pool", pool->url), LOG_TEXT("user", user), LOG_TEXT("refused", miner->options),
         LOG_TEXT("accepted", miner->mode),
         LOG_TEXT("what_to_do", "if the pool has another form for them, set upstream-password"));
@@ -95,6 +97,16 @@ void warnings_suspect(struct pool_warnings *pool, const char *miner, const char 
                   LOG_TEXT("what_to_do", "restart that miner, and check its firmware"));
 }
 
+void warnings_shared_name(struct warnings *all, const char *user, size_t limit)
+{
+    if (all->is_sharing_logged)
+        return;
+    all->is_sharing_logged = true;
+    log_event(all->log, LOG_WARN, "upstream",
+              "limit of logins reached, further workers mine under the names of others",
+              LOG_TEXT("user", user), LOG_U64("limit", limit));
+}
+
 const char *warnings_text(const struct pool_warnings *pool, struct now now)
 {
     if (has_unsuitable_terms(pool, now))
@@ -102,6 +114,16 @@ const char *warnings_text(const struct pool_warnings *pool, struct now now)
     if (!mono_is_due(pool->suspicion_until, now))
         return pool->suspicion.text;
     return pool->refuses_options
-               ? "pool refuses options, so miners work there without second address and team"
+               ? "pool refuses options, so miners work there without second address, team and d="
                : "";
+}
+
+const char *warnings_doubt_text(const struct login_doubts *doubts)
+{
+    if (doubts->shares_name)
+        return "pool sees some workers under the names of others, because shoal has reached its "
+               "limit of logins";
+    return doubts->lacks_payment ? "pool's blocks do not pay the miner's address: check whether it "
+                                   "pays this address later or needs an account"
+                                 : "";
 }

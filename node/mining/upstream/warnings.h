@@ -15,6 +15,7 @@ struct warnings {
     struct mono_time rejected_log_again_at;
     struct mono_time lost_log_again_at;
     struct mono_time suspect_log_again_at;
+    bool is_sharing_logged;
 };
 
 // A share was rejected for this reason.
@@ -22,6 +23,8 @@ void warnings_rejected(struct warnings *all, const char *reason, struct now now)
 // A failed connection to this address has lost shares. `total` counts those of all connections.
 void warnings_lost(struct warnings *all, const struct pool_url *url, uint64_t total,
                    struct now now);
+// A worker that should have this user name gets that of another one.
+void warnings_shared_name(struct warnings *all, const char *user, size_t limit);
 
 // The warnings about one pool. The caller sets the two pointers; the rest is zero at first.
 struct pool_warnings {
@@ -52,5 +55,12 @@ void warnings_suspect(struct pool_warnings *pool, const char *miner, const char 
                       struct now now);
 // The most important reason why the pool does not suit some miners; "" if it suits all.
 const char *warnings_text(const struct pool_warnings *pool, struct now now);
+
+// What is true of any of the owner's logins at a pool. It may last for good, and do no harm.
+struct login_doubts {
+    bool shares_name;   // a worker mines under the name of another, against the owner's setting
+    bool lacks_payment; // its coinbase has never had the miner's address
+};
+const char *warnings_doubt_text(const struct login_doubts *doubts); // "" if there is none
 
 #endif

@@ -149,7 +149,7 @@ static void device_that_decodes_the_coinbase_finds_its_payout(void **state)
 
 #define REFUSED_S19                                                                                \
     "Device refused by pool shoal: the coinbase has 1796 bytes, Antminer (stock) is presumed to "  \
-    "accept at most 755. Use other firmware, or a pool with fewer outputs, or "                    \
+    "accept at most 758. Use other firmware, or a pool with fewer outputs, or "                    \
     "mine solo: add solo to the password"
 
 static void assert_refused(uint8_t version, const char *agent, const char *reason)

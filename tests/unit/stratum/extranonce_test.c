@@ -3,6 +3,7 @@
 #include <stdarg.h>
 #include <string.h>
 #include <cmocka.h>
+#include "stratum/engine.h"
 #include "tests/unit/stratum/rig_feed.h"
 
 #define ROOM_MIN  2
@@ -213,12 +214,28 @@ static void nerdminer_gets_only_sizes_that_its_firmware_knows(void **state)
     }
 }
 
+// Release 0.4.0 gave an S9 two bytes, and a live upgrade keeps the connection.
+static void miner_with_too_few_bytes_reconnects(void **state)
+{
+    (void)state;
+    struct rig *rig = rig_calm();
+    struct rig_miner miner = rig_miner_open(rig, "bmminer/2.0.0");
+    engine_session(rig->stratum, miner.session)->channel.extranonce =
+        (struct extranonce_parts){1, 2};
+    rig_pass_on(rig, NULL);
+    rig_work(rig, 0x22, true);
+    rig_run_ms(rig, 1000);
+    rig_assert_closed(rig, miner.session, STRATUM_CLOSE_EXTRANONCE);
+    rig_free(rig);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(channel_gets_the_work_of_each_pool_that_has_room_for_it),
         cmocka_unit_test(channel_that_asks_for_more_than_any_work_has_is_listed),
         cmocka_unit_test(channels_share_a_feed_only_with_spaces_of_their_own),
+        cmocka_unit_test(miner_with_too_few_bytes_reconnects),
         cmocka_unit_test(nerdminer_gets_only_sizes_that_its_firmware_knows),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -18,7 +18,7 @@ static struct rig *large_pool(void)
 
 #define DEVICE_TEXT                                                                                \
     "Device refused by pool shoal: the coinbase has 2274 bytes, Antminer (stock) is presumed to "  \
-    "accept at most 755. Use other firmware, or a pool with fewer outputs, or "                    \
+    "accept at most 758. Use other firmware, or a pool with fewer outputs, or "                    \
     "mine solo: add solo to the password"
 #define SHOWN "{\"id\":null,\"method\":\"client.show_message\",\"params\":[\"" DEVICE_TEXT "\"]}\n"
 
@@ -46,7 +46,7 @@ static void device_that_would_spoil_shares_is_told_and_refused(void **state)
     assert_string_equal(rig->refused.kind, "Antminer (stock)");
     assert_string_equal(rig->refused.user, RIG_ADDRESS ".s19");
     assert_string_equal(rig->refused.reason, DEVICE_TEXT);
-    assert_int_equal(rig->refused.coinbase_max, 755);
+    assert_int_equal(rig->refused.coinbase_max, 758);
     rig_run_ms(rig, 2999);
     rig_assert_open(rig, session);
     rig_run_ms(rig, 1);
@@ -90,14 +90,14 @@ static void device_mines_while_few_are_paid(void **state)
     (void)state;
     struct rig *rig = rig_calm();
     struct rig_miner miner = rig_miner_open(rig, "Antminer S19/x");
-    rig_work_sized(rig, 0x22, true, 755 - 48, 3);
+    rig_work_sized(rig, 0x22, true, 758 - 48, 3);
     rig_miner_read(&miner);
     assert_non_null(strstr(rig_miner_share(&miner), "true"));
-    rig_work_sized(rig, 0x33, true, 755 - 47, 3);
-    assert_non_null(strstr(rig_take(rig, miner.session), "has 756 bytes"));
+    rig_work_sized(rig, 0x33, true, 758 - 47, 3);
+    assert_non_null(strstr(rig_take(rig, miner.session), "has 759 bytes"));
     rig_run_ms(rig, 3000);
     rig_assert_closed(rig, miner.session, STRATUM_CLOSE_DEVICE_REFUSED);
-    rig_work_sized(rig, 0x44, true, 755 - 48, 3);
+    rig_work_sized(rig, 0x44, true, 758 - 48, 3);
     rig_miner_open(rig, "Antminer S19/x");
     rig_free(rig);
 }

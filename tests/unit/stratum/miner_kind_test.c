@@ -1,9 +1,11 @@
 // The table of firmware, with user agents that pools have seen.
 #include <setjmp.h>
+#include <math.h>
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <cmocka.h>
+#include "stratum/stratum.h"
 #include "stratum/miner_kind.h"
 
 #define R MINER_READ
@@ -19,21 +21,21 @@ static const struct {
 } seen[] = {
     {"shoal/0.1.0", "shoal node", 0, R, 2, R},
     {"NiceHash/1.0.0", "NiceHash", 500, P, 4, P},
-    {"Antminer S21/Thu Oct  9 17:56:18 CST 2025", "Antminer S21", 0, P, 2, P},
-    {"Antminer S21 Pro/Thu Oct  9 17:56:18 CST 2025", "Antminer S21", 0, P, 2, P},
-    {"Antminer S21+/Tue Apr 22 15:05:57 CST 2025", "Antminer S21", 0, P, 2, P},
-    {"Antminer S21 XP Hyd./Mon Jan 6 15:07:13 CST 2025", "Antminer S21", 0, P, 2, P},
-    {"Antminer T21", "Antminer T21", 0, P, 2, P},
-    {"Antminer", "Antminer", 0, P, 2, P},
+    {"Antminer S21/Thu Oct  9 17:56:18 CST 2025", "Antminer S21", 0, P, 3, P},
+    {"Antminer S21 Pro/Thu Oct  9 17:56:18 CST 2025", "Antminer S21", 0, P, 3, P},
+    {"Antminer S21+/Tue Apr 22 15:05:57 CST 2025", "Antminer S21", 0, P, 3, P},
+    {"Antminer S21 XP Hyd./Mon Jan 6 15:07:13 CST 2025", "Antminer S21", 0, P, 3, P},
+    {"Antminer T21", "Antminer T21", 0, P, 3, P},
+    {"Antminer", "Antminer", 0, P, 3, P},
     {"Antminer S21|LUXminer 2026.3.2.193145-42668da4d|BHB68606|", "LuxOS", 0, P, 3, P},
     {"Antminer S19 XP|LUXminer 2025.7.10.152155-6e13fb74|BHB56801|", "LuxOS", 0, P, 3, P},
-    {"Antminer S19 XP/Fri Apr 12 14:53:57 CST 2024", "Antminer (stock)", 755, P, 2, P},
-    {"Antminer S19k Pro/Tue Jun 24 16:41:27 CST 2025", "Antminer (stock)", 755, P, 2, P},
-    {"Antminer BHB42XXX/Mon Dec 22 17:19:30 CST 8888", "Antminer (stock)", 755, P, 2, P},
+    {"Antminer S19 XP/Fri Apr 12 14:53:57 CST 2024", "Antminer (stock)", 758, P, 3, P},
+    {"Antminer S19k Pro/Tue Jun 24 16:41:27 CST 2025", "Antminer (stock)", 758, P, 3, P},
+    {"Antminer BHB42XXX/Mon Dec 22 17:19:30 CST 8888", "Antminer (stock)", 758, P, 3, P},
     {"Antminer L9/Fri Apr 12 14:53:57 CST 2024", "Antminer L", 0, P, 2, P},
-    {"bmminer/2.0.0", "Antminer S9", 7650, R, 2, R},
-    {"bmminer/2.0.0/Antminer S9/14000", "Antminer S9", 7650, R, 2, R},
-    {"bmminer/4.11.1 rwglr", "Antminer (bmminer)", 755, P, 2, P},
+    {"bmminer/2.0.0", "Antminer S9", 7650, R, 3, R},
+    {"bmminer/2.0.0/Antminer S9/14000", "Antminer S9", 7650, R, 3, R},
+    {"bmminer/4.11.1 rwglr", "Antminer (bmminer)", 758, P, 3, P},
     {"2026-04-14-0-912d084c-26.04-plus;bosminer-plus-tuner 0.9.0", "Braiins OS", 2250, P, 3, P},
     {"ckpool/0.9.4", "ckpool", 0, P, 4, P},
     {"ckpool-lhr/1.0.0", "ckpool", 0, P, 4, P},
@@ -49,7 +51,7 @@ static const struct {
     {"NerdNOS/V1.0.4", "NerdNOS", 255, P, 2, P},
     {"NerdQAxe++/BM1370/v1.0.36", "NerdAxe family", 2250, P, 3, R},
     {"cgminer/4.11.1", "cgminer", 6200, R, 3, R},
-    {"bfgminer/5.5.0", "bfgminer", 0, P, 2, P},
+    {"bfgminer/5.5.0", "bfgminer", 0, P, 3, P},
     {"cpuminer/2.5.1", "cpuminer", 0, R, 1, R},
     {"MRR-Hash/1.0.0", "unknown", 0, P, 3, P},
     {"", "unknown", 0, P, 7, P},
@@ -70,6 +72,19 @@ static void user_agents_of_the_field_get_their_needs(void **state)
     const struct miner_kind *rented = miner_kind_find("NiceHash/1.0.0", false);
     assert_int_equal((long)rented->difficulty_min, 524288);
     assert_int_equal(rented->difficulty_basis, MINER_PRESUMED);
+}
+
+// No version rolling is assumed. Devices are up to twice as fast as their kind's typical one.
+static void least_extranonce_lasts_each_kind_until_the_next_job(void **state)
+{
+    (void)state;
+    const double job_s =
+        (double)stratum_config_default(chain_params_by_name("bitcoin")).refresh_ms / 1000;
+    const struct miner_kind *kind;
+    for (size_t i = 0; (kind = miner_kind_at(i)) != NULL; i++) {
+        if (2 * kind->hashrate_typical * job_s > ldexp(1, 32 + 8 * kind->extranonce2_min))
+            fail_msg("%s runs out of headers", kind->pattern);
+    }
 }
 
 static void forks_and_later_versions_keep_their_kind(void **state)
@@ -109,6 +124,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(user_agents_of_the_field_get_their_needs),
+        cmocka_unit_test(least_extranonce_lasts_each_kind_until_the_next_job),
         cmocka_unit_test(forks_and_later_versions_keep_their_kind),
         cmocka_unit_test(new_antminers_do_not_inherit_the_limit_of_old_ones),
         cmocka_unit_test(every_row_can_be_reached_and_fits_the_own_work),

@@ -229,6 +229,86 @@ WORLD_TEST(friend_behind_a_router_waits_calmly_until_a_meeting_is_overdue)
     }
 }
 
+// A lone node with a full node, and a device at home that is not connected yet.
+static struct scene prepare_old_pools(struct world *world, const char *urls, const char *model)
+{
+    struct scene scene = prepare_empty_pool(world);
+    world_home_host(world, "rigs");
+    shoal_configure(scene.node, "notify = http://hook/\nupstream-url = %s", urls);
+    shoal_start(scene.node);
+    world_advance(world, 10 * MINUTE);
+    const struct rig_options options = {
+        .name = "ana.rig", .protocol = RIG_V1, .model = device_model_get(model)};
+    scene.rig = rig_new(scene.node, &options);
+    assert_int_equal(shoal_try(scene.node, "status --strict").status, 0);
+    return scene;
+}
+
+static bool mines_solo(const struct scene *scene)
+{
+    return rig_works_on(scene->rig, coin_daemon_tip(scene->daemon).id);
+}
+
+WORLD_TEST(owner_is_told_before_a_device_that_its_old_pool_cannot_serve_goes_solo)
+{
+    struct inbox *hook = inbox_new(world, "hook");
+    foreign_pool_settings(foreign_pool_new(world, "old"))->extranonce2_size = 2;
+    struct scene scene = prepare_old_pools(world, "old:3333", "Avalon");
+    for (int i = 0; i < 3; i++) { // an impatient device must not begin the wait again
+        assert_true(rig_connect(scene.rig));
+        world_advance(world, 11 * SECOND);
+        assert_false(rig_has_job(scene.rig));
+    }
+    world_advance(world, 3 * SECOND);
+    for (int i = 0; i < 10; i++) { // also while the pool is asked again
+        assert_true(mines_solo(&scene));
+        assert_int_equal(inbox_count(hook, "\"upstream_unsuited\""), 1);
+        assert_contains(alerts(scene.node), "upstream_unsuited:loss");
+        assert_int_equal(shoal_try(scene.node, "status --strict").status, 1);
+        world_advance(world, MINUTE);
+    }
+}
+
+WORLD_TEST(device_waits_for_that_notice_only_once)
+{
+    struct foreign_pool *old = foreign_pool_new(world, "old");
+    struct scene scene = prepare_old_pools(world, "old:3333", "NerdMiner");
+    assert_true(rig_connect(scene.rig));
+    for (int i = 0; i < 2; i++) {
+        foreign_pool_settings(old)->padding = 0;
+        world_until(world, rig_works_on(scene.rig, foreign_pool_tip(old)), 3 * MINUTE);
+        foreign_pool_settings(old)->padding = 200;
+        foreign_pool_send_job(old, false);
+        world_until(world, mines_solo(&scene), i == 0 ? MINUTE : 6 * SECOND);
+        world_advance(world, 2 * SECOND);
+    }
+}
+
+WORLD_TEST(outage_of_the_pool_that_suits_a_device_is_not_blamed_on_the_other_one)
+{
+    foreign_pool_settings(foreign_pool_new(world, "narrow"))->extranonce2_size = 2;
+    struct foreign_pool *wide = foreign_pool_new(world, "wide");
+    struct scene scene = prepare_old_pools(world, "narrow:3333, wide:3333", "NerdQAxe");
+    assert_true(rig_connect(scene.rig));
+    world_until(world, rig_works_on(scene.rig, foreign_pool_tip(wide)), 5 * SECOND);
+    assert_contains(text_at(shoal_ask(scene.node, "status"), "upstream.warning"), "narrow");
+    foreign_pool_stop(wide);
+    world_until(world, mines_solo(&scene), 6 * SECOND);
+    assert_null(strstr(alerts(scene.node), "upstream_unsuited"));
+}
+
+WORLD_TEST(name_that_the_old_pool_refuses_is_a_loss_although_the_miner_has_solo_jobs)
+{
+    struct shoal *node = prepare_empty_pool(world).node;
+    foreign_pool_settings(foreign_pool_new(world, "old"))->fault = FOREIGN_REFUSES;
+    world_home_host(world, "rigs");
+    shoal_configure(node, "upstream-url = old:3333");
+    shoal_start(node);
+    world_advance(world, 10 * MINUTE);
+    rig_start(node, "ana.rig");
+    assert_contains(alerts(node), "upstream_rejects:loss");
+}
+
 WORLD_TEST(new_node_names_the_failure_of_its_old_pool_in_one_alert)
 {
     static const struct {

@@ -149,8 +149,8 @@ WORLD_TEST(operator_sees_where_the_miners_work)
 
     struct json_value status = shoal_ask(scene.node, "status");
     assert_string_equal(text_at(status, "banner.text"),
-                        "No full node is ready. Miners work for other:3333. The fall-back pool "
-                        "pays each miner's own address.");
+                        "No full node is ready. Miners work for other:3333. The login at the "
+                        "fall-back pool is each miner's own address.");
     assert_false(truth_at(status, "stratum.is_paused"));
     assert_string_equal(text_at(status, "upstream.pool"), foreign_pool_url(other));
     assert_string_equal(text_at(shoal_ask(scene.node, "miners"), "miners.0.upstream"),

@@ -22,6 +22,7 @@ static struct stage begin(struct world *world, const char *configuration)
         .scene = scene_prepare(world), .world = world, .pool = foreign_pool_new(world, "old")};
     stage.node = stage.scene.node;
     stage.settings = foreign_pool_settings(stage.pool);
+    stage.settings->habits.pays = stage.scene.pool.chain;
     shoal_configure(stage.node, "upstream-url = old:3333\n%s", configuration);
     shoal_start(stage.node);
     scene_await_work(stage.node);
@@ -72,21 +73,37 @@ static void assert_stays(const struct stage *stage, struct rig *rig, const char 
 
 WORLD_TEST_V1(split_gives_each_device_enough_extranonce_or_leaves_it_out, BY_KIND)
 {
-    static const char *const names[] = {"S9",       "Avalon",  "NerdQAxe",
-                                        "NiceHash", "unknown", "Braiins Hashpower"};
+    static const char *const names[] = {"Avalon", "NerdQAxe", "NiceHash", "unknown",
+                                        "Braiins Hashpower"};
     struct stage stage = begin(world, SPLIT);
     for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
         size_t least = device_model_get(names[i])->extranonce2_min;
-        stage.settings->extranonce2_size = least;
+        stage.settings->extranonce2_size = least - 1;
         struct rig *rig = add_device(&stage, names[i]);
         assert_true(rig_connect(rig)); // The node knows the pool by now.
-        assert_stays(&stage, rig, world_text(world, "leaves %zu bytes", least));
-        stage.settings->extranonce2_size = least + 1;
+        assert_stays(&stage, rig, world_text(world, "leaves %zu bytes", least - 1));
+        stage.settings->extranonce2_size = least;
         assert_in_range(run(&stage, rig, 130), 0, 1);
         assert_true(works_for(rig, stage.pool));
         rig_disconnect(rig);
         world_advance(world, 2 * MINUTE);
     }
+}
+
+WORLD_TEST_V1(device_with_all_bytes_repeats_nothing_if_it_was_away_while_the_job_was_resent,
+              BY_KIND)
+{
+    struct stage stage = begin(world, SPLIT);
+    stage.settings->extranonce2_size = 3;
+    stage.settings->resends = 9;
+    struct rig *rig = add_device(&stage, "Avalon");
+    run(&stage, rig, 10);
+    world_advance(world, 28 * SECOND - world_elapsed(world) % (30 * SECOND));
+    rig_disconnect(rig);
+    world_advance(world, 3 * SECOND);
+    run(&stage, rig, 20);
+    assert_true(works_for(rig, stage.pool) && foreign_pool_counts(stage.pool).connections == 1);
+    assert_true(rig_hashing_time(rig).repeated_ms == 0);
 }
 
 WORLD_TEST_V1(unknown_device_falls_back_to_a_pool_that_leaves_four_bytes, BY_KIND)
@@ -104,16 +121,15 @@ WORLD_TEST_V1(unknown_device_falls_back_to_a_pool_that_leaves_four_bytes, BY_KIN
 WORLD_TEST(split_that_leaves_some_miners_out_is_a_problem_until_it_takes_them)
 {
     struct stage stage = begin(world, SPLIT);
-    add_miner(&stage, (struct rig_options){.name = "ben.rig"});
+    rig_submit(add_miner(&stage, (struct rig_options){.name = "ben.rig"}), SHARE_FOREIGN);
     add_miner(&stage, (struct rig_options){.password = MINIMUM});
     struct rig *rig = add_miner(&stage, (struct rig_options){.password = MINIMUM});
     for (int i = 0; i < 4; i++) { // also after the pool has been asked again
         world_advance(world, 65 * SECOND);
         struct json_value status = shoal_ask(stage.node, "status");
         assert_string_equal(text_at(status, "banner.code"), "split");
-        assert_string_equal(
-            text_at(status, "banner.text"),
-            "The split leaves out 2 miners. The fall-back pool pays each miner's own address.");
+        assert_contains(text_at(status, "banner.text"), "2 miners");
+        assert_int_equal(shoal_try(stage.node, "status --strict").status, 1);
     }
     stage.settings->habits.suggestion = FOREIGN_ANNOUNCES;
     world_until(world, works_for(rig, stage.pool), 3 * MINUTE);
@@ -193,6 +209,7 @@ WORLD_TEST_V1(device_leaves_a_pool_whose_coinbase_grows, BY_KIND)
 {
     struct foreign_pool *next = foreign_pool_new(world, "next");
     struct stage stage = begin(world, "upstream-url = next:3333");
+    foreign_pool_settings(next)->habits = stage.settings->habits;
     struct rig *rig = add_miner(
         &stage, (struct rig_options){.model = device_model_get("NerdMiner"), .password = "solo"});
     coin_daemon_stop(stage.scene.daemon);
@@ -213,21 +230,24 @@ WORLD_TEST(scrypt_miner_needs_no_version_rolling)
     world_until(world, works_for(scene.rig, pool), 5 * SECOND);
 }
 
-WORLD_TEST(pool_gets_the_wish_of_a_small_miner_and_then_its_shares)
+WORLD_TEST_V1(pool_gets_the_wish_of_a_small_miner_and_then_its_shares, "a channel suggests nothing")
 {
     struct stage stage = begin(world, SPLIT);
     stage.settings->difficulty = 10000;
     stage.settings->habits.suggestion = FOREIGN_ANNOUNCES;
-    struct rig *rig = add_miner(&stage, (struct rig_options){.password = "d=0.000001"});
+    struct rig *rig =
+        add_miner(&stage, (struct rig_options){.has_vardiff = true, .suggested = 0.000001});
     assert_contains(shoal_run(stage.node, "status"), "shares: 0 accepted");
     assert_contains(shoal_run(stage.node, "status"), "Its difficulty is 10000.");
     world_advance(world, 30 * SECOND);
     rig_submit(rig, SHARE_FOREIGN);
     assert_contains(shoal_run(stage.node, "status"), "shares: 1 accepted");
 
-    add_miner(&stage, (struct rig_options){.password = "d=0.5"}); // It shares the login.
-    world_advance(world, 30 * SECOND);
-    assert_true(foreign_pool_counts(stage.pool).suggested > 0.5);
+    // The pool has confirmed the suggestion, so the next connection makes it again.
+    foreign_pool_send_reconnect(stage.pool, "[]");
+    world_advance(world, 35 * SECOND);
+    assert_int_equal(foreign_pool_counts(stage.pool).connections, 2);
+    assert_true(rig_difficulty(rig) < 1);
 }
 
 WORLD_TEST(turn_begins_on_a_new_connection_if_the_idle_one_has_lost_its_difficulty)
@@ -283,23 +303,44 @@ static void reload(const struct stage *stage, const char *configuration)
     shoal_reload(stage->node);
 }
 
-WORLD_TEST_V1(presumed_limit_that_rules_out_the_fall_back_pool_can_be_tried, BY_KIND)
+WORLD_TEST_V1(presumed_limit_keeps_only_a_diverted_device_from_the_fall_back_pool, BY_KIND)
 {
     struct stage stage = begin(world, "");
     stage.settings->padding = 200;
+    grow_pool(&stage);
+    struct rig *diverted =
+        rig_new(stage.node, &(struct rig_options){.name = "ben.rig", .agent = "SparkMiner/2.9"});
+    rig_connect(diverted);
+    world_until(world, !rig_is_connected(diverted), 5 * SECOND);
     struct rig *rig =
-        add_miner(&stage, (struct rig_options){.agent = "SparkMiner/2.9", .password = "solo"});
+        add_miner(&stage, (struct rig_options){.agent = "SparkMiner/2.8", .password = "solo"});
     coin_daemon_stop(stage.scene.daemon);
-    world_until(world, !rig_is_connected(rig), 2 * MINUTE);
-    struct json_value refused = value_at(shoal_ask(stage.node, "miners"), "refused.0");
+    world_until(world, works_for(rig, stage.pool), 2 * MINUTE);
+    assert_true(rig_coinbase_size(rig) > 255);
+}
+
+// The other node's coinbase is one that shoal has made, and its owner may never have tried it.
+WORLD_TEST_V1(presumed_limit_applies_at_the_own_pool_and_can_be_tried, BY_KIND)
+{
+    struct stage stage = begin(world, "stratum-public = 1\nupstream-url =");
+    grow_pool(&stage);
+    struct shoal *home = scene_add_node(&stage.scene, "home");
+    shoal_configure(home, "daemon =\nupstream-url = pool");
+    shoal_seed(home, stage.node);
+    shoal_start(home);
+    world_advance(world, 2 * MINUTE);
+    struct rig *rig =
+        rig_new(home, &(struct rig_options){.name = "ben.rig", .agent = "SparkMiner/2.9"});
+    rig_connect(rig);
+    world_until(world, !rig_is_connected(rig), MINUTE);
+    struct json_value refused = value_at(shoal_ask(home, "miners"), "refused.0");
     assert_string_equal(text_at(refused, "cause"), "presumed_limit");
     assert_int_equal(integer_at(refused, "coinbase_max"), 255);
-    assert_in_range(integer_at(refused, "coinbase_size"), 256, 400);
 
-    reload(&stage, "stratum-device-override = SparkMiner");
+    shoal_configure(home, "stratum-device-override = SparkMiner");
+    shoal_reload(home);
     run(&stage, rig, 130);
-    rig_submit(rig, SHARE_FOREIGN);
-    assert_int_equal(foreign_pool_counts(stage.pool).accepted, 1);
+    assert_true(rig_coinbase_size(rig) > 255);
 }
 
 WORLD_TEST_V1(diverted_device_stays_at_its_pool_whatever_the_others_do, BY_KIND)

@@ -85,7 +85,7 @@ WORLD_TEST_V1(long_coinbase_suits_a_bitaxe_and_an_old_antminer_is_told_why_not,
     struct rig *antminer =
         rig_new(scene.node, &(struct rig_options){.name = "ben", .agent = "Antminer S19/x"});
     assert_false(rig_connect(antminer));
-    assert_contains(rig_error(antminer), "Antminer (stock) is presumed to accept at most 755");
+    assert_contains(rig_error(antminer), "Antminer (stock) is presumed to accept at most 758");
 }
 
 static void assert_solo_payment(const struct scene *scene, const struct rig *rig, int index,

@@ -66,7 +66,7 @@ WORLD_TEST_V1(current_antminers_luxos_and_the_s9_mine_on_a_long_coinbase, ONLY_V
         struct rig *rig = device_of(&scene, device_model_get(models[i])->agent);
         assert_true(rig_connect(rig));
         world_until(world, rig_has_job(rig), SECOND);
-        assert_true(rig_coinbase_size(rig) > 755);
+        assert_true(rig_coinbase_size(rig) > 758);
         rig_submit(rig, SHARE_GRAIN);
     }
     assert_int_equal(count_problems(&scene), 0);
@@ -79,7 +79,7 @@ WORLD_TEST_V1(presumed_limit_is_told_with_both_sizes_and_outlasts_a_restart, ONL
     assert_false(rig_connect(device_of(&scene, S19)));
     assert_string_equal(text_at(refusal(&scene), "cause"), "presumed_limit");
     const char *sizes =
-        world_text(world, "presumed to accept at most 755 bytes, and the coinbase has %d",
+        world_text(world, "presumed to accept at most 758 bytes, and the coinbase has %d",
                    (int)integer_at(refusal(&scene), "coinbase_size"));
     assert_contains(problem(&scene, "text"), sizes);
     assert_contains(problem(&scene, "text"), "\"attic\"");
@@ -134,7 +134,7 @@ WORLD_TEST_V1(trial_needs_an_admin_begins_at_once_persists_and_can_be_undone, ON
     scene_await_work(scene.node);
     assert_true(rig_connect(rig));
     world_until(world, rig_has_job(rig), SECOND);
-    assert_true(rig_coinbase_size(rig) > 755);
+    assert_true(rig_coinbase_size(rig) > 758);
 
     assert_int_equal(change(&scene, "agents", "").status, 200);
     world_until(world, !rig_is_connected(rig), MINUTE);
@@ -156,7 +156,7 @@ WORLD_TEST_V1(tried_device_leaves_the_fall_back_pool_and_returns_there_if_it_fai
     assert_string_equal(problem(&scene, "level"), "warning");
 
     assert_int_equal(change(&scene, "add", model.agent).status, 200);
-    world_until(world, rig_coinbase_size(rig) > 755, MINUTE);
+    world_until(world, rig_coinbase_size(rig) > 758, MINUTE);
     size_t failing = rig_coinbase_size(rig), working = 0;
     for (int i = 0; i < 75 && count_problems(&scene) == 0; i++) {
         struct rig_share share = rig_find(rig, SHARE_PLAIN);

@@ -15,8 +15,9 @@ struct stage {
 
 static struct rig *connect_miner(const struct stage *stage, const char *name, const char *password)
 {
-    struct rig *rig =
-        rig_new(stage->node, &(struct rig_options){.name = name, .password = password});
+    struct rig *rig = rig_new(
+        stage->node,
+        &(struct rig_options){.name = name, .password = password, .has_vardiff = password == NULL});
     assert_true(rig_connect(rig));
     return rig;
 }
@@ -171,7 +172,8 @@ WORLD_TEST(refused_miner_stays_at_the_pool_that_has_taken_it)
 {
     struct foreign_pool *third = foreign_pool_new(world, "third");
     struct stage stage = begin(world, "upstream-url = first:3333, second:3333, third:3333");
-    struct rig *ben = rig_new(stage.node, &(struct rig_options){.name = "ben.rig"});
+    struct rig *ben =
+        rig_new(stage.node, &(struct rig_options){.name = "ben.rig", .has_vardiff = true});
     stage.settings->refused_user = rig_user(ben);
     foreign_pool_stop(stage.second);
     assert_true(rig_connect(ben));

@@ -22,6 +22,7 @@ static struct stage begin(struct world *world)
                           .first = foreign_pool_new(world, "first"),
                           .second = foreign_pool_new(world, "second")};
     stage.settings = foreign_pool_settings(stage.first);
+    stage.settings->habits.pays = scene.pool.chain;
     coin_daemon_stop(scene.daemon);
     shoal_configure(stage.node, "upstream-url = %s\nupstream-url = %s",
                     foreign_pool_url(stage.first), foreign_pool_url(stage.second));
@@ -163,7 +164,7 @@ WORLD_TEST(repeated_request_to_connect_again_counts_once)
 {
     struct stage stage = begin(world);
     struct rig *rig = connect_plain(&stage);
-    assert_string_equal(assert_mines_for(world, rig, stage.first), "x");
+    assert_mines_for(world, rig, stage.first);
     for (int i = 0; i < 2; i++)
         foreign_pool_send_reconnect(stage.first, "[\"FIRST.\",0,2]");
     world_advance(world, SECOND);
@@ -450,13 +451,17 @@ WORLD_TEST_V1(miner_that_clears_a_version_bit_of_the_job_gets_the_next_pool, NO_
 WORLD_TEST(each_miner_logs_in_with_its_own_options)
 {
     static const char *const passwords[][2] = {
-        {"x", "x"}, {"solo", "solo=100"}, {"team=reef,solo=20", "solo=20,team=reef"}};
+        {"x", "x"},
+        {"d=0.5,sd=2", "d=0.5"},
+        {"solo,d=0.5", "solo=100,d=0.5"},
+        {"d=0.5,team=reef,solo=20", "solo=20,team=reef,d=0.5"}};
     struct stage stage = begin(world);
     shoal_configure(stage.node, "upstream-user = account");
     shoal_reload(stage.node);
-    for (size_t i = 0; i < 3; i++) {
-        struct rig *rig =
-            connect_rig(stage.node, (struct rig_options){.password = passwords[i][0]});
+    stage.settings->habits.pays = NULL;
+    for (size_t i = 0; i < 4; i++) {
+        struct rig *rig = connect_rig(
+            stage.node, (struct rig_options){.password = passwords[i][0], .has_vardiff = i == 0});
         assert_string_equal(assert_mines_for(world, rig, stage.first), passwords[i][1]);
     }
 }
@@ -471,7 +476,7 @@ WORLD_TEST(pool_that_refuses_the_options_gets_fewer_but_always_solo)
     assert_contains(status_text(&stage, "upstream.warning"), "first:3333: pool refuses options");
 
     struct rig *solo = connect_rig(stage.node, (struct rig_options){.password = "solo,team=reef"});
-    assert_string_equal(assert_mines_for(world, solo, stage.second), "solo=100,team=reef");
+    assert_string_equal(assert_mines_for(world, solo, stage.second), "solo=100,team=reef,d=1e-09");
     world_advance(world, 10 * MINUTE);
     assert_int_equal(foreign_pool_counts(stage.first).connections, 4);
     assert_int_equal(shoal_logged(stage.node, "only without its second address and team"), 1);
@@ -498,6 +503,7 @@ WORLD_TEST(configured_password_is_reloaded_and_never_shown)
 {
     struct stage stage = begin(world);
     foreign_pool_stop(stage.second);
+    stage.settings->habits.pays = NULL;
     stage.settings->password = "swordfish,rig,doge=none";
     shoal_configure(stage.node, "upstream-user = account\nupstream-password = hunter2");
     shoal_reload(stage.node);
@@ -540,4 +546,58 @@ WORLD_TEST(node_named_by_its_url_gets_the_options)
 WORLD_TEST(node_of_the_own_pool_gets_the_options_in_place_of_the_password)
 {
     assert_other_node_gets_the_options(world, "upstream-url = pool\nupstream-password = hunter2");
+}
+
+WORLD_TEST(status_warns_while_no_job_of_the_pool_has_paid_the_address)
+{
+    struct stage stage = begin(world);
+    for (int pays = 1; pays >= 0; pays--) {
+        stage.settings->habits.pays = pays ? shoal_pool(stage.node)->chain : NULL;
+        const struct rig_options options = {.name = pays ? "ana.rig" : "ben.rig"};
+        assert_mines_for(world, connect_rig(stage.node, options), stage.first);
+        assert_int_equal(
+            json_is_null(value_at(shoal_ask(stage.node, "status"), "upstream.warning")), pays);
+    }
+    assert_contains(status_text(&stage, "upstream.warning"), "do not pay");
+}
+
+WORLD_TEST_V1(guests_and_a_list_with_the_own_pool_keep_the_low_limit, "guests use Stratum V1")
+{
+    for (int is_guest = 0; is_guest <= 1; is_guest++) {
+        struct stage stage = begin(world);
+        shoal_configure(stage.node, "upstream-user = {address}.{worker}\n%s",
+                        is_guest ? "stratum-public = 1" : "upstream-url = first:3333, pool");
+        shoal_stop(stage.node);
+        shoal_start(stage.node);
+        world_advance(world, MINUTE);
+        for (int i = 0; i < 9; i++) {
+            const struct rig_options options = {.name = world_text(world, "ana.rig%d", i),
+                                                .port = is_guest ? SHOAL_PEER_PORT : 0};
+            assert_mines_for(world, connect_rig(stage.node, options), stage.first);
+        }
+        assert_int_equal(foreign_pool_counts(stage.first).open, 8);
+        assert_int_equal(shoal_logged(stage.node, "limit of logins reached"), !is_guest);
+        world = world_begin_again(world);
+    }
+}
+
+WORLD_TEST(workers_keep_their_names_up_to_a_limit_that_is_told)
+{
+    struct stage stage = begin(world);
+    stage.settings->habits.pays = NULL;
+    shoal_configure(stage.node, "upstream-user = account.{worker}");
+    shoal_reload(stage.node);
+    for (size_t count = 1; count <= 514; count++) {
+        const struct rig_options options = {.name = world_text(world, "ana.rig%zu", count)};
+        struct rig *rig = connect_rig(stage.node, options);
+        if (count < 512)
+            continue;
+        world_advance(world, 30 * SECOND);
+        assert_mines_for(world, rig, stage.first);
+        assert_int_equal(foreign_pool_counts(stage.first).open, 512);
+        assert_int_equal(
+            json_is_null(value_at(shoal_ask(stage.node, "status"), "upstream.warning")),
+            count == 512);
+    }
+    assert_int_equal(shoal_logged(stage.node, "limit of logins reached"), 1);
 }

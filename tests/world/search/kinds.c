@@ -1,10 +1,10 @@
 #include "tests/world/search/kinds.h"
 
 const struct device_kind device_kinds[] = {
-    {"S9", 0, 2, .is_closed = false},
-    {"S19", 755, 2, .is_closed = true},
-    {"S21 Pro", 0, 2, .is_closed = true},
-    {"T21", 0, 2, .is_closed = true},
+    {"S9", 0, 3, .is_closed = false},
+    {"S19", 758, 3, .is_closed = true},
+    {"S21 Pro", 0, 3, .is_closed = true},
+    {"T21", 0, 3, .is_closed = true},
     {"LuxOS", 0, 3, .is_closed = true},
     {"Avalon", 0, 3, .is_closed = false},
     {"Bitaxe", 0, 2, .is_closed = false, .has_v2 = true},

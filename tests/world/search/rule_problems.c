@@ -71,6 +71,7 @@ static const struct {
     {"upstream", CAUSE_AWAY, false},
     {"split", CAUSE_SPLIT, false},
     {"upstream_rejects", CAUSE_REFUSAL, false},
+    {"upstream_unsuited", CAUSE_REFUSAL, false},
     {"device_limit", CAUSE_COINBASE, false},
     {"device_fails", CAUSE_COINBASE, false},
     {"network", CAUSE_PEER, false},

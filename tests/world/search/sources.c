@@ -8,7 +8,6 @@
 #define COINBASE_REST_MIN 140
 #define COINBASE_REST_MAX 215
 
-
 // The highest auxiliary tip that the shares of other nodes have named since this time.
 static int64_t aux_height_named(const struct stage *stage, const struct site *site,
                                 int64_t since_ms)
@@ -428,12 +427,12 @@ static void update_device(struct sources *sources, const struct stage *stage,
               stage_now(stage));
 }
 
-// fall-back.md, "Switching". In Stratum V1, the node keeps one byte of the extranonce.
+// choice-of-work.md, "Devices that a pool does not suit".
 static bool suits(const struct foreign_settings *terms, const struct device *device)
 {
     size_t needed = device->protocol == RIG_V2_EXTENDED ? device->model.extranonce2_min : 0;
     if (device->protocol == RIG_V1 && device->kind != NULL)
-        needed = 1 + device->kind->listed_extranonce2_min;
+        needed = device->model.needs_extranonce1 + device->kind->listed_extranonce2_min;
     if (is_too_long(terms, device))
         return false;
     return terms->extranonce2_size >= needed && terms->difficulty >= device->model.difficulty_min;
