@@ -49,7 +49,9 @@ static double wished_difficulty(const struct channel *channel)
 {
     const struct difficulty_wishes *wishes = &channel->wishes;
     bool has_wish = channel->v2 == NULL && wishes->suggested > 0 && wishes->fixed <= 0;
-    return has_wish ? fmax(wishes->suggested, least_difficulty(channel)) : 0;
+    return has_wish
+               ? fmax(fmax(wishes->suggested, floor_of_chips(channel)), least_difficulty(channel))
+               : 0;
 }
 
 static void add_demand(struct demand_sum *sum, const struct channel *channel, struct mono_time now)

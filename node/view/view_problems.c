@@ -450,7 +450,7 @@ static void find_unsuited(struct problem_search *search)
     write_format(&search->advice,
                  "Such a miner does all its work %s. Add another fall-back pool (upstream-url), or "
                  "point the miner directly at its pool.",
-                 work_is_alone(&search->mining->work) ? "solo" : "for this pool");
+                 work_is_alone(&search->mining->work) ? "solo" : "for your shoal pool");
     problem_add(search, (struct view_problem){.kind = PROBLEM_UPSTREAM_UNSUITED,
                                               .is_error = true,
                                               .is_urgent = true,

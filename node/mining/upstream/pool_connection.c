@@ -36,6 +36,7 @@
 #define REFUSED_MS 120000 // Refusals expire: a pool without its daemon refuses all names.
 #define AVOIDED_MS 300000 // Then a login tries a pool again that served only the others.
 
+#define DEAF_MS      300000 // Then a pool is asked for the floor of the chips again.
 #define FADED_FACTOR 8 // A pool's difficulty that is so far below that of the miners is too low.
 
 #define REDIRECTS_MAX    5     // More requests to reconnect in quick succession are a loop.
@@ -288,7 +289,7 @@ static void on_job(void *context, const struct upstream_job *job)
     }
     // Below the floor of the chips, work goes unreported. But that is no reason to leave the pool.
     if (is_first && job->difficulty < connection->floor_asked) {
-        login->deaf |= 1u << connection->pool;
+        pool_of(connection)->deaf_until = mono_after(pool_logins_now(logins).mono, DEAF_MS);
         pool_connection_drop(connection);
         return;
     }
@@ -543,7 +544,9 @@ struct pool_connection *pool_connection_open(struct pool_logins *logins,
     }
     bool is_reduced = (names->reduced >> route->pool & 1) != 0;
     double floor = pool_login_update_needs(names, pool_logins_now(logins)).difficulty_floor;
-    connection->floor_asked = (names->deaf >> route->pool & 1) != 0 ? 0 : floor;
+    connection->floor_asked =
+        names->profile.is_guest || !mono_is_due(pool->deaf_until, pool_logins_now(logins)) ? 0
+                                                                                           : floor;
     logins->connections_count++;
     const struct pool_client_options options = {
         .loop = whole->loop,

@@ -29,6 +29,7 @@ struct listed_pool {
     struct pool_terms terms;     // of its last job
     uint64_t accepted, rejected; // shares
     struct pool_warnings warnings;
+    struct mono_time deaf_until; // no connection asks for a floor, because it has confirmed none
 
     // Internal from here on.
     unsigned nodes_failed; // nodes of the own pool that have failed in a row

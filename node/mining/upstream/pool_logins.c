@@ -9,11 +9,12 @@
 #include "node/mining/upstream/pool_logins_state.h"
 #include "sharechain/store/record.h"
 
-#define CONNECTING_MAX 16    // Each connection needs a thread until it is established.
-#define SPREAD_MS      30000 // Logins return to a better pool within this time, not all at once.
-#define IDLE_MAX_MS    60000 // Miners without work for so long are disconnected.
-#define NOTICE_MS      35000 // The notifications find a problem within this time.
-#define UNUSED_MS      1000  // No event tells when a feed expects no more shares, so a timer looks.
+#define CONNECTING_MAX 16     // Each connection needs a thread until it is established.
+#define SPREAD_MS      30000  // Logins return to a better pool within this time, not all at once.
+#define IDLE_MAX_MS    60000  // Miners without work for so long are disconnected.
+#define NOTICE_MS      35000  // The notifications find a problem within this time.
+#define OUTAGE_MS      300000 // A pool that is down for longer is not expected back.
+#define UNUSED_MS      1000 // No event tells when a feed expects no more shares, so a timer looks.
 
 // Miners with own work in reserve first wait for a new connection, as a change may cost them
 // theirs. If no pool suits them, that work is solo for good, so the owner is told first.
@@ -135,16 +136,18 @@ static enum stratum_lack explain_lack(struct pool_logins *logins, const struct p
                                   : terms_find_lack(terms, &needs.miners, needs.rolled, reason);
 }
 
-static bool excludes_all_pools(const struct pool_logins *logins, const struct pool_login *login)
+// True if a pool that is down has worked before, and would suit the login.
+static bool awaits_suitable_pool(const struct pool_logins *logins, const struct pool_login *login,
+                                 struct now now)
 {
     const struct pool_needs needs = pool_login_needs(logins, login);
     for (size_t i = 0; i < logins->pools->count; i++) {
-        if ((needs.refusing >> i & 1) == 0 &&
-            pool_list_find_lack(&logins->pools->items[i], &needs, pool_logins_now(logins), NULL) ==
-                STRATUM_LACKS_NOTHING)
-            return false;
+        const struct listed_pool *pool = &logins->pools->items[i];
+        if ((needs.refusing >> i & 1) == 0 && pool->terms.room > 0 &&
+            pool_list_find_lack(pool, &needs, now, NULL) == STRATUM_LACKS_NOTHING)
+            return !mono_is_due(mono_after(login->idle_since, OUTAGE_MS), now);
     }
-    return true;
+    return false;
 }
 
 // Miners that no working pool suits are refused, without a connection to any pool, unless they have
@@ -156,7 +159,7 @@ static void handle_unserved(struct pool_logins *logins, struct pool_login *login
     login->served_until = mono_min(login->served_until, now.mono);
     enum stratum_lack lack = explain_lack(logins, login, &terms, &reason);
     error_clear(&login->obstacle);
-    login->is_unsuited = lack != STRATUM_LACKS_NOTHING && excludes_all_pools(logins, login);
+    login->is_unsuited = lack != STRATUM_LACKS_NOTHING && !awaits_suitable_pool(logins, login, now);
     if (lack == STRATUM_LACKS_NOTHING)
         return;
     error_set(&login->obstacle, STRATUM_STAYS "the fall-back %s.", reason.text);

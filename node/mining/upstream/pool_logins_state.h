@@ -63,7 +63,7 @@ struct pool_login {
     struct login_profile profile;
     bool shares_name;      // as in struct login_doubts
     uint32_t rolled;       // version bits that its miners roll even if a pool forbids it
-    bool is_unsuited;      // no pool of the list can serve them, even if all are up
+    bool is_unsuited;      // a pool does not suit them, and no other one is likely to serve them
     bool has_yielded;      // they have had the node's own jobs while they waited
     struct error obstacle; // why no pool suits them; clear if that is not why they wait
 
@@ -74,7 +74,6 @@ struct pool_login {
     struct pool_connection *next;    // replaces `current` with its first job
     struct pool_route redirect;      // for the next connection; none if `redirects` is 0
     uint32_t reduced;                // bit mask of the pools that get `miner.mode` as password
-    uint32_t deaf;                   // bit mask of the pools that have not confirmed `floor_asked`
     uint32_t refusing;               // bit mask of the pools that refuse the user name
     struct mono_time refusing_until; // then they are asked again, unless it has work
     uint32_t unsuitable; // bit mask of the pools with an unusable coinbase or difficulty

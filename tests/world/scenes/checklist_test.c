@@ -253,7 +253,7 @@ WORLD_TEST(owner_is_told_before_a_device_that_its_old_pool_cannot_serve_goes_sol
 {
     struct inbox *hook = inbox_new(world, "hook");
     foreign_pool_settings(foreign_pool_new(world, "old"))->extranonce2_size = 2;
-    struct scene scene = prepare_old_pools(world, "old:3333", "Avalon");
+    struct scene scene = prepare_old_pools(world, "old:3333, mistyped:3333", "Avalon");
     for (int i = 0; i < 3; i++) { // an impatient device must not begin the wait again
         assert_true(rig_connect(scene.rig));
         world_advance(world, 11 * SECOND);
@@ -284,7 +284,7 @@ WORLD_TEST(device_waits_for_that_notice_only_once)
     }
 }
 
-WORLD_TEST(outage_of_the_pool_that_suits_a_device_is_not_blamed_on_the_other_one)
+WORLD_TEST(outage_of_the_pool_that_suits_a_device_is_blamed_on_the_other_one_only_if_it_lasts)
 {
     foreign_pool_settings(foreign_pool_new(world, "narrow"))->extranonce2_size = 2;
     struct foreign_pool *wide = foreign_pool_new(world, "wide");
@@ -295,6 +295,8 @@ WORLD_TEST(outage_of_the_pool_that_suits_a_device_is_not_blamed_on_the_other_one
     foreign_pool_stop(wide);
     world_until(world, mines_solo(&scene), 6 * SECOND);
     assert_null(strstr(alerts(scene.node), "upstream_unsuited"));
+    world_advance(world, 8 * MINUTE);
+    assert_contains(alerts(scene.node), "upstream_unsuited:loss");
 }
 
 WORLD_TEST(name_that_the_old_pool_refuses_is_a_loss_although_the_miner_has_solo_jobs)

@@ -250,6 +250,20 @@ WORLD_TEST_V1(pool_gets_the_wish_of_a_small_miner_and_then_its_shares, "a channe
     assert_true(rig_difficulty(rig) < 1);
 }
 
+WORLD_TEST_V1(pool_that_has_ignored_the_floor_of_the_chips_is_asked_again_later, BY_KIND)
+{
+    struct stage stage = begin(world, SPLIT);
+    stage.settings->difficulty = 256;
+    struct rig *rig = add_miner(
+        &stage, (struct rig_options){.agent = "NerdEKO/BM1370/v1.0.36", .has_vardiff = true});
+    world_until(world, works_for(rig, stage.pool), 5 * SECOND);
+    assert_int_equal(foreign_pool_counts(stage.pool).connections, 2);
+    stage.settings->habits.suggestion = FOREIGN_ANNOUNCES;
+    world_advance(world, 5 * MINUTE);
+    foreign_pool_send_reconnect(stage.pool, "[]");
+    world_until(world, works_for(rig, stage.pool) && rig_difficulty(rig) > 2047, 5 * SECOND);
+}
+
 WORLD_TEST(turn_begins_on_a_new_connection_if_the_idle_one_has_lost_its_difficulty)
 {
     struct stage stage = begin(world, "upstream-share = 10");

@@ -200,7 +200,7 @@ ROW(wish_of_one_among_others,   YIIMP, .difficulty = 4096, .device = "Whatsminer
 ROW(hashrate_is_no_wish,        SILENT, .difficulty = 1024, .device = "Bitaxe",
                                 .protocol = RIG_V2_EXTENDED)
 ROW(start_below_the_chips,      CKPOOL, .difficulty = 1024, .device = "NerdEKO", .terahash = 4,
-                                .suggested = 2048, .split = 50)
+                                .suggested = 1000, .split = 50)
 ROW(each_turn_below_the_chips,  MININGCORE, .difficulty = 1024, .device = "NerdEKO", .terahash = 6,
                                 .suggested = 2048, .split = 20)
 ROW(floor_of_the_chips_hidden,  SILENT, .difficulty = 256, .device = "Bitaxe")
