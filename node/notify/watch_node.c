@@ -212,30 +212,19 @@ struct problems_check {
 static void see_problem(void *context, const struct view_problem *problem)
 {
     struct problems_check *check = context;
-    if (problem->is_intended)
-        return;
-    // An open step is no news, but it does not solve a fault of the same kind either.
-    if (problem->is_step) {
-        keep_open(check->watch, problem->kind, problem->coin);
-        return;
-    }
-    if (problem->kind == PROBLEM_WORK_REFUSED && problem->coin == COIN_OWN)
-        check->is_work_refused = true;
+    check->is_work_refused |= problem->kind == PROBLEM_WORK_REFUSED && problem->coin == COIN_OWN;
     // The message about refused work, which is visited earlier, says that miners are not served.
-    if (problem->kind == PROBLEM_PAUSED && check->is_work_refused) {
-        keep_open(check->watch, problem->kind, problem->coin);
+    if (problem->is_intended || problem->is_step ||
+        (problem->kind == PROBLEM_PAUSED && check->is_work_refused))
         return;
-    }
-    // A refused or lost block is no short interruption that might end by itself. Nor is the
-    // reminder, which would lose its advice in a message about another problem.
+    // A refused or lost block is no short interruption that might end by itself.
     const struct watch_problem seen = {
         .code = view_problem_code(problem->kind, problem->coin),
         .text = problem->text,
         .advice = problem->advice,
         .payee = problem->payee,
         .effect = problem->names_upstream ? view_problem_code(PROBLEM_UPSTREAM, COIN_OWN) : NULL,
-        .is_urgent = view_problem_row(problem->kind)->is_about_block ||
-                     problem->kind == PROBLEM_UPDATE_REMINDER || problem->is_urgent,
+        .is_urgent = view_problem_row(problem->kind)->is_about_block || problem->is_urgent,
         .happened_at = problem->happened_at,
         .affected = problem->affected};
     watch_node_see(check->watch, &seen, check->look);
@@ -286,11 +275,11 @@ static void see_alert(void *context, const struct view_alert *alert)
 void watch_node_look(struct watch_node *watch, const struct look *look)
 {
     struct problems_check check = {.watch = watch, .look = look};
-    view_each_problem(look->view, see_problem, &check);
+    struct findings findings = view_each_problem(look->view, see_problem, &check);
     view_each_alert(look->view, false, see_alert, &check);
     for (enum problem_kind kind = 0; kind < PROBLEM_KINDS_COUNT; kind++) {
         for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
-            if (view_problem_is_undecided(look->view, kind, coin))
+            if (findings.of[kind][coin] != FINDING_ABSENT)
                 keep_open(watch, kind, coin);
         }
     }

@@ -1,70 +1,83 @@
-// The kinds of problems that a node can have, each in one row of a table. view_problems.h finds
-// them.
+// The list of the kinds of problems. The row of each kind stands with its finder and its texts in
+// the file of its subject, view_problems_*.c.
 #ifndef SHOAL_NODE_VIEW_VIEW_PROBLEM_KINDS_H
 #define SHOAL_NODE_VIEW_VIEW_PROBLEM_KINDS_H
 
 #include <stdbool.h>
 #include "node/base/coin.h"
 
-enum problem_kind {
-    PROBLEM_STOPPING,
-    PROBLEM_DISK,
-    PROBLEM_STORE_REPAIRED,
-    PROBLEM_CLOCK,
-    PROBLEM_NO_DAEMON,
-    PROBLEM_DAEMON_BEHIND, // it answers, but does not get the coin's new blocks
-    PROBLEM_DAEMON_FORK,   // it refuses the much longer chain of the pool
-    PROBLEM_NO_LENDER,    // the node may borrow, and has neither a daemon's template nor a lender's
-    PROBLEM_WORK_REFUSED, // the self-check has stopped the own work
-    PROBLEM_HEADERS,
-    PROBLEM_DAEMON_SLOW,
-    PROBLEM_DRAINED,
-    PROBLEM_PROXY,
-    PROBLEM_PROXY_SETTING, // the node has a proxy and its settings have none, or the reverse
-    PROBLEM_TWIN,
-    PROBLEM_NETWORK,
-    PROBLEM_CUT_OFF, // for so long that the other nodes cannot credit new shares
-    PROBLEM_UPSTREAM_REJECTS,
-    PROBLEM_UPSTREAM_UNSUITED, // no fall-back pool meets the needs of a device
-    PROBLEM_UPSTREAM,          // miners work for a fall-back pool
-    PROBLEM_SPLIT,             // a fall-back pool does not get its part
-    PROBLEM_SOLO,
-    PROBLEM_NO_SOLO, // a miner asks for solo jobs, and no peer would accept their blocks
-    PROBLEM_PAUSED,
-    PROBLEM_BLOCK_REJECTED, // a daemon has rejected a found block
-    PROBLEM_BLOCK_LOST,     // a block has not reached the coin's chain, and has lost no race
-    PROBLEM_DAEMON_REFUSES, // the self-check has failed at one daemon, and another is in use
-    PROBLEM_SHARE_REFUSED,  // the self-check has found the fault of a miner
-    PROBLEM_CERTIFICATE,    // of Stratum V2: it expires soon, or is outside its time
-    PROBLEM_V2_FILES,       // the last reload has refused the keys of Stratum V2
-    PROBLEM_AUTHORITY_KEY,  // it is on the node, although a certificate replaces it
-    PROBLEM_RULE_CHANGE,
-    PROBLEM_DAEMON_DISAGREES, // about the coin's upgrade, so the node has no work for the pool
-    PROBLEM_COIN_UPGRADE,     // a sign that the coin changes its rules otherwise than the pool
-    PROBLEM_DAEMON_VERSION,
-    PROBLEM_TEMPLATE_SIZE,  // blocks are empty
-    PROBLEM_DAEMON_WARNING, // any other that a daemon reports
-    PROBLEM_MINERS_REFUSED, // a limit keeps out miners of the owner
-    PROBLEM_LOGIN_REFUSED,  // for the user name or password of such a miner
-    PROBLEM_INVALID_SHARES, // such a miner sends no others
-    PROBLEM_BOOK_FULL,
-    PROBLEM_DEVICE_FAILS, // the node has seen a device fail on a long coinbase
-    PROBLEM_DEVICE_LIMIT, // the coinbase is longer than the limit of a device's kind
-    PROBLEM_UNTRUSTED_LENDER,
-    PROBLEM_LENDER_LOST, // the node mines empty blocks although it trusts a lender
-    PROBLEM_BORROWING,
-    PROBLEM_LENDING_OFF,    // a member asks for templates
-    PROBLEM_DAEMON_LATE,    // it gets the new blocks, but steadily late
-    PROBLEM_WORK_WASTED,    // by measurement, whatever the cause
-    PROBLEM_MINER_UNSERVED, // a miner of the owner was sent away without work
-    PROBLEM_OLD_TIPS,
-    PROBLEM_BLOCKS_ONLY,  // the daemon accepts no transactions from its peers
-    PROBLEM_NOT_CREDITED, // a strike or a rest of the credit watch
-    PROBLEM_GUESTS_NOT_CREDITED,
-    PROBLEM_UPDATE_REMINDER, // the coin's upgrade is near, and this release follows its draft
-    PROBLEM_RECEIVER,        // a receiver of notifications fails; only node/notify finds this one
-    PROBLEM_KINDS_COUNT,
+// The worst first, and causes before their effects: a wrong clock stops daemons and separates the
+// node from its peers. Those of devices can last for months, so they come late.
+#define PROBLEM_KINDS(X)                                                                           \
+    X(STOPPING, stopping)                                                                          \
+    X(DISK, disk)                                                                                  \
+    X(CLOCK, clock)                                                                                \
+    X(NO_DAEMON, daemon)                                                                           \
+    X(WORK_REFUSED, work_refused)                                                                  \
+    X(DAEMON_DISAGREES, daemon_disagrees)                                                          \
+    X(DAEMON_BEHIND, daemon_behind)                                                                \
+    X(DAEMON_FORK, daemon_fork)                                                                    \
+    X(HEADERS, headers)                                                                            \
+    X(DAEMON_SLOW, daemon_slow)                                                                    \
+    X(DRAINED, drained)                                                                            \
+    X(PROXY, proxy)                                                                                \
+    X(TWIN, identity)                                                                              \
+    X(NETWORK, network)                                                                            \
+    X(CUT_OFF, cut_off)                                                                            \
+    X(NO_LENDER, no_lender)                                                                        \
+    X(NOT_CREDITED, not_credited)                                                                  \
+    X(UPSTREAM_REJECTS, upstream_rejects)                                                          \
+    X(UPSTREAM_UNSUITED, upstream_unsuited)                                                        \
+    X(UPSTREAM, upstream)                                                                          \
+    X(SPLIT, split)                                                                                \
+    X(SOLO, solo)                                                                                  \
+    X(NO_SOLO, no_solo)                                                                            \
+    X(PAUSED, paused)                                                                              \
+    X(BLOCK_REJECTED, block_rejected)                                                              \
+    X(BLOCK_LOST, block_lost)                                                                      \
+    X(DAEMON_REFUSES, daemon_refuses)                                                              \
+    X(SHARE_REFUSED, share_refused)                                                                \
+    X(PROXY_SETTING, proxy_setting)                                                                \
+    X(DAEMON_LATE, daemon_late)                                                                    \
+    X(WORK_WASTED, work_wasted)                                                                    \
+    X(GUESTS_NOT_CREDITED, guests_not_credited)                                                    \
+    X(STORE_REPAIRED, store_repaired)                                                              \
+    X(CERTIFICATE, certificate)                                                                    \
+    X(V2_FILES, certificate_files)                                                                 \
+    X(AUTHORITY_KEY, authority_key)                                                                \
+    X(RULE_CHANGE, rule_change)                                                                    \
+    X(COIN_UPGRADE, coin_upgrade)                                                                  \
+    X(OLD_TIPS, old_tips)                                                                          \
+    X(DAEMON_VERSION, daemon_version)                                                              \
+    X(TEMPLATE_SIZE, template_size)                                                                \
+    X(DAEMON_WARNING, daemon_warning)                                                              \
+    X(BLOCKS_ONLY, blocks_only)                                                                    \
+    X(MINERS_REFUSED, miners_refused)                                                              \
+    X(BOOK_FULL, workers)                                                                          \
+    X(MINER_UNSERVED, miner_unserved)                                                              \
+    X(LOGIN_REFUSED, login_refused)                                                                \
+    X(INVALID_SHARES, invalid_shares)                                                              \
+    X(UNTRUSTED_LENDER, untrusted_lender)                                                          \
+    X(BORROWING, borrowing)                                                                        \
+    X(LENDER_LOST, lender_lost)                                                                    \
+    X(LENDING_OFF, lending_off)                                                                    \
+    X(DEVICE_FAILS, device_fails)                                                                  \
+    X(DEVICE_LIMIT, device_limit)                                                                  \
+    X(UPDATE_REMINDER, update_reminder)                                                            \
+    X(RECEIVER, notify)
+
+#define PROBLEM_ENUMERATOR(kind, code) PROBLEM_##kind,
+enum problem_kind { PROBLEM_KINDS(PROBLEM_ENUMERATOR) PROBLEM_KINDS_COUNT };
+
+// The answer of a finder. Only FINDING_ABSENT ends a problem that the owner was told of.
+enum finding {
+    FINDING_NOT_ASKED,
+    FINDING_UNKNOWN, // for example, a restart has cleared the evidence, or another problem hides it
+    FINDING_ABSENT,
+    FINDING_PRESENT,
 };
+
+struct problem_search;
 
 // The part of the node that a problem is about. Problems of one part and coin have one cause.
 enum problem_subject {
@@ -96,6 +109,7 @@ struct problem_kind_row {
     const char *title;  // one line on a phone, without a full stop
     const char *solved; // the title of the notification when the problem ends
     enum problem_subject subject;
+    enum finding (*find)(struct problem_search *search); // asked for each coin that has a code
     enum problem_cost cost;
     const struct problem_action *action;     // NULL: the manual's list of messages
     const char *aux_code;                    // NULL: the same for both coins

@@ -34,8 +34,13 @@ struct view_problem {
 // The texts are valid during the call.
 typedef void view_problem_visit(void *context, const struct view_problem *problem);
 
+struct findings {
+    enum finding of[PROBLEM_KINDS_COUNT][COINS_COUNT];
+};
+
 // Visits all problems, the most important first. Their texts may be shown to visitors.
-void view_each_problem(const struct view *view, view_problem_visit *visit, void *context);
+struct findings view_each_problem(const struct view *view, view_problem_visit *visit,
+                                  void *context);
 // The same for the kinds that are about a block of this node.
 void view_each_block_problem(const struct view *view, view_problem_visit *visit, void *context);
 // The same for devices for which the coinbase is too long.
@@ -44,9 +49,6 @@ void view_each_device_problem(const struct view *view, view_problem_visit *visit
 // is none. is_private: the reader may see failing seeds, and the user at that pool.
 bool view_banner(const struct view *view, bool is_private, view_problem_visit *visit,
                  void *context);
-// True while the node cannot tell whether it has this problem. A restart forgets the result of the
-// self-check and solves nothing, so only the next result decides.
-bool view_problem_is_undecided(const struct view *view, enum problem_kind kind, enum coin coin);
 
 // Miners that work for a fall-back pool count as served.
 struct view_readiness {
@@ -59,6 +61,7 @@ struct view_readiness view_readiness(const struct view *view);
 bool view_has_miners(const struct view *view);
 // True if there are such miners, and neither the node nor a fall-back pool has work for them.
 bool view_leaves_miners_idle(const struct view *view);
+bool view_is_mining_solo(const struct view *view);
 
 // The blocks of the pool's own coin, pool or solo, that were found here and rejected.
 uint64_t view_count_rejected_blocks(const struct view *view, bool is_solo);

@@ -5,12 +5,20 @@
 
 #define REMINDER_S (INT64_C(30) * 86400)
 
-void problem_find_disagreement(struct problem_search *search)
+// True until a template has shown whether the daemon agrees.
+static bool is_unchecked(const struct problem_search *search)
+{
+    return search->view->pool->chain->fast_time != 0 &&
+           search->mining->coins[COIN_OWN].sources.agreement.state == AGREEMENT_UNKNOWN &&
+           search->mining->work.plan.coins[COIN_OWN].source != WORK_SOURCE_PEERS;
+}
+
+static enum finding find_disagreement(struct problem_search *search)
 {
     const struct node_work *work = &search->mining->work;
     char host[VIEW_HOST_SIZE];
     if (!work_disagrees(work))
-        return;
+        return problem_absent_unless(is_unchecked(search));
     problem_begin_sentence(&search->text, plan_reason_text(REASON_DISAGREES, &work->facts));
     write_text(&search->advice,
                "The node has no work for the pool until then, and keeps all its data.");
@@ -21,10 +29,14 @@ void problem_find_disagreement(struct problem_search *search)
         write_text(&search->advice,
                    " Miners mine solo by the full node's rules. If the full node is the "
                    "outdated one, a block that they find is lost.");
-    problem_add(search, (struct view_problem){.kind = PROBLEM_DAEMON_DISAGREES,
-                                              .is_error = true,
-                                              .names_upstream = names_upstream});
+    return problem_add(search,
+                       (struct view_problem){.is_error = true, .names_upstream = names_upstream});
 }
+
+PROBLEM_ROW(daemon_disagrees, "Update shoal and your full node",
+            "The node no longer uses a full node with other rules", SUBJECT_SOURCE,
+            .find = find_disagreement, .cost = COST_WORK, .action = READ_CHOICE,
+            .is_failed_daemon = true);
 
 // This is all that a node without a daemon sees of a postponed upgrade. It may never get
 // header U then, so the clock decides. Lenders that fail for another reason look the same.
@@ -39,52 +51,49 @@ static bool lacks_fast_templates(const struct problem_search *search)
            work->facts.coins[COIN_OWN].peers == PEERS_OFFER_NONE && work->facts.not_synced == NULL;
 }
 
-void problem_find_coin_upgrade(struct problem_search *search, const struct backend_view *daemons)
+static enum finding find_coin_upgrade(struct problem_search *search)
 {
-    if (work_disagrees(&search->mining->work))
-        return;
-    struct view_problem problem = {.kind = PROBLEM_COIN_UPGRADE};
-    if (error_is_set(&daemons->activation)) {
+    if (work_disagrees(&search->mining->work)) // that problem takes the place of this one
+        return FINDING_UNKNOWN;
+    struct view_problem problem = {0};
+    if (error_is_set(&search->daemons.activation)) {
         problem.text = "A full node expects another upgrade of the coin than this release.";
-        problem.advice = daemons->activation.text;
+        problem.advice = search->daemons.activation.text;
     } else if (lacks_fast_templates(search)) {
         problem.text = "One-minute blocks are due, but no peer has a template for them.";
         problem.advice =
             "Check the full nodes of the lenders. If they work, the coin's upgrade may "
             "have been postponed or changed: update shoal.";
     } else {
-        return;
+        return problem_absent_unless(is_unchecked(search));
     }
-    problem_add_worded(search, problem);
+    return problem_add_worded(search, problem);
 }
+
+PROBLEM_ROW(coin_upgrade, "The coin's upgrade may differ",
+            "The warning about the coin's upgrade has ended", SUBJECT_OWN,
+            .find = find_coin_upgrade, .action = READ_CHOICE);
 
 // Neither a daemon nor a few peers reveal rules that have changed but kept their date. This is a
 // kind of its own, because an open PROBLEM_COIN_UPGRADE would not be notified again for real
 // evidence. A release with the final rules needs no reminder.
-void problem_find_update_reminder(struct problem_search *search)
+static enum finding find_update_reminder(struct problem_search *search)
 {
     int64_t due = search->view->pool->chain->fast_time;
     int64_t left_s = due - wall_seconds(view_now(search->view).wall);
     char when[CALENDAR_TEXT_SIZE];
     if (due == 0 || left_s <= 0 || left_s > REMINDER_S)
-        return;
+        return FINDING_ABSENT;
     calendar_write_time(due, 0, when);
     write_text(&search->text, "This release of shoal follows a draft of the coin's May upgrade.");
     write_format(&search->advice,
                  "Check for a newer shoal, and update your full node, before %s UTC. If the final "
                  "rules differ, this release cannot mine in the pool after that time.",
                  when);
-    problem_add(search, (struct view_problem){.kind = PROBLEM_UPDATE_REMINDER});
+    return problem_add(search, (struct view_problem){.is_urgent = true});
 }
 
-// The warning must not count as solved when the disagreement takes its place.
-bool problem_is_activation_undecided(const struct view *view, enum problem_kind kind)
-{
-    const struct coin_mining *own = &view->mining->coins[COIN_OWN];
-    if (kind != PROBLEM_DAEMON_DISAGREES && kind != PROBLEM_COIN_UPGRADE)
-        return false;
-    return work_disagrees(&view->mining->work) ||
-           (view->pool->chain->fast_time != 0 &&
-            own->sources.agreement.state == AGREEMENT_UNKNOWN &&
-            view->mining->work.plan.coins[COIN_OWN].source != WORK_SOURCE_PEERS);
-}
+PROBLEM_ROW(update_reminder, "Check for a newer shoal", "The reminder to update has ended",
+            SUBJECT_OWN, .find = find_update_reminder,
+            .action = ACTION("Read what to do", "#/manual/coins?at=what-to-update"),
+            .is_alert_only = true);

@@ -37,8 +37,9 @@ static bool is_alarming(const struct ledger_block *block, int64_t now_s)
            (!block->find.is_kept || age_s >= OTHER_DAEMONS_S);
 }
 
-static void find_rejected(struct problem_search *search, enum coin coin)
+static enum finding find_rejected(struct problem_search *search)
 {
+    enum coin coin = search->coin;
     struct ledger_list found = ledger_found(search->view->books->ledger, coin);
     int64_t now_s = wall_seconds(view_now(search->view).wall);
     const struct ledger_block *newest = NULL;
@@ -50,7 +51,7 @@ static void find_rejected(struct problem_search *search, enum coin coin)
         count++;
     }
     if (newest == NULL)
-        return;
+        return FINDING_ABSENT;
     write_format(&search->text, "%s rejected %sblock %" PRId64 " of this node.",
                  problem_daemon_product(search, coin), newest->is_solo ? "solo " : "",
                  newest->height);
@@ -61,11 +62,15 @@ static void find_rejected(struct problem_search *search, enum coin coin)
         "Reason: %s. The block pays nothing, and the next one may fail, too. Update shoal "
         "and the full node, and report a bug with both logs. This problem is shown for a day.",
         view_quote(newest->find.reason).text);
-    problem_add(search, (struct view_problem){.kind = PROBLEM_BLOCK_REJECTED,
-                                              .coin = coin,
-                                              .is_error = true,
-                                              .happened_at = {1000 * newest->find.found_at}});
+    return problem_add(
+        search,
+        (struct view_problem){.is_error = true, .happened_at = {1000 * newest->find.found_at}});
 }
+
+PROBLEM_ROW(block_rejected, "A found block was rejected",
+            "A day has passed without a rejected block", SUBJECT_OWN, .find = find_rejected,
+            .cost = COST_DIRECT, .action = SHOW_BLOCKS, .aux_code = "aux_block_rejected",
+            .is_about_block = true);
 
 static bool is_handed(const struct ledger_block *block)
 {
@@ -119,9 +124,9 @@ static void word_loss(struct problem_search *search, const struct ledger_block *
 
 // It is an error only if the operator can act: a stranger must not make the node's checks fail.
 // Nor must a mere doubt.
-static void find_lost(struct problem_search *search, enum coin coin)
+static enum finding find_lost(struct problem_search *search)
 {
-    struct ledger_list blocks = ledger_blocks(search->view->books->ledger, coin);
+    struct ledger_list blocks = ledger_blocks(search->view->books->ledger, search->coin);
     int64_t now_s = wall_seconds(view_now(search->view).wall);
     const struct ledger_block *newest = NULL;
     size_t count = 0;
@@ -137,16 +142,13 @@ static void find_lost(struct problem_search *search, enum coin coin)
         count++;
     }
     if (newest == NULL)
-        return;
+        return FINDING_ABSENT;
     word_loss(search, newest, count);
-    problem_add(search, (struct view_problem){.kind = PROBLEM_BLOCK_LOST,
-                                              .coin = coin,
-                                              .is_error = has_own,
-                                              .happened_at = {1000 * newest->loss.fault_at}});
+    return problem_add(
+        search,
+        (struct view_problem){.is_error = has_own, .happened_at = {1000 * newest->loss.fault_at}});
 }
 
-void problem_find_failed_blocks(struct problem_search *search, enum coin coin)
-{
-    find_rejected(search, coin);
-    find_lost(search, coin);
-}
+PROBLEM_ROW(block_lost, "A found block is missing", "No block of the last day is lost by a fault",
+            SUBJECT_OWN, .find = find_lost, .cost = COST_DIRECT, .action = SHOW_BLOCKS,
+            .aux_code = "aux_block_lost", .is_about_block = true);

@@ -31,12 +31,12 @@ static void write_rest(struct problem_search *search)
                                 "the cause, end the rest under Node control (\"shoal rejoin\").");
 }
 
-void problem_find_lost_credit(struct problem_search *search)
+static enum finding find_lost_credit(struct problem_search *search)
 {
     const struct credit_watch *watch = &search->mining->credit.watch;
     const struct credit_strike *strike = &watch->sets[CREDIT_OWNER].strike;
     if (!strike->is_recent && !credit_watch_is_resting(watch))
-        return;
+        return FINDING_ABSENT;
     write_text(&search->text, "The pool is dropping your work.");
     write_loss(search, strike, "your");
     write_text(&search->text, ", or your node was cut off.");
@@ -50,20 +50,26 @@ void problem_find_lost_credit(struct problem_search *search)
         write_text(&search->advice,
                    "Your miners stay in this pool, even if the loss continues. Check this node's "
                    "peers and clock, and ask the other members.");
-    problem_add(search, (struct view_problem){.kind = PROBLEM_NOT_CREDITED,
-                                              .happened_at = strike->told_at});
+    return problem_add(search, (struct view_problem){.happened_at = strike->told_at});
 }
 
-void problem_find_lost_guest_credit(struct problem_search *search)
+PROBLEM_ROW(not_credited, "The pool is dropping your work",
+            "The warning about dropped work has ended", SUBJECT_CREDIT, .find = find_lost_credit,
+            .action = READ_CREDIT, .is_alert_only = true);
+
+static enum finding find_lost_guest_credit(struct problem_search *search)
 {
     const struct credit_strike *strike = &search->mining->credit.watch.sets[CREDIT_GUESTS].strike;
     if (!strike->is_recent)
-        return;
+        return FINDING_ABSENT;
     write_text(&search->text, "The pool is dropping the work of guests.");
     write_loss(search, strike, "their");
     write_text(&search->text, ", this node was cut off, or a guest sends its shares late.");
     write_text(&search->advice, "This moves no miner. If you are a guest, check the credit on the "
                                 "page of your address, and mine elsewhere if it stays low.");
-    problem_add(search, (struct view_problem){.kind = PROBLEM_GUESTS_NOT_CREDITED,
-                                              .happened_at = strike->told_at});
+    return problem_add(search, (struct view_problem){.happened_at = strike->told_at});
 }
+
+PROBLEM_ROW(guests_not_credited, "The pool drops guests' work",
+            "The warning about the guests' work has ended", SUBJECT_OWN,
+            .find = find_lost_guest_credit, .action = READ_CREDIT, .is_alert_only = true);

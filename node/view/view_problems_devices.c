@@ -63,13 +63,15 @@ static void write_failure(struct buffer *text, const struct stratum_refused_devi
     write_text(text, ".");
 }
 
-static void find(struct problem_search *search, enum problem_kind kind)
+static enum finding find(struct problem_search *search)
 {
-    struct misfits misfits = {.view = search->view, .kind = kind};
+    struct misfits misfits = {.view = search->view, .kind = search->kind};
+    // A restart forgets the refused devices, and they return one by one.
+    bool is_early = problem_is_early(search, VIEW_REFUSAL_LASTS_MS);
     view_each_refused(search->view, add_misfit, &misfits);
     if (misfits.count == 0)
-        return;
-    if (kind == PROBLEM_DEVICE_LIMIT)
+        return problem_absent_unless(is_early);
+    if (search->kind == PROBLEM_DEVICE_LIMIT)
         write_limit(&search->text, &misfits.newest);
     else
         write_failure(&search->text, &misfits.newest);
@@ -82,22 +84,16 @@ static void find(struct problem_search *search, enum problem_kind kind)
     if (misfits.has_presumed)
         write_text(&search->advice, " A presumed limit may be too low: use \"Try it anyway\" there "
                                     "(stratum-device-override).");
-    // After a restart, the known devices return one by one.
-    size_t affected = problem_is_device_undecided(search->view, kind) ? 0 : misfits.count;
-    problem_add(search, (struct view_problem){.kind = kind,
-                                              .is_error = misfits.has_refused,
-                                              .may_be_stranger = !misfits.has_refused_nearby,
-                                              .affected = affected});
+
+    return problem_add(search, (struct view_problem){.is_error = misfits.has_refused,
+                                                     .may_be_stranger = !misfits.has_refused_nearby,
+                                                     .affected = is_early ? 0 : misfits.count});
 }
 
-void problem_find_devices(struct problem_search *search)
-{
-    find(search, PROBLEM_DEVICE_FAILS);
-    find(search, PROBLEM_DEVICE_LIMIT);
-}
+PROBLEM_ROW(device_fails, "A miner fails on this pool's jobs",
+            "No miner has failed on a long coinbase lately", SUBJECT_OWN, .find = find,
+            .cost = COST_DIRECT, .action = SHOW_WORKERS);
 
-bool problem_is_device_undecided(const struct view *view, enum problem_kind kind)
-{
-    return (kind == PROBLEM_DEVICE_FAILS || kind == PROBLEM_DEVICE_LIMIT) &&
-           view_now(view).mono.ms - view->core->process_started.mono.ms < VIEW_REFUSAL_LASTS_MS;
-}
+PROBLEM_ROW(device_limit, "Jobs may be too large for a miner",
+            "No miner is kept out by its coinbase limit", SUBJECT_OWN, .find = find,
+            .cost = COST_DIRECT, .action = SHOW_WORKERS);

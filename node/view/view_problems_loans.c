@@ -5,32 +5,66 @@
 
 #define RESTART_MS 300000 // a lender and its daemon are back from a restart within this time
 
-static void add_borrowing(struct problem_search *search, struct view_problem problem)
+static enum finding add_borrowing(struct problem_search *search, bool is_error)
 {
     struct view_borrowing borrowing;
-    view_borrowing(search->view, problem.coin, &borrowing);
-    problem.text = borrowing.text.text;
-    problem.advice = borrowing.advice.text;
-    problem_add_worded(search, problem);
+    view_borrowing(search->view, search->coin, &borrowing);
+    return problem_add_worded(search, (struct view_problem){.is_error = is_error,
+                                                            .text = borrowing.text.text,
+                                                            .advice = borrowing.advice.text});
 }
 
-static bool is_seeking(const struct view *view, enum coin coin)
+static bool is_seeking(const struct problem_search *search)
 {
-    return view_lacks_own_work(view, coin) && !view_is_borrowing(view, coin);
+    return view_lacks_own_work(search->view, search->coin) &&
+           !view_is_borrowing(search->view, search->coin);
 }
 
-void problem_find_no_lender(struct problem_search *search, enum coin coin)
+// While the node has no work of the coin, the end of a loan is no good news.
+static bool lacks_templates(const struct problem_search *search)
 {
-    const struct view *view = search->view;
-    if (!is_seeking(view, coin))
-        return;
-    bool is_needed = coin == COIN_OWN || view->mining->work.facts.is_aux_required;
-    add_borrowing(search, (struct view_problem){
-                              .kind = PROBLEM_NO_LENDER, .coin = coin, .is_error = is_needed});
+    return is_seeking(search) ||
+           search->mining->work.plan.coins[search->coin].source == WORK_SOURCE_NONE;
 }
 
-static void add_stranger(struct problem_search *search, enum coin coin)
+static enum finding find_no_lender(struct problem_search *search)
 {
+    if (!is_seeking(search))
+        return problem_absent_unless(lacks_templates(search));
+    return add_borrowing(search,
+                         search->coin == COIN_OWN || search->mining->work.facts.is_aux_required);
+}
+
+PROBLEM_ROW(no_lender, "No peer lends work", "The node has templates again", SUBJECT_SOURCE,
+            .find = find_no_lender, .cost = COST_WORK, .action = ADD_DAEMON,
+            .aux_code = "aux_no_lender", .aux_action = ADD_AUX_DAEMON);
+
+// The loan for a lagging daemon comes and goes with each block. PROBLEM_DAEMON_LATE reports it.
+static bool borrows_steadily(const struct problem_search *search)
+{
+    return view_is_borrowing(search->view, search->coin) &&
+           !plan_is_lagging(&search->mining->work.facts.coins[search->coin]);
+}
+
+// Miners are served, so this is a warning. It lasts, so that one notification reports it.
+static enum finding find_borrowing(struct problem_search *search)
+{
+    return borrows_steadily(search) ? add_borrowing(search, false)
+                                    : problem_absent_unless(lacks_templates(search));
+}
+
+PROBLEM_ROW(borrowing, "Mining through peers", "The node no longer borrows templates",
+            SUBJECT_SOURCE, .find = find_borrowing, .aux_code = "aux_borrowing",
+            .aux_action = ADD_AUX_DAEMON);
+
+static enum finding find_stranger(struct problem_search *search)
+{
+    enum coin coin = search->coin;
+    const struct config *config = search->view->config;
+    bool has_followed_advice = !config->borrow_templates || config->lender.count > 0;
+    if (!borrows_steadily(search) ||
+        search->mining->coins[coin].borrowing.source != BORROW_FROM_STRANGER)
+        return problem_absent_unless(!has_followed_advice && lacks_templates(search));
     write_format(&search->text, "Any peer can spoil the %s blocks that this node finds.",
                  problem_coin_title(search, coin));
     write_text(
@@ -38,42 +72,34 @@ static void add_stranger(struct problem_search *search, enum coin coin)
         "The node borrows from strangers, and a spoiled block costs the whole pool. Until "
         "your own full node works, name a lender that you trust (set lender). Otherwise turn "
         "borrowing off, and add a fall-back pool (upstream-url).");
-    problem_add(search, (struct view_problem){.kind = PROBLEM_UNTRUSTED_LENDER, .coin = coin});
+    return problem_add(search, (struct view_problem){0});
 }
 
-static bool lacks_trusted_lender(const struct view *view, enum coin coin)
-{
-    return config_has_trusted_lenders(view->config) && view_is_borrowing(view, coin) &&
-           view->mining->coins[coin].borrowing.source == BORROW_EMPTY_BLOCKS;
-}
+PROBLEM_ROW(untrusted_lender, "A stranger builds your blocks",
+            "The node no longer mines on templates of strangers", SUBJECT_OWN,
+            .find = find_stranger, .action = CHOOSE_LENDER, .aux_code = "aux_untrusted_lender");
 
 // PROBLEM_BORROWING outlasts the change to empty blocks, and so does not notify it.
-static void find_lost_lender(struct problem_search *search, enum coin coin)
+static enum finding find_lost_lender(struct problem_search *search)
 {
-    struct mono_time since = search->mining->coins[coin].borrowing.empty_since;
-    if (!lacks_trusted_lender(search->view, coin) ||
-        !mono_is_due(mono_after(since, RESTART_MS), view_now(search->view)))
-        return;
+    const struct coin_mining *own = &search->mining->coins[COIN_OWN];
+    if (!config_has_trusted_lenders(search->view->config) ||
+        !view_is_borrowing(search->view, COIN_OWN) || own->borrowing.source != BORROW_EMPTY_BLOCKS)
+        return problem_absent_unless(lacks_templates(search));
+    if (!borrows_steadily(search) ||
+        !mono_is_due(mono_after(own->borrowing.empty_since, RESTART_MS), view_now(search->view)))
+        return FINDING_UNKNOWN;
     struct view_borrowing borrowing;
-    view_borrowing(search->view, coin, &borrowing);
+    view_borrowing(search->view, COIN_OWN, &borrowing);
     write_format(&search->text, "This node gets no templates from a trusted lender. %s",
                  borrowing.text.text);
     write_text(&search->advice, borrowing.advice.text);
-    problem_add(search, (struct view_problem){.kind = PROBLEM_LENDER_LOST, .coin = coin});
+    return problem_add(search, (struct view_problem){0});
 }
 
-// Miners are served, so these are warnings. They last, so that one notification reports them.
-void problem_find_borrowing(struct problem_search *search, enum coin coin)
-{
-    // The loan for a lagging daemon comes and goes with each block. PROBLEM_DAEMON_LATE reports it.
-    if (!view_is_borrowing(search->view, coin) ||
-        plan_is_lagging(&search->mining->work.facts.coins[coin]))
-        return;
-    if (search->mining->coins[coin].borrowing.source == BORROW_FROM_STRANGER)
-        add_stranger(search, coin);
-    add_borrowing(search, (struct view_problem){.kind = PROBLEM_BORROWING, .coin = coin});
-    find_lost_lender(search, coin);
-}
+PROBLEM_ROW(lender_lost, "Your lender sends no work",
+            "The node no longer waits for a trusted lender", SUBJECT_OWN, .find = find_lost_lender,
+            .action = CHOOSE_LENDER);
 
 static bool withholds_templates(const struct view *view, enum coin coin)
 {
@@ -85,34 +111,19 @@ static bool withholds_templates(const struct view *view, enum coin coin)
 }
 
 // In a built-in pool, strangers ask all the time, and the owner has chosen to refuse them.
-void problem_find_lending_off(struct problem_search *search)
+static enum finding find_lending_off(struct problem_search *search)
 {
     const struct view *view = search->view;
     if (view->core->is_built_in ||
         !(withholds_templates(view, COIN_OWN) || withholds_templates(view, COIN_AUX)))
-        return;
+        return FINDING_ABSENT;
     write_text(&search->text, "A member without a working full node has asked this node for "
                               "templates, but lending is off.");
     write_text(&search->advice, "Unless another node lends, that member cannot mine in this pool. "
                                 "Turn on lending (set lend-templates = 1).");
-    problem_add(search, (struct view_problem){.kind = PROBLEM_LENDING_OFF});
+    return problem_add(search, (struct view_problem){0});
 }
 
-static bool lacks_templates(const struct view *view, enum coin coin)
-{
-    return is_seeking(view, coin) || view->mining->work.plan.coins[coin].source == WORK_SOURCE_NONE;
-}
-
-bool problem_is_loan_undecided(const struct view *view, enum problem_kind kind, enum coin coin)
-{
-    // The wait of find_lost_lender begins again after a restart.
-    if (kind == PROBLEM_LENDER_LOST)
-        return coin == COIN_OWN &&
-               (lacks_trusted_lender(view, coin) || lacks_templates(view, coin));
-    if (kind != PROBLEM_BORROWING && kind != PROBLEM_UNTRUSTED_LENDER && kind != PROBLEM_NO_LENDER)
-        return false;
-    if (kind == PROBLEM_UNTRUSTED_LENDER &&
-        (!view->config->borrow_templates || view->config->lender.count > 0))
-        return false; // the owner has followed the advice
-    return lacks_templates(view, coin);
-}
+PROBLEM_ROW(lending_off, "A member needs your templates", "No member waits for this node to lend",
+            SUBJECT_OWN, .find = find_lending_off,
+            .action = ACTION("Turn on lending", "#/settings/templates"));

@@ -18,20 +18,15 @@ static void see_refusal(void *context, const struct stratum_refused_device *devi
         error_set(&newest->reason, "%s", device->reason);
 }
 
-static struct newest_refusal find_newest(const struct view *view)
-{
-    struct newest_refusal newest = {.now = view_now(view).wall};
-    view_each_refused(view, see_refusal, &newest);
-    return newest;
-}
-
-void problem_find_refused_logins(struct problem_search *search)
+static enum finding find_refused_logins(struct problem_search *search)
 {
     struct stratum_turned_away miners = view_turned_away(search->view);
     bool is_remote = miners.nearby.refused == 0;
+    struct newest_refusal newest = {.now = view_now(search->view).wall};
+    view_each_refused(search->view, see_refusal, &newest);
     if (miners.all.refused == 0)
-        return;
-    struct newest_refusal newest = find_newest(search->view);
+        return problem_absent_unless(problem_is_early(search, VIEW_REFUSAL_LASTS_MS) ||
+                                     error_is_set(&newest.reason));
     write_text(&search->text, "The node refuses the login of a miner.");
     if (is_remote) // its reason can quote the text of a stranger
         write_text(&search->text, " It connects from the internet, and may not be yours.");
@@ -39,16 +34,19 @@ void problem_find_refused_logins(struct problem_search *search)
         write_format(&search->text, " Reason: %s", newest.reason.text);
     write_text(&search->advice, "Correct the pool settings of that miner. The Workers page "
                                 "(\"shoal workers\") lists the refused ones.");
-    problem_add(search, (struct view_problem){.kind = PROBLEM_LOGIN_REFUSED,
-                                              .is_error = true,
-                                              .may_be_stranger = is_remote});
+    return problem_add(search,
+                       (struct view_problem){.is_error = true, .may_be_stranger = is_remote});
 }
 
-void problem_find_invalid_shares(struct problem_search *search)
+PROBLEM_ROW(login_refused, "A miner cannot log in", "No login has been refused lately", SUBJECT_OWN,
+            .find = find_refused_logins, .cost = COST_DIRECT, .action = SHOW_WORKERS,
+            .is_alert_only = true);
+
+static enum finding find_invalid_shares(struct problem_search *search)
 {
     struct stratum_turned_away miners = view_turned_away(search->view);
     if (miners.all.invalid == 0)
-        return;
+        return problem_absent_unless(problem_is_early(search, VIEW_REFUSAL_LASTS_MS));
     write_text(&search->text, "A miner sends only invalid shares, and earns nothing.");
     if (miners.nearby.invalid == 0) // its name can be the text of a stranger
         write_text(&search->text, " It connects from the internet, and may not be yours.");
@@ -57,24 +55,12 @@ void problem_find_invalid_shares(struct problem_search *search)
     if (miners.all.invalid > 1)
         write_text(&search->text, " Other miners are affected, too.");
     write_text(&search->advice, "Check its mining algorithm, firmware and overclocking.");
-    problem_add(search, (struct view_problem){.kind = PROBLEM_INVALID_SHARES,
-                                              .is_error = true,
-                                              .may_be_stranger = miners.nearby.invalid == 0});
+    return problem_add(
+        search,
+        (struct view_problem){.is_error = true, .may_be_stranger = miners.nearby.invalid == 0});
 }
 
-bool problem_is_refusal_undecided(const struct view *view, enum problem_kind kind)
-{
-    bool is_early =
-        view_now(view).mono.ms - view->core->process_started.mono.ms < VIEW_REFUSAL_LASTS_MS;
-    if (kind == PROBLEM_MINERS_REFUSED) {
-        struct stratum_totals totals = view_stratum_totals(view);
-        return is_early && totals.refusals[STRATUM_REFUSED_FULL] == 0 &&
-               totals.refusals[STRATUM_REFUSED_ADDRESS] == 0;
-    }
-    if (kind == PROBLEM_INVALID_SHARES)
-        return is_early;
-    if (kind != PROBLEM_LOGIN_REFUSED)
-        return false;
-    struct newest_refusal newest = find_newest(view);
-    return is_early || error_is_set(&newest.reason);
-}
+PROBLEM_ROW(invalid_shares, "A miner sends only invalid shares",
+            "No miner has sent only invalid shares lately", SUBJECT_OWN,
+            .find = find_invalid_shares, .cost = COST_DIRECT, .action = SHOW_WORKERS,
+            .is_alert_only = true);

@@ -2,6 +2,7 @@
 #include "node/coin/chain_names.h"
 #include "node/io/pool/pool_coins.h"
 #include "node/view/view_checklist.h"
+#include "node/view/view_own_miners.h"
 #include "node/view/view_upstream.h"
 
 const char *problem_finish(struct buffer *text)
@@ -24,8 +25,45 @@ void problem_begin_sentence(struct buffer *text, const char *words)
     write_text(text, words);
 }
 
-void problem_add(struct problem_search *search, struct view_problem problem)
+enum finding problem_find(struct problem_search *search, enum problem_kind kind, enum coin coin)
 {
+    const struct problem_kind_row *row = view_problem_row(kind);
+    enum finding *finding = &search->findings.of[kind][coin];
+    enum problem_kind asking = search->kind;
+    enum coin asking_coin = search->coin;
+    if (*finding != FINDING_NOT_ASKED)
+        return *finding;
+    bool has_coin =
+        coin == COIN_OWN || (row->aux_code != NULL && search->view->pool->aux_chain != NULL);
+    search->kind = kind;
+    search->coin = coin;
+    *finding = has_coin && row->find != NULL ? row->find(search) : FINDING_ABSENT;
+    search->kind = asking;
+    search->coin = asking_coin;
+    return *finding;
+}
+
+enum finding problem_absent_unless(bool is_unknown)
+{
+    return is_unknown ? FINDING_UNKNOWN : FINDING_ABSENT;
+}
+
+bool problem_is_early(const struct problem_search *search, int64_t ms)
+{
+    return view_now(search->view).mono.ms - search->view->core->process_started.mono.ms < ms;
+}
+
+bool problem_may_lack_service(const struct problem_search *search)
+{
+    return view_turned_away(search->view).all.unserved > 0 ||
+           (problem_is_early(search, STRATUM_UNSERVED_MS) &&
+            search->mining->work.plan.supply[STRATUM_BOTH_COINS] != SUPPLY_OWN);
+}
+
+enum finding problem_add(struct problem_search *search, struct view_problem problem)
+{
+    problem.kind = search->kind;
+    problem.coin = search->coin;
     enum problem_subject subject = view_problem_subject(problem.kind);
     problem.is_step = !(subject == SUBJECT_EFFECT && search->has_fault) &&
                       view_checklist_explains(search->view, &problem);
@@ -44,13 +82,14 @@ void problem_add(struct problem_search *search, struct view_problem problem)
     search->visit(search->context, &problem);
     buffer_reset(&search->text);
     buffer_reset(&search->advice);
+    return FINDING_PRESENT;
 }
 
-void problem_add_worded(struct problem_search *search, struct view_problem problem)
+enum finding problem_add_worded(struct problem_search *search, struct view_problem problem)
 {
     problem_begin_sentence(&search->text, problem.text);
     write_text(&search->advice, problem.advice);
-    problem_add(search, problem);
+    return problem_add(search, problem);
 }
 
 const char *problem_coin_title(const struct problem_search *search, enum coin coin)

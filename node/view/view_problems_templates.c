@@ -21,13 +21,13 @@ static bool is_credit_at_risk(const struct view *view)
     return network.peers > 0 && view->mining->work.plan.coins[COIN_AUX].is_mined;
 }
 
-void problem_find_old_tips(struct problem_search *search)
+static enum finding find_old_tips(struct problem_search *search)
 {
     const struct node_work *work = &search->mining->work;
     const struct tip_ages *ages = &search->mining->tip_ages;
     char age[UNITS_TEXT_SIZE];
     if (ages->state != TIPS_OLD || work->block_template == NULL || work->facts.wrong_clock != NULL)
-        return;
+        return problem_absent_unless(ages->state != TIPS_CURRENT);
     bool is_borrowed = block_template_is_borrowed(work->block_template);
     bool is_at_risk = are_blocks_at_risk(search->view, work->block_template);
     units_duration(tip_ages_last_s(ages, view_now(search->view)), age);
@@ -47,18 +47,23 @@ void problem_find_old_tips(struct problem_search *search)
                  "right, %s.",
                  is_borrowed ? "use another lender or your own full node"
                              : "check the full node's peers, network connection and disk");
-    problem_add(search,
-                (struct view_problem){.kind = PROBLEM_OLD_TIPS,
-                                      .is_error = is_at_risk && work->plan.jobs != WORK_JOBS_NONE});
+    return problem_add(
+        search, (struct view_problem){.is_error = is_at_risk && work->plan.jobs != WORK_JOBS_NONE});
 }
 
+PROBLEM_ROW(old_tips, "New blocks look old", "New blocks have a current time again", SUBJECT_OWN,
+            .find = find_old_tips, .cost = COST_DIRECT, .is_alert_only = true);
+
 // The setting shortens the first sync, and does no harm until the daemon makes templates.
-void problem_find_blocks_only(struct problem_search *search, enum coin coin)
+static enum finding find_blocks_only(struct problem_search *search)
 {
+    enum coin coin = search->coin;
     struct backend_view seen;
     backend_get_view(search->mining->coins[coin].daemons.backend, &seen);
+    bool may_be = false;
     for (size_t i = 0; i < seen.daemons_count; i++) {
         const struct daemon_view *daemon = &seen.daemons[i];
+        may_be |= daemon->relay != RELAY_ALL;
         if (daemon->state != DAEMON_READY || daemon->relay != RELAY_BLOCKS_ONLY)
             continue;
         write_format(&search->text,
@@ -68,25 +73,11 @@ void problem_find_blocks_only(struct problem_search *search, enum coin coin)
             &search->advice,
             "Remove blocksonly from the configuration of the full node at %s, and restart it.",
             daemon->url);
-        problem_add(search, (struct view_problem){.kind = PROBLEM_BLOCKS_ONLY, .coin = coin});
-        return;
+        return problem_add(search, (struct view_problem){0});
     }
+    return problem_absent_unless(may_be);
 }
 
-static bool may_be_blocks_only(const struct view *view, enum coin coin)
-{
-    struct backend_view seen;
-    backend_get_view(view->mining->coins[coin].daemons.backend, &seen);
-    for (size_t i = 0; i < seen.daemons_count; i++) {
-        if (seen.daemons[i].relay != RELAY_ALL)
-            return true;
-    }
-    return false;
-}
-
-bool problem_is_template_undecided(const struct view *view, enum problem_kind kind, enum coin coin)
-{
-    if (kind == PROBLEM_BLOCKS_ONLY)
-        return may_be_blocks_only(view, coin);
-    return kind == PROBLEM_OLD_TIPS && view->mining->tip_ages.state != TIPS_CURRENT;
-}
+PROBLEM_ROW(blocks_only, "Your blocks earn no fees", "The full node receives transactions again",
+            SUBJECT_OWN, .find = find_blocks_only, .aux_code = "aux_blocks_only",
+            .is_alert_only = true);

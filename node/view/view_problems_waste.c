@@ -47,11 +47,17 @@ static const char *loan_advice(const struct problem_search *search, enum coin co
                  "that you trust (set lender).";
 }
 
-void problem_find_late_daemon(struct problem_search *search, enum coin coin)
+static enum finding find_late_daemon(struct problem_search *search)
 {
+    enum coin coin = search->coin;
     const struct efficiency_tally *efficiency = efficiency_of(search, coin);
-    if (!plan_is_lagging(&search->mining->work.facts.coins[coin]))
-        return;
+    const struct coin_facts *facts = &search->mining->work.facts.coins[coin];
+    // A delay counts only when it ends, and only if another node shows it. So a daemon seems to
+    // improve when it gets no blocks at all, and when the other nodes stop mining.
+    if (!plan_is_lagging(facts))
+        return problem_absent_unless(view_has_daemon(search->view, coin) &&
+                                     (facts->lags || facts->daemon != DAEMON_OFFER_GOOD ||
+                                      !waste_can_compare(&search->mining->waste, coin)));
     write_format(&search->text,
                  "%s gets new blocks late. It lacked the newest block for about %.0f %% of the "
                  "last %.0f hours.",
@@ -61,8 +67,12 @@ void problem_find_late_daemon(struct problem_search *search, enum coin coin)
     write_format(&search->advice,
                  "Check its peers, disk and internet connection, or add a second full node. %s",
                  loan_advice(search, coin));
-    problem_add(search, (struct view_problem){.kind = PROBLEM_DAEMON_LATE, .coin = coin});
+    return problem_add(search, (struct view_problem){0});
 }
+
+PROBLEM_ROW(daemon_late, "Your full node gets blocks late",
+            "The full node is no longer seen to be late", SUBJECT_OWN, .find = find_late_daemon,
+            .action = READ_EFFICIENCY, .aux_code = "aux_daemon_late", .is_alert_only = true);
 
 static enum waste_cause main_cause(const struct efficiency_figures *figures)
 {
@@ -72,17 +82,19 @@ static enum waste_cause main_cause(const struct efficiency_figures *figures)
     return largest;
 }
 
-void problem_find_waste(struct problem_search *search, enum coin coin)
+static enum finding find_waste(struct problem_search *search)
 {
+    enum coin coin = search->coin;
     const struct efficiency_tally *efficiency = efficiency_of(search, coin);
+    const struct node_work *work = &search->mining->work;
     if (!efficiency->is_wasting)
-        return;
+        return problem_absent_unless(plan_is_behind(&work->facts, &work->plan, coin));
     const struct efficiency_figures period = efficiency_figures(efficiency, efficiency->period_ms);
     enum waste_cause cause = main_cause(&period);
     // A rejected share is lost for both coins, and one alert says so.
     if (period.shares == 0 || (coin == COIN_AUX && cause == WASTE_REJECTED &&
                                efficiency_of(search, COIN_OWN)->is_wasting))
-        return;
+        return problem_absent_unless(plan_is_behind(&work->facts, &work->plan, coin));
     const struct efficiency_figures hour = efficiency_figures(efficiency, HOUR_MS);
     bool goes_on = 1 - hour.useful_part > STILL_LOST_MIN;
     bool is_of_remote = 1 - hour.useful_part - hour.remote_part <= STILL_LOST_MIN;
@@ -93,22 +105,10 @@ void problem_find_waste(struct problem_search *search, enum coin coin)
                  problem_coin_title(search, coin), causes[cause].fate,
                  goes_on ? "" : " Little was wasted in the last hour.");
     write_text(&search->advice, causes[cause].advice);
-    problem_add(search, (struct view_problem){.kind = PROBLEM_WORK_WASTED,
-                                              .coin = coin,
-                                              .is_error = goes_on,
-                                              .may_be_stranger = is_of_remote});
+    return problem_add(search,
+                       (struct view_problem){.is_error = goes_on, .may_be_stranger = is_of_remote});
 }
 
-// A delay counts only when it ends, and only if another node shows it. So a daemon seems to improve
-// when it gets no blocks at all, and when the other nodes stop mining.
-bool problem_is_waste_undecided(const struct view *view, enum problem_kind kind, enum coin coin)
-{
-    const struct node_work *work = &view->mining->work;
-    const struct coin_facts *facts = &work->facts.coins[coin];
-    if (kind == PROBLEM_DAEMON_LATE)
-        return view_has_daemon(view, coin) && (facts->lags || facts->daemon != DAEMON_OFFER_GOOD ||
-                                               !waste_can_compare(&view->mining->waste, coin));
-    if (kind == PROBLEM_DAEMON_BEHIND) // a late one catches up in each long pause between blocks
-        return plan_is_lagging(facts);
-    return kind == PROBLEM_WORK_WASTED && plan_is_behind(&work->facts, &work->plan, coin);
-}
+PROBLEM_ROW(work_wasted, "Much of the work is wasted", "Little waste is measured now", SUBJECT_OWN,
+            .find = find_waste, .cost = COST_DIRECT, .action = READ_EFFICIENCY,
+            .aux_code = "aux_work_wasted", .is_alert_only = true);

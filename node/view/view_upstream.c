@@ -72,6 +72,15 @@ const char *view_pause_effect(const struct view *view)
                               "themselves.";
 }
 
+const char *view_aux_loss_effect(const struct view *view)
+{
+    if (!view->config->aux_required)
+        return "Miners earn the pool's own coin only.";
+    return view->mining->work.facts.pools == POOLS_OFFER_USABLE
+               ? "Miners with an address on that chain use a fall-back pool."
+               : "Miners with an address on that chain switch to their backup pool.";
+}
+
 // The problem is the failure of the preferred pool. For the warning, the pool in use comes first.
 static void find_troubles(const struct upstreams_view *upstreams, struct view_upstream *upstream)
 {

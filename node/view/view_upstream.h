@@ -52,5 +52,7 @@ bool view_upstream_rejecting(const struct view *view, char host[VIEW_HOST_SIZE],
                              const char **reason);
 // What miners do while they are not served, as a sentence.
 const char *view_pause_effect(const struct view *view);
+// The same if it has no work of the auxiliary chain.
+const char *view_aux_loss_effect(const struct view *view);
 
 #endif

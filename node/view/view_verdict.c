@@ -7,7 +7,7 @@
 
 #define CLIENT_REFUSED_MS 180000
 
-struct findings {
+struct judging {
     struct view_verdict *verdict;
     bool is_starting;
 };
@@ -22,9 +22,9 @@ static void set(struct view_verdict *verdict, const char *code, const char *seve
 
 static void see_alert(void *context, const struct view_alert *alert)
 {
-    struct findings *findings = context;
-    struct view_verdict *verdict = findings->verdict;
-    findings->is_starting |= strcmp(alert->code, "starting") == 0;
+    struct judging *judging = context;
+    struct view_verdict *verdict = judging->verdict;
+    judging->is_starting |= strcmp(alert->code, "starting") == 0;
     verdict->has_failed_daemon |= alert->has_failed_daemon;
     if (verdict->is_alert || strcmp(alert->severity, "info") == 0)
         return;
@@ -111,15 +111,15 @@ static void judge_miners(const struct view *view, struct view_verdict *verdict)
 
 void view_verdict(const struct view *view, struct view_verdict *verdict)
 {
-    struct findings findings = {.verdict = verdict};
+    struct judging judging = {.verdict = verdict};
     struct stratum_totals totals = view_stratum_totals(view);
     bool has_work =
         view->mining->work.plan.jobs != WORK_JOBS_NONE || totals.sessions_authorized > 0;
     *verdict = (struct view_verdict){0};
-    view_each_alert(view, false, see_alert, &findings);
+    view_each_alert(view, false, see_alert, &judging);
     if (verdict->is_alert) {
         explain_alert(view, verdict);
-    } else if (findings.is_starting && (totals.is_paused || !has_work)) {
+    } else if (judging.is_starting && (totals.is_paused || !has_work)) {
         set(verdict, "starting", "info", "Starting");
         error_set(&verdict->title, "Waiting for work");
     } else if (totals.is_paused) {

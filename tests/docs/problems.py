@@ -1,16 +1,21 @@
-"""The list of problem codes, from the node's table of them."""
+"""The list of problem codes, from the rows in the node's source."""
 
 import re
 
 from manual import ROOT
 
-ROW = re.compile(r'\[PROBLEM_\w+\] =\s+\{"(\w+)",\s+"([^"]+)"(.*?)\}', re.DOTALL)
+ROW = re.compile(r'PROBLEM_ROW\((\w+),\s+"([^"]+)"(.*?)\);', re.DOTALL)
+
+
+def rows() -> list[tuple[str, str, str]]:
+    """The code, the title and the other members of each kind."""
+    files = (ROOT / "node/view").glob("view_problems_*.c")
+    return sorted(row for file in files for row in ROW.findall(file.read_text(encoding="utf-8")))
 
 
 def markdown() -> str:
-    source = (ROOT / "node/view/view_problem_kinds.c").read_text(encoding="utf-8")
     lines = ["| code | title | in `/healthz` |", "|---|---|---|"]
-    for code, title, rest in sorted(ROW.findall(source)):
+    for code, title, rest in rows():
         codes = "`, `".join([code, *re.findall(r'aux_code = "(\w+)"', rest)])
         is_listed = "is_alert_only" not in rest
         lines.append(f"| `{codes}` | {title} | {'yes' if is_listed else 'no'} |")

@@ -91,6 +91,8 @@ target_link_libraries(chain_port_proof_test PRIVATE history_fixture)
 target_link_libraries(chain_port_share_test PRIVATE history_fixture)
 target_compile_definitions(books_intake_test PRIVATE SHOAL_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
 target_compile_definitions(notify_kinds_test PRIVATE SHOAL_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
+# The rows of problems bring their finders, and so the view that farm_view.c replaces.
+target_link_options(notify_fixture INTERFACE -Wl,--allow-multiple-definition)
 target_link_libraries(notify_program_test PRIVATE test_loop)
 target_compile_definitions(notify_program_test PRIVATE SHOAL_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
 target_link_options(view_aux_news_test PRIVATE

@@ -103,21 +103,25 @@ double view_network_difficulty(const struct view *view)
     return 1e14;
 }
 
-void view_each_problem(const struct view *view, view_problem_visit *visit, void *context)
+struct findings view_each_problem(const struct view *view, view_problem_visit *visit, void *context)
 {
-    for (size_t i = 0; i < PROBLEM_MAX && view->farm->problems[i] != NULL; i++)
-        visit(context, view->farm->problems[i]);
+    struct findings findings;
+    for (enum problem_kind kind = 0; kind < PROBLEM_KINDS_COUNT; kind++)
+        findings.of[kind][COIN_OWN] = findings.of[kind][COIN_AUX] = FINDING_ABSENT;
+    if (view->farm->is_unchecked)
+        findings.of[PROBLEM_SHARE_REFUSED][COIN_OWN] = FINDING_UNKNOWN;
+    for (size_t i = 0; i < PROBLEM_MAX && view->farm->problems[i] != NULL; i++) {
+        const struct view_problem *problem = view->farm->problems[i];
+        findings.of[problem->kind][problem->coin] = FINDING_PRESENT;
+        visit(context, problem);
+    }
+    return findings;
 }
 
 void view_each_alert(const struct view *view, bool is_private, view_alert_visit *visit,
                      void *context)
 {
     (void)view, (void)is_private, (void)visit, (void)context; // world_verdict has real alerts
-}
-
-bool view_problem_is_undecided(const struct view *view, enum problem_kind kind, enum coin coin)
-{
-    return view->farm->is_unchecked && kind == PROBLEM_SHARE_REFUSED && coin == COIN_OWN;
 }
 
 void view_each_miner(const struct view *view, struct now now, view_miner_visit *visit,

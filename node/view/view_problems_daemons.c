@@ -1,0 +1,172 @@
+// The problems of daemons that fail, are slow, or report trouble.
+#include "node/view/view_borrowing.h"
+#include "node/view/view_daemons.h"
+#include "node/view/view_network.h"
+#include "node/view/view_problems_search.h"
+#include "node/view/view_upstream.h"
+#include "node/base/text/units.h"
+
+// The error of a single daemon includes the advice.
+static const char *daemons_advice(const struct backend_view *daemons)
+{
+    if (daemons->daemons_count == 1 && error_is_set(&daemons->daemons[0].error))
+        return daemons->daemons[0].error.text;
+    return "The overview (\"shoal daemons\") shows the problem of each. Check their logs, too.";
+}
+
+// A daemon that syncs is the usual start of a borrower, and problem_find_borrowing shows its
+// progress.
+// That does not hold while miners still have the daemon's last template.
+static bool is_awaited(const struct problem_search *search, enum coin coin)
+{
+    struct view_borrowing borrowing;
+    view_borrowing(search->view, coin, &borrowing);
+    return search->mining->coins[coin].borrowing.state != BORROW_OFF &&
+           borrowing.own != OWN_DAEMON_FAILING &&
+           search->mining->work.plan.coins[coin].source != WORK_SOURCE_DAEMON;
+}
+
+// A node without peers could not borrow.
+static void propose_borrowing(struct problem_search *search, enum coin coin)
+{
+    struct view_borrowing borrowing;
+    struct view_network network;
+    view_borrowing(search->view, coin, &borrowing);
+    view_network(search->view, &network);
+    if (borrowing.own != OWN_DAEMON_SYNCING || network.peers == 0 ||
+        search->view->config->borrow_templates)
+        return;
+    problem_end_sentence(&search->advice);
+    write_format(&search->advice,
+                 " To mine meanwhile, borrow templates (set borrow-templates = 1)%s.",
+                 borrowing.allows_empty_blocks ? "" : " from a lender that you trust");
+}
+
+static enum finding find_own_daemons(struct problem_search *search)
+{
+    if (!search->daemons.is_failing || is_awaited(search, COIN_OWN))
+        return problem_absent_unless(search->daemons.is_checking);
+    write_text(&search->text, "No full node is ready.");
+    write_text(&search->advice, daemons_advice(&search->daemons));
+    propose_borrowing(search, COIN_OWN);
+    return problem_add(
+        search, (struct view_problem){.is_error = !view_is_borrowing(search->view, COIN_OWN)});
+}
+
+// Daemons that are slow at the start count, too, once miners get work without their template.
+static enum finding find_aux_daemons(struct problem_search *search)
+{
+    const struct node_merged *merged = &search->mining->merged;
+    struct backend_view daemons;
+    if (!search->has_begun)
+        return FINDING_UNKNOWN;
+    view_backend(search->view, COIN_AUX, search->mining->coins[COIN_AUX].daemons.backend, &daemons);
+    bool is_late = daemons.daemons_count > 0 && !daemons.has_work && !merged_is_awaited(merged);
+    bool is_borrowing = view_is_borrowing(search->view, COIN_AUX);
+    if ((!daemons.is_failing && !is_late) || is_awaited(search, COIN_AUX))
+        return FINDING_ABSENT;
+    // The troubles of the pool's own daemons come first.
+    for (enum problem_kind kind = PROBLEM_NO_DAEMON; kind <= PROBLEM_DAEMON_SLOW; kind++)
+        problem_find(search, kind, COIN_OWN);
+    write_format(&search->text, "No %s full node is ready.", problem_coin_title(search, COIN_AUX));
+    write_text(&search->advice, daemons_advice(&daemons));
+    problem_end_sentence(&search->advice);
+    write_format(
+        &search->advice, " %s",
+        is_borrowing ? "Miners work on borrowed templates meanwhile."
+        : merged->block_template != NULL
+            ? "For up to ten minutes, miners work on its last block, which is soon outdated."
+            : view_aux_loss_effect(search->view));
+    propose_borrowing(search, COIN_AUX);
+    return problem_add(
+        search,
+        (struct view_problem){.is_error = search->view->config->aux_required && !is_borrowing});
+}
+
+static enum finding find_no_daemon(struct problem_search *search)
+{
+    return search->coin == COIN_OWN ? find_own_daemons(search) : find_aux_daemons(search);
+}
+
+PROBLEM_ROW(daemon, "Your full node is not working", "A full node works again", SUBJECT_SOURCE,
+            .find = find_no_daemon, .cost = COST_WORK, .action = CHECK_DAEMON,
+            .aux_code = "aux_daemon", .aux_action = CHECK_AUX_DAEMON, .is_failed_daemon = true);
+
+static enum finding find_headers(struct problem_search *search)
+{
+    const struct backend_view *daemons = &search->daemons;
+    char progress[UNITS_PROGRESS_SIZE];
+    if (daemons->headers_wanted == 0)
+        return FINDING_ABSENT;
+    units_progress(100 * daemons->headers_fetched / daemons->headers_wanted, -1, progress);
+    write_text(&search->text, "The node is fetching block headers from the full node.");
+    write_format(&search->advice,
+                 "%lld of %lld headers, %s. The node has work for miners when it has all of them.",
+                 (long long)daemons->headers_fetched, (long long)daemons->headers_wanted, progress);
+    return problem_add(search, (struct view_problem){0});
+}
+
+PROBLEM_ROW(headers, "Fetching block headers", "The node has all block headers", SUBJECT_SOURCE,
+            .find = find_headers);
+
+// A slow daemon that another one has replaced does not affect miners. Both coins share one code.
+static enum finding find_slow_daemon(struct problem_search *search)
+{
+    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
+        struct backend_view daemons;
+        backend_get_view(search->mining->coins[coin].daemons.backend, &daemons);
+        for (size_t i = 0; i < daemons.daemons_count; i++) {
+            if (!daemons.daemons[i].is_active || !daemons.daemons[i].is_slow)
+                continue;
+            bool is_needed = coin == COIN_OWN || search->view->config->aux_required;
+            search->coin = coin;
+            return problem_add_worded(
+                search, (struct view_problem){.is_error = is_needed && !daemons.has_work,
+                                              .text = "A full node is slow.",
+                                              .advice = daemons.daemons[i].error.text});
+        }
+    }
+    return problem_absent_unless(search->daemons.is_checking);
+}
+
+PROBLEM_ROW(daemon_slow, "Your full node is slow", "The full node is fast enough again",
+            SUBJECT_SOURCE, .find = find_slow_daemon, .cost = COST_WORK, .action = CHECK_DAEMON);
+
+static enum finding find_old_version(struct problem_search *search)
+{
+    struct view_daemons daemons;
+    view_daemons(search->view, COIN_OWN, &daemons);
+    if (daemons.warning == NULL)
+        return problem_absent_unless(search->daemons.is_checking);
+    return problem_add_worded(search, (struct view_problem){.text = "A full node is too old.",
+                                                            .advice = daemons.warning});
+}
+
+PROBLEM_ROW(daemon_version, "A full node is too old", "The full nodes are recent enough",
+            SUBJECT_OWN, .find = find_old_version, .action = CHECK_DAEMON);
+
+static enum finding find_large_templates(struct problem_search *search)
+{
+    if (!error_is_set(&search->daemons.oversized))
+        return problem_absent_unless(search->daemons.is_checking);
+    return problem_add_worded(search,
+                              (struct view_problem){.text = "Block templates are too large.",
+                                                    .advice = search->daemons.oversized.text});
+}
+
+PROBLEM_ROW(template_size, "Block templates are too large", "Block templates fit again",
+            SUBJECT_OWN, .find = find_large_templates);
+
+static enum finding find_notice(struct problem_search *search)
+{
+    struct view_daemons daemons;
+    view_daemons(search->view, COIN_OWN, &daemons);
+    if (daemons.notice == NULL)
+        return problem_absent_unless(search->daemons.is_checking);
+    return problem_add_worded(
+        search,
+        (struct view_problem){.text = "A full node reports a warning.", .advice = daemons.notice});
+}
+
+PROBLEM_ROW(daemon_warning, "A full node reports a warning", "The full nodes report no warning",
+            SUBJECT_OWN, .find = find_notice);
