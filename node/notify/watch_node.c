@@ -195,10 +195,9 @@ void watch_node_report(struct watch_node *watch, const struct look *look)
     watch->count = kept;
 }
 
-// A problem that was reported does not end in this look.
-static void keep_open(struct watch_node *watch, enum problem_kind kind, enum coin coin)
+void watch_node_keep(struct watch_node *watch, const char *code)
 {
-    struct watched_problem *problem = find(watch, view_problem_code(kind, coin));
+    struct watched_problem *problem = find(watch, code);
     if (problem != NULL && problem->is_notified)
         problem->is_seen = problem->is_there = true;
 }
@@ -252,7 +251,7 @@ static void keep_related(struct watch_node *watch, enum problem_kind loss, enum 
         loss == PROBLEM_MINER_UNSERVED ? SUBJECT_EFFECT : view_problem_subject(loss);
     for (enum problem_kind kind = 0; kind < PROBLEM_KINDS_COUNT && subject != SUBJECT_OWN; kind++) {
         if (view_problem_subject(kind) == subject || view_problem_subject(kind) == SUBJECT_EFFECT)
-            keep_open(watch, kind, coin);
+            watch_node_keep(watch, view_problem_code(kind, coin));
     }
 }
 
@@ -264,7 +263,7 @@ static void see_alert(void *context, const struct view_alert *alert)
     enum problem_kind kind = view_problem_of_code(alert->code, &coin);
     // The alert about a borrower's daemon outlasts its problem, for example while it syncs again.
     if (alert->has_failed_daemon && !alert->is_about_spare)
-        keep_open(check->watch, kind, coin);
+        watch_node_keep(check->watch, alert->code);
     if (!alert->is_loss)
         return;
     keep_related(check->watch, kind, coin);
@@ -280,7 +279,7 @@ void watch_node_look(struct watch_node *watch, const struct look *look)
     for (enum problem_kind kind = 0; kind < PROBLEM_KINDS_COUNT; kind++) {
         for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
             if (findings.of[kind][coin] != FINDING_ABSENT)
-                keep_open(watch, kind, coin);
+                watch_node_keep(watch, view_problem_code(kind, coin));
         }
     }
     watch_node_report(watch, look);

@@ -50,9 +50,11 @@ struct watch_node {
 
 // Finds the problems of the view, except those that the operator intends, and reports them.
 void watch_node_look(struct watch_node *watch, const struct look *look);
-// The two halves of a look at other problems: call the first for each one, the worst first.
+// A look at other problems calls this for each one, the worst first, and then watch_node_report.
 void watch_node_see(struct watch_node *watch, const struct watch_problem *seen,
                     const struct look *look);
+// A problem that was reported does not end in this look.
+void watch_node_keep(struct watch_node *watch, const char *code);
 void watch_node_report(struct watch_node *watch, const struct look *look);
 bool watch_node_has_changed(struct watch_node *watch);
 void watch_node_save(struct watch_node *watch, struct codec *codec);

@@ -3,6 +3,8 @@
 #include "node/view/view_certificate.h"
 #include "node/view/view_problems_search.h"
 
+#define PEERS_TIMES_MS 300000 // after a start, enough peers have told their time within this
+
 static enum finding find_stopping(struct problem_search *search)
 {
     if (!search->view->core->is_stopping)
@@ -33,11 +35,11 @@ static enum finding find_disk(struct problem_search *search)
 {
     struct error trouble;
     store_health_text(search->view->core->store, &trouble);
-    if (!error_is_set(&trouble))
-        return FINDING_ABSENT;
+    if (!error_is_set(&trouble)) // only a commit shows that the disk works
+        return problem_absent_unless(store_durable(search->view->core->store) == 0);
     problem_begin_sentence(&search->text, trouble.text);
-    write_text(&search->advice, "Keep the node running until then: stopping it loses the unsaved "
-                                "data. Try a backup to another disk, which includes that data.");
+    write_text(&search->advice, "Before you stop the node or its machine, try a backup to another "
+                                "disk. It includes the unsaved data, which a stop would lose.");
     return problem_add(search, (struct view_problem){.is_error = true});
 }
 
@@ -71,8 +73,10 @@ PROBLEM_ROW(store_repaired, "The disk has damaged data", "A week has passed with
 static enum finding find_clock(struct problem_search *search)
 {
     const struct clock_view *clock = &search->clock;
-    if (!clock->is_refused && clock->ahead_s == 0)
-        return FINDING_ABSENT;
+    if (!clock->is_refused && clock->ahead_s == 0) // the evidence comes from blocks and peers
+        return problem_absent_unless(search->mining->work.block_template == NULL ||
+                                     swarm_awaits_members(search->mining->swarm) ||
+                                     problem_is_early(search, PEERS_TIMES_MS));
     if (!clock->is_refused)
         problem_find(search, PROBLEM_NO_DAEMON, COIN_OWN);
     return problem_add_worded(search, (struct view_problem){.is_pause_cause = clock->is_refused,

@@ -5,6 +5,17 @@
 #include "node/view/view_problems_search.h"
 #include "node/view/view_upstream.h"
 
+// Nothing shows whether the pools suit a miner while it waits for one, was sent away, or has not
+// returned after a restart.
+static bool may_lack_pool(const struct problem_search *search)
+{
+    struct feeds_view feeds;
+    feeds_view(search->mining->miners.feeds, &feeds);
+    return (feeds.is_away || feeds.split_percent > 0) &&
+           (feeds.has_waiting_login || problem_is_early(search, STRATUM_UNSERVED_MS) ||
+            view_turned_away(search->view).all.unserved > 0);
+}
+
 // A pool that drops each connection after a job still counts as usable, so the checklist of a new
 // node would say for ever that it connects. Other nodes report that they need a fall-back pool.
 static enum finding find_failing_old_pool(struct problem_search *search)
@@ -14,7 +25,9 @@ static enum finding find_failing_old_pool(struct problem_search *search)
         search->mining->work.plan.supply[STRATUM_ONE_COIN] != SUPPLY_FALL_BACK ||
         !view_upstream(search->view, &upstream) || upstream.miners == 0 ||
         !error_is_set(&upstream.problem))
-        return problem_absent_unless(problem_may_lack_service(search));
+        return problem_absent_unless(
+            problem_may_lack_service(search) || may_lack_pool(search) ||
+            upstreams_lack_proof(feeds_upstreams(search->mining->miners.feeds)));
     write_format(&search->text, "The fall-back pool fails: %s", upstream.problem.text);
     write_text(&search->advice, "If it lasts, check the pool's URL, or replace it (upstream-url).");
     return problem_add(search,
@@ -71,7 +84,7 @@ static enum finding find_unsuited(struct problem_search *search)
     struct view_upstream upstream;
     feeds_view(search->mining->miners.feeds, &feeds);
     if (feeds.unsuited == 0 || !view_upstream(search->view, &upstream))
-        return FINDING_ABSENT;
+        return problem_absent_unless(may_lack_pool(search) || problem_may_lack_service(search));
     write_format(&search->text, "No fall-back pool can serve %zu %s.", feeds.unsuited,
                  feeds.unsuited == 1 ? "miner" : "miners");
     if (error_is_set(&upstream.warning))
@@ -94,7 +107,9 @@ static enum finding find_upstream(struct problem_search *search)
 {
     char host[VIEW_HOST_SIZE];
     if (!view_upstream_host(search->view, host))
-        return FINDING_ABSENT;
+        return problem_absent_unless(
+            upstreams_is_configured(feeds_upstreams(search->mining->miners.feeds)) &&
+            search->mining->work.plan.supply[STRATUM_BOTH_COINS] != SUPPLY_OWN);
     write_format(&search->text, "Miners work for %s.", host);
     write_format(&search->advice,
                  "That pool pays for this work. Miners return by themselves when %s.",
@@ -112,7 +127,8 @@ static enum finding find_failing_split(struct problem_search *search)
     struct feeds_view feeds;
     feeds_view(search->mining->miners.feeds, &feeds);
     if (feeds.split_left_out == 0)
-        return FINDING_ABSENT;
+        return problem_absent_unless(feeds.split_percent > 0 &&
+                                     (feeds.is_away || may_lack_pool(search)));
     if (feeds.is_split_idle)
         write_text(&search->text,
                    "The split has stopped: no fall-back pool has work for the miners.");

@@ -7,8 +7,10 @@
 
 static enum finding find_solo(struct problem_search *search)
 {
+    char host[VIEW_HOST_SIZE];
     if (!view_is_mining_solo(search->view))
-        return FINDING_ABSENT;
+        return problem_absent_unless(search->mining->work.plan.jobs != WORK_JOBS_POOL &&
+                                     !view_upstream_host(search->view, host));
     write_text(&search->text, "Miners mine solo.");
     write_format(&search->advice,
                  "A block pays only the miner that finds it. Miners return to the pool by "
@@ -22,8 +24,9 @@ PROBLEM_ROW(solo, "Mining solo", "Solo mining has ended", SUBJECT_EFFECT, .find 
 
 static enum finding find_denied_solo(struct problem_search *search)
 {
-    if (!search->mining->work.has_denied_solo)
-        return FINDING_ABSENT;
+    const struct node_work *work = &search->mining->work;
+    if (!work->has_denied_solo)
+        return problem_absent_unless(!work->plan.allows_solo || work->plan.jobs == WORK_JOBS_NONE);
     write_text(&search->text,
                "Miners get no solo jobs, because no peer would accept a solo block of this node.");
     write_text(&search->advice,

@@ -275,6 +275,11 @@ static void lmdb_describe_health(const struct store *store, struct error *error)
                   "the disk of %s is full (%s): free some space; %llu bytes wait in memory and are "
                   "written then",
                   folder, lmdb_result_text(trouble), bytes);
+    else if (trouble == EROFS)
+        error_set(error,
+                  "the disk of %s has turned read-only: make a backup, restart the machine, and "
+                  "check the disk; %llu bytes wait in memory",
+                  folder, bytes);
     else if (trouble == ETIMEDOUT)
         error_set(
             error,

@@ -13,6 +13,7 @@ CODE = re.compile(r"^ +X\(\w+, (\w+)\)", re.MULTILINE)
 PASSING = {
     "stopping": "it ends with the process",
     "drained": "the operator intends it, and a restart ends it",
+    "certificate_files": "a node with such files refuses to start",
 }
 
 

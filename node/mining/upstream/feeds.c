@@ -395,6 +395,7 @@ void feeds_view(const struct feeds *feeds, struct feeds_view *view)
         .reason = fallback->has_work ? NULL : feeds->plan.text,
         .pool = "",
         .is_name_refused = !fallback->has_work && pools.is_owner_refused,
+        .has_waiting_login = pools.is_waiting,
         .unsuited = pools.unsuited,
         .split_percent = feeds->split_configured,
         .shares = pools.shares,

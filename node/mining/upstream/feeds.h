@@ -44,6 +44,7 @@ struct feeds_view {
     size_t split_left_out;  // miners for which it has had no work from any pool for a minute
     bool is_split_idle;     // there are such miners, and no pool serves any other
     size_t unsuited;        // as in struct upstreams_view
+    bool has_waiting_login; // one has no connection with work
     bool is_name_refused;   // a miner needs a pool, and has none because its user name is refused
     int64_t back_ms;        // until they return; -1: unknown
     bool is_waiting;        // miners stay connected without work, and a pool is to give them some

@@ -119,6 +119,7 @@ bool pool_list_note_answer(struct pool_list *list, size_t pool,
         return false;
     if (!is_rejected)
         state->fruitless = 0;
+    state->was_suspended &= is_rejected || choice_is_suspended(&list->choice, pool, now);
     return answers_count(&state->answers, answer->miner, is_rejected, now);
 }
 
@@ -137,6 +138,7 @@ bool pool_list_judge(struct pool_list *list, size_t pool, const struct upstream_
     error_set(&error, "pool rejects most shares: %s", answer->rejection);
     warnings_failed(&state->warnings, UPSTREAM_REJECTING, error.text);
     choice_suspend(&list->choice, pool, now);
+    state->was_suspended = true;
     answers_clear(&state->answers);
     return true;
 }

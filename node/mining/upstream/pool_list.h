@@ -28,6 +28,7 @@ struct listed_pool {
     size_t connections;          // that serve a login; the caller counts them
     struct pool_terms terms;     // of its last job
     uint64_t accepted, rejected; // shares
+    bool was_suspended;          // and has accepted no share since
     struct pool_warnings warnings;
     struct mono_time deaf_until; // no connection asks for a floor, because it has confirmed none
 

@@ -336,6 +336,17 @@ bool upstreams_is_full(const struct upstreams *upstreams)
     return !mono_is_due(upstreams->full_until, now_of(upstreams));
 }
 
+bool upstreams_lack_proof(const struct upstreams *upstreams)
+{
+    for (size_t i = 0; i < upstreams->pools.count; i++) {
+        const struct listed_pool *pool = &upstreams->pools.items[i];
+        if ((pool->connections > 0 && pool->accepted == 0) ||
+            (pool->was_suspended && pool_logins_count(upstreams->logins) > 0))
+            return true;
+    }
+    return false;
+}
+
 bool upstreams_is_own_pool(const struct upstreams *upstreams)
 {
     const struct pool_list *pools = &upstreams->pools;

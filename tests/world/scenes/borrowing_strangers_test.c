@@ -2,6 +2,7 @@
 #include <string.h>
 #include "node/base/coin.h"
 #include "tests/world/actors/cheat.h"
+#include "tests/world/scenes/lasting.h"
 #include "tests/world/scenes/loans.h"
 
 #define FAULTY    4
@@ -267,15 +268,20 @@ WORLD_TEST(solo_jobs_need_a_peer_that_accepts_a_block_without_a_share)
     struct scene scene = begin(scene_prepare(world));
     struct shoal *home = loans_add_newcomer(&scene, "home", scene.node);
     struct cheat *cheat = cheat_new(home);
+    shoal_configure(home, "notify = http://hook/");
     loans_start(&scene, home, "ben");
     struct rig *rig = rig_start_with(home, "cat", RIG_ANY, "solo");
+    const struct lasting lasting = {home, inbox_new(world, "hook"), rig, .step_ms = 2 * MINUTE,
+                                    .span_ms = 4 * MINUTE};
     cheat_hide_capability(cheat, true);
     world_advance(world, 62 * SECOND);
     assert_string_equal(text_at(shoal_ask(home, "status"), "banner.code"), "no_solo");
+    lasting_keep("no_solo", &lasting);
     assert_true(mines_for_pool(&scene, rig));
     cheat_hide_capability(cheat, false);
     world_advance(world, 2 * SECOND);
     assert_false(mines_for_pool(&scene, rig));
+    lasting_end("no_solo", &lasting);
 }
 
 WORLD_TEST(empty_block_goes_at_once_to_an_own_daemon_that_has_returned)

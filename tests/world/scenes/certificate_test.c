@@ -9,6 +9,7 @@
 #include "tests/world/actors/scene.h"
 #include "tests/world/client.h"
 #include "tests/world/command.h"
+#include "tests/world/scenes/lasting.h"
 
 // The pair in the example configuration of SRI's pool, and the secret 1.
 #define SECRET       "mkDLTBBRxdBv998612qipDYoTK3YUrqLe8uWw7gu3iXbSrn2n"
@@ -380,4 +381,21 @@ WORLD_TEST(certificate_survives_an_upgrade_and_a_restore)
     assert_is_offline(second);
     assert_string_equal(authority_of(node), own);
     assert_false(has_file(node, "miners-v2.key"));
+}
+
+WORLD_TEST(only_their_remedies_solve_the_problems_of_certificate_and_key)
+{
+    struct inbox *hook = inbox_new(world, "hook");
+    struct shoal *node =
+        begin_offline(world, (struct signing){.from_ms = -HOUR, .until_ms = MINUTE}).node;
+    const struct lasting lasting = {node, hook, .span_ms = 3 * MINUTE};
+    lasting_keep("certificate", &lasting);
+    install(node, usual);
+    lasting_end("certificate", &lasting);
+    write_file(file_of(node, "authority.key"), SECRET);
+    shoal_run(node, "reload");
+    lasting_keep("authority_key", &lasting);
+    assert_int_equal(unlink(file_of(node, "authority.key")), 0);
+    shoal_run(node, "reload");
+    lasting_end("authority_key", &lasting);
 }

@@ -8,6 +8,7 @@
 #include "tests/world/client.h"
 #include "tests/world/command.h"
 #include "tests/world/scenes/cluster.h"
+#include "tests/world/scenes/lasting.h"
 
 // "daemon:loss network:warning "
 static const char *listed(struct shoal *node, const char *list, const char *member)
@@ -506,4 +507,23 @@ WORLD_TEST(miner_that_falls_silent_has_still_been_set_up)
     assert_string_equal(text_at(shoal_ask(node, "status"), "verdict.code"), "workers_stopped");
     assert_contains(listed(node, "checklist", "state"), "miner:done");
     assert_null(strstr(steps(node), "works"));
+}
+
+WORLD_TEST(only_a_peer_ends_the_solo_mining_of_a_node_that_has_lost_its_pool)
+{
+    struct scene scene = prepare_empty_pool(world);
+    struct shoal *peer = add_stranger(&scene, "peer");
+    shoal_configure(scene.node, "notify = http://hook/");
+    shoal_start(peer);
+    shoal_start(scene.node);
+    world_advance(world, 10 * MINUTE);
+    const struct lasting lasting = {scene.node, inbox_new(world, "hook"),
+                                    rig_start(scene.node, "ana.rig"), .span_ms = 5 * MINUTE};
+    rig_submit(lasting.rig, SHARE_BLOCK);
+    shoal_stop(peer);
+    shoal_stop(scene.node);
+    shoal_start(scene.node);
+    lasting_keep("solo", &lasting);
+    shoal_start(peer);
+    lasting_end("solo", &lasting);
 }

@@ -12,7 +12,24 @@ static struct {
     bool is_told;
     size_t ends;
     size_t solved_before; // messages with the code
+    size_t all_clears;    // with any code, while the cause stood
 } followed;
+
+static void follow(const struct watch_node *watch, const struct look *look, bool is_of_receivers)
+{
+    if (followed.data == NULL || strcmp(look->view->config->data, followed.data) != 0 ||
+        is_of_receivers != (strcmp(followed.code, "notify") == 0))
+        return;
+    bool is_listed = false;
+    for (size_t i = 0; i < watch->count; i++) {
+        if (!is_of_receivers && strcmp(watch->problems[i].code, followed.code) != 0)
+            continue;
+        is_listed = true;
+        followed.is_told |= watch->problems[i].is_notified;
+    }
+    followed.ends += followed.is_told && !is_listed;
+    followed.is_told &= is_listed;
+}
 
 // The linker sets these names. NOLINTBEGIN(bugprone-reserved-identifier)
 void __real_watch_node_look(struct watch_node *watch, const struct look *look);
@@ -20,17 +37,16 @@ void __wrap_watch_node_look(struct watch_node *watch, const struct look *look);
 void __wrap_watch_node_look(struct watch_node *watch, const struct look *look)
 {
     __real_watch_node_look(watch, look);
-    if (followed.data == NULL || strcmp(look->view->config->data, followed.data) != 0)
-        return;
-    bool is_listed = false;
-    for (size_t i = 0; i < watch->count; i++) {
-        if (strcmp(watch->problems[i].code, followed.code) != 0)
-            continue;
-        is_listed = true;
-        followed.is_told |= watch->problems[i].is_notified;
-    }
-    followed.ends += followed.is_told && !is_listed;
-    followed.is_told &= is_listed;
+    follow(watch, look, false);
+}
+
+// Only the look at receivers calls this from another file.
+void __real_watch_node_report(struct watch_node *watch, const struct look *look);
+void __wrap_watch_node_report(struct watch_node *watch, const struct look *look);
+void __wrap_watch_node_report(struct watch_node *watch, const struct look *look)
+{
+    __real_watch_node_report(watch, look);
+    follow(watch, look, true);
 }
 // NOLINTEND(bugprone-reserved-identifier)
 
@@ -94,17 +110,17 @@ void lasting_keep(const char *code, const struct lasting *lasting)
     shoal_stop(lasting->node);
     shoal_start(lasting->node);
     hold(lasting, true, "a restart");
-    assert_true(shoal_upgrade(lasting->node));
+    assert_int_equal(shoal_upgrade(lasting->node), !lasting->prevents_upgrade);
     hold(lasting, true, "a live upgrade");
     assert_int_equal(count_solved(lasting, code), followed.solved_before);
+    followed.all_clears = inbox_count(lasting->hook, SOLVED);
 }
 
 void lasting_end(const char *code, const struct lasting *lasting)
 {
-    size_t all_clears = inbox_count(lasting->hook, SOLVED);
     assert_string_equal(code, followed.code);
     await(lasting, false);
     hold(lasting, false, "its end");
-    assert_true(inbox_count(lasting->hook, SOLVED) > all_clears);
+    assert_true(inbox_count(lasting->hook, SOLVED) > followed.all_clears);
     assert_in_range(count_solved(lasting, code) - followed.solved_before, 0, 1);
 }

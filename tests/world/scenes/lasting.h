@@ -22,6 +22,7 @@ struct lasting {
     int64_t step_ms;  // 0: ten seconds
     int64_t limit_ms; // for the notification of the problem, and for that of its end; 0: an hour
     int64_t span_ms;  // for which nothing may change after each event; 0: a quarter of an hour
+    bool prevents_upgrade; // the cause makes the node refuse it
 };
 
 // Advances until the owner is told of the problem. Then restarts the node and upgrades it live, and

@@ -4,6 +4,7 @@
 #include "tests/world/actors/scene.h"
 #include "tests/world/client.h"
 #include "tests/world/command.h"
+#include "tests/world/scenes/lasting.h"
 
 #define SOLVED  "\"event\":\"solved\""
 #define AWAY    "\"event\":\"worker_away\""
@@ -99,17 +100,53 @@ WORLD_TEST(miner_that_no_fall_back_pool_suits_is_a_loss_until_it_has_work)
     keep_dialing(&home, rig, 3);
     assert_int_equal(keep_dialing(&home, rig, 20), 20);
     assert_true(has_loss(&home, "miner_unserved"));
-    shoal_stop(home.node);
-    shoal_start(home.node);
-    world_advance(world, 5 * MINUTE);
-    keep_dialing(&home, rig, 2);
-    assert_true(has_loss(&home, "miner_unserved"));
-    assert_int_equal(inbox_count(home.hook, SOLVED), 0);
+    const struct lasting lasting = {home.node, home.hook, rig, .step_ms = 5 * MINUTE};
+    lasting_keep("miner_unserved", &lasting);
     foreign_pool_settings(home.pool)->habits.suggestion = FOREIGN_ANNOUNCES;
     keep_dialing(&home, rig, 5);
     assert_true(rig_works_on(rig, foreign_pool_tip(home.pool)));
     assert_false(has_loss(&home, NULL));
-    world_until(world, inbox_count(home.hook, SOLVED) == 1, 15 * MINUTE);
+    lasting_end("miner_unserved", &lasting);
+}
+
+// After a restart, a device may stay at its backup pool for five minutes.
+static struct lasting with_slow_miner(const struct home *home, const char *password)
+{
+    return (struct lasting){home->node, home->hook, start_miner(home, "ana.rig", password),
+                            .step_ms = 5 * MINUTE, .span_ms = 20 * MINUTE};
+}
+
+WORLD_TEST(only_work_solves_a_pause)
+{
+    struct home home = begin(world, "");
+    const struct lasting lasting = with_slow_miner(&home, NULL);
+    coin_daemon_stop(home.daemon);
+    lasting_keep("paused", &lasting);
+    coin_daemon_start(home.daemon);
+    lasting_end("paused", &lasting);
+}
+
+WORLD_TEST(only_own_work_ends_the_fall_back)
+{
+    struct home home = begin(world, "upstream-url = old:3333");
+    const struct lasting lasting = with_slow_miner(&home, NULL);
+    coin_daemon_stop(home.daemon);
+    lasting_keep("upstream", &lasting);
+    coin_daemon_start(home.daemon);
+    lasting_end("upstream", &lasting);
+}
+
+WORLD_TEST(only_a_pool_that_serves_the_miner_solves_the_problems_of_a_split)
+{
+    struct home home = begin(world, "upstream-url = old:3333\nupstream-share = 50");
+    const struct lasting lasting = with_slow_miner(&home, MINIMUM);
+    lasting_keep("upstream_unsuited", &lasting);
+    foreign_pool_settings(home.pool)->habits.suggestion = FOREIGN_ANNOUNCES;
+    lasting_end("upstream_unsuited", &lasting);
+    foreign_pool_stop(home.pool);
+    lasting_keep("split", &lasting);
+    foreign_pool_start(home.pool);
+    lasting_end("split", &lasting);
 }
 
 WORLD_TEST(unsuited_pool_that_is_added_in_an_outage_solves_nothing)

@@ -5,6 +5,7 @@
 #include "tests/world/actors/scene.h"
 #include "tests/world/client.h"
 #include "tests/world/command.h"
+#include "tests/world/scenes/lasting.h"
 
 #define SECRET "T0kenOfTheBot"
 #define AWAY   MINUTE // the limit in these tests
@@ -362,4 +363,28 @@ WORLD_TEST(receiver_added_in_the_dashboard_stays_until_it_is_removed)
     shoal_kill(scene.node);
     shoal_start(scene.node);
     assert_int_equal(count_at(client_read(client, "notifications"), "receivers"), 0);
+}
+
+WORLD_TEST(only_a_delivery_solves_the_failure_of_a_receiver)
+{
+    struct inbox *hook = inbox_new(world, "hook"), *strict = inbox_new(world, "strict");
+    inbox_set(strict, INBOX_REFUSES);
+    struct scene scene = begin_with(world, "http://hook/, http://strict/");
+    const struct lasting lasting = {scene.node, hook, .span_ms = 3 * MINUTE};
+    lasting_keep("notify", &lasting); // its message is about the worker that has stopped
+    inbox_set(strict, INBOX_ACCEPTS);
+    shoal_run(scene.node, "notify-test");
+    lasting_end("notify", &lasting);
+}
+
+WORLD_TEST(only_a_commit_solves_a_full_disk)
+{
+    struct inbox *hook = inbox_new(world, "hook");
+    struct scene scene = begin_with(world, "http://hook/");
+    const struct lasting lasting = {scene.node, hook, .span_ms = 3 * MINUTE,
+                                    .prevents_upgrade = true};
+    shoal_fill_disk(scene.node, true);
+    lasting_keep("disk", &lasting);
+    shoal_fill_disk(scene.node, false);
+    lasting_end("disk", &lasting);
 }

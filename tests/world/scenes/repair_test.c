@@ -6,6 +6,7 @@
 #include "tests/world/actors/inbox.h"
 #include "tests/world/command.h"
 #include "tests/world/scenes/cluster.h"
+#include "tests/world/scenes/lasting.h"
 
 #define PAYMENT_KEY "payment"
 #define WORKER      "cellar"
@@ -97,6 +98,8 @@ WORLD_TEST(repair_is_told_once_and_is_a_problem_for_a_week)
     restart_damaged(node, PAYMENT_KEY);
     assert_paid(&owner);
     assert_int_equal(json_size(gaps_of(&owner.scene)), 0);
+    const struct lasting lasting = {node, owner.hook, .span_ms = 3 * MINUTE};
+    lasting_keep("store_repaired", &lasting);
     shoal_stop(node);
     world_advance(world, 6 * DAY);
     start(node);
@@ -104,7 +107,8 @@ WORLD_TEST(repair_is_told_once_and_is_a_problem_for_a_week)
     assert_int_equal(inbox_count(owner.hook, ALERT), 1);
     shoal_stop(node);
     world_advance(world, DAY);
-    start(node);
+    shoal_start(node);
+    lasting_end("store_repaired", &lasting);
     assert_false(has_alert(node));
 }
 

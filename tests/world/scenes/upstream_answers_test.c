@@ -4,6 +4,7 @@
 #include "tests/world/actors/scene.h"
 #include "tests/world/client.h"
 #include "tests/world/command.h"
+#include "tests/world/scenes/lasting.h"
 
 #define DIFFICULTY (256 / 4294967296.0) // of both pools: these tests need many shares
 #define FAILED     "fall-back pool failed"
@@ -307,4 +308,31 @@ WORLD_TEST(visitors_do_not_read_the_account_in_the_words_of_a_pool)
             assert_null(strstr(client_get(visitor, documents[i]).text, "mith"));
         world = world_begin_again(world);
     }
+}
+
+static void send_any_share(void *context)
+{
+    const struct stage *stage = context;
+    if (!rig_has_job(stage->rig))
+        return;
+    struct rig_share share = rig_find_difficulty(stage->rig, DIFFICULTY);
+    rig_send(stage->rig, &share);
+}
+
+// The miner stays at the second pool between the attempts.
+WORLD_TEST(only_an_accepted_share_solves_a_pool_that_rejects)
+{
+    struct inbox *hook = inbox_new(world, "hook");
+    struct stage stage = begin(world, TWO_POOLS "\nnotify = http://hook/");
+    const struct lasting lasting = {stage.node,
+                                    hook,
+                                    stage.rig,
+                                    send_any_share,
+                                    &stage,
+                                    .limit_ms = 2 * HOUR,
+                                    .span_ms = 30 * MINUTE};
+    foreign_pool_settings(stage.first)->fault = FOREIGN_REJECTS;
+    lasting_keep("upstream_rejects", &lasting);
+    foreign_pool_settings(stage.first)->fault = FOREIGN_WORKS;
+    lasting_end("upstream_rejects", &lasting);
 }

@@ -3,6 +3,7 @@
 #include "tests/world/actors/inbox.h"
 #include "tests/world/actors/scene.h"
 #include "tests/world/client.h"
+#include "tests/world/scenes/lasting.h"
 
 #define YEAR (365 * DAY)
 
@@ -153,4 +154,22 @@ WORLD_TEST(node_that_was_off_for_years_deletes_old_records_once_a_block_confirms
     host_set_clock(shoal_host(site.scene.node), -3 * YEAR); // statements end three years back
     assert_int_equal(workers_in_statement(&site, "since=2027-01-01&until=2027-01-01"), 0);
     assert_int_equal(workers_in_statement(&site, "since=2028-01-01&until=2028-01-01"), 1);
+}
+
+WORLD_TEST(only_the_right_time_solves_a_wrong_clock)
+{
+    struct site site = begin(world);
+    struct shoal *node = site.scene.node;
+    const struct lasting lasting = {node, site.hook, .span_ms = 7 * MINUTE};
+    shoal_stop(node);
+    world_advance(world, 4 * HOUR); // the pool's start must not be the evidence
+    coin_daemon_mine(site.scene.daemon, 11);
+    host_set_clock(shoal_host(node), -3 * HOUR);
+    shoal_start(node);
+    world_until(world, inbox_count(site.hook, "\"clock\"") > 0, 5 * MINUTE);
+    coin_daemon_stop(site.scene.daemon);
+    lasting_keep("clock", &lasting);
+    host_set_clock(shoal_host(node), 0);
+    coin_daemon_start(site.scene.daemon);
+    lasting_end("clock", &lasting);
 }

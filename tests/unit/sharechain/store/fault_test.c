@@ -460,11 +460,11 @@ static void disk_that_goes_read_only_stays_readable(void **state)
     }
     // The writer reports this once it has tried to reopen the file.
     struct error text = {0};
-    for (unsigned i = 0; i < SETTLE_MS && strstr(text.text, "Read-only file system") == NULL; i++) {
+    for (unsigned i = 0; i < SETTLE_MS && strstr(text.text, "restart the machine") == NULL; i++) {
         (void)store_settle(store, 1);
         store_health_text(store, &text);
     }
-    assert_non_null(strstr(text.text, "Read-only file system"));
+    assert_non_null(strstr(text.text, "restart the machine"));
     no_more_faults();
     assert_true(store_settle(store, SETTLE_MS));
     assert_int_equal(store_health(store), STORE_HEALTHY);
