@@ -457,14 +457,23 @@ void daemon_write_rules(const struct daemon_client *client, struct json_writer *
     json_end_array(writer);
 }
 
+#define USE_OTHER_PROGRAM "Use Bitcoin Core, or Knots up to 29.3.knots20260507"
+
+void daemon_describe_knots(const struct daemon_client *client, struct error *error)
+{
+    error_set(error,
+              "%s is not on Bitcoin's chain: it is Bitcoin Knots 29.3.knots20260508 or later, so "
+              "its sync never ends. " USE_OTHER_PROGRAM,
+              client->shown);
+}
+
 void daemon_describe_rule(const struct daemon_client *client, const char *rule, struct error *error)
 {
     if (strcmp(rule, "blake2b") == 0)
-        error_set(
-            error,
-            "%s is not on Bitcoin's chain: it is Bitcoin Knots 29.4.1 or later, whose blocks "
-            "follow the rule \"blake2b\". Use Bitcoin Core, or Knots up to 29.3.knots20260507",
-            client->shown);
+        error_set(error,
+                  "%s is not on Bitcoin's chain: it is Bitcoin Knots 29.4.1 or later, whose blocks "
+                  "follow the rule \"blake2b\". " USE_OTHER_PROGRAM,
+                  client->shown);
     else if (!chain_has_segwit(client->params))
         error_set(error,
                   "%s is not on %s: it requires the consensus rule \"%s\"; write the URL of %s "

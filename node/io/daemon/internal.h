@@ -97,6 +97,7 @@ struct coin_daemon {
     struct call_slot version_call;
     struct mono_time version_at; // no request before this time
     uint32_t version;            // of getnetworkinfo; 0: unknown
+    bool has_left_bitcoin;       // by its release
     enum daemon_relay relay;
     char notice[RPC_MESSAGE_SIZE]; // its warnings
     bool is_expiring;              // they announce its expiry
