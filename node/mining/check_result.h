@@ -19,6 +19,8 @@ enum self_check_state {
 };
 
 #define SELF_CHECK_TEXT_SIZE 160
+// A refusal that is not repeated ends after this time.
+#define SELF_CHECK_REFUSAL_MS 3600000
 
 struct self_check_result {
     enum self_check_state state;

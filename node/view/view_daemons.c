@@ -82,6 +82,11 @@ bool view_has_daemon(const struct view *view, enum coin coin)
     return backend_of(view, coin) != NULL;
 }
 
+bool view_awaits_daemon(const struct view *view, enum coin coin)
+{
+    return view_has_daemon(view, coin) && !backend_is_serving(backend_of(view, coin));
+}
+
 void view_daemons(const struct view *view, enum coin coin, struct view_daemons *daemons)
 {
     daemons->active = daemons->warning = daemons->notice = NULL;

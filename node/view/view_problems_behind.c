@@ -4,10 +4,13 @@
 #include "node/view/view_daemons.h"
 #include "node/view/view_problems_search.h"
 
+// A daemon on a fork counts as LAG_NONE, but still lacks the blocks.
 static bool may_lag(const struct problem_search *search)
 {
-    return view_has_daemon(search->view, search->coin) &&
-           search->mining->coins[search->coin].daemons.lag.state != LAG_NONE;
+    const struct chain_lag *lag = &search->mining->coins[search->coin].daemons.lag;
+    return view_awaits_daemon(search->view, search->coin) ||
+           (view_has_daemon(search->view, search->coin) &&
+            (lag->state != LAG_NONE || lag->is_on_fork));
 }
 
 static const char *lag_effect(const struct view *view, enum coin coin)
@@ -32,7 +35,7 @@ static enum finding find_stalled_sync(struct problem_search *search)
             may_lag(search) || plan_is_lagging(&search->mining->work.facts.coins[search->coin]));
     write_format(&search->text, "The sync of %s has made no progress for %d hours.",
                  problem_daemon_product(search, COIN_OWN), STALL_HOURS);
-    write_text(&search->advice, "Check its log, its free disk space and its network connection.");
+    write_text(&search->advice, "Check its version, log, free disk space and network connection.");
     return problem_add(search, (struct view_problem){0});
 }
 

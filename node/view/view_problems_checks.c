@@ -4,12 +4,12 @@
 #include "node/view/view_problems_search.h"
 #include "node/view/view_upstream.h"
 
-// A restart forgets the result and solves nothing, so only the next result decides.
+// A restart forgets the result, and one refusal hides another, so only a check that passes decides.
 static enum finding await_check(const struct problem_search *search)
 {
+    enum self_check_state state = search->mining->coins[search->coin].self_check.state;
     return problem_absent_unless(view_has_daemon(search->view, search->coin) &&
-                                 search->mining->coins[search->coin].self_check.state ==
-                                     SELF_CHECK_NOT_YET);
+                                 state != SELF_CHECK_VALID && state != SELF_CHECK_UNSUPPORTED);
 }
 
 static enum finding find_refused_work(struct problem_search *search)
@@ -17,8 +17,11 @@ static enum finding find_refused_work(struct problem_search *search)
     enum coin coin = search->coin;
     const struct self_check_result *check = &search->mining->coins[coin].self_check;
     char host[VIEW_HOST_SIZE];
+    // A refusal stays open while another daemon accepts the blocks, or while the node borrows.
     if (check->state != SELF_CHECK_STOPPED)
-        return await_check(search);
+        return check->valid_count == 0
+                   ? await_check(search)
+                   : problem_absent_unless(view_awaits_daemon(search->view, coin));
     write_format(&search->text,
                  "%s refuses the blocks of this node. Own work for this coin has stopped. ",
                  problem_daemon_product(search, coin));
@@ -75,6 +78,9 @@ static enum finding find_refused_share(struct problem_search *search)
 {
     enum coin coin = search->coin;
     const struct self_check_result *check = &search->mining->coins[coin].self_check;
+    // The node's own test block says nothing about a miner.
+    if (check->user[0] == '\0' && problem_is_early(search, SELF_CHECK_REFUSAL_MS))
+        return FINDING_UNKNOWN;
     if (check->state != SELF_CHECK_REFUSED || check->user[0] == '\0')
         return await_check(search);
     write_format(&search->text, "%s refused the test block of a miner. The worker is \"%s\".",

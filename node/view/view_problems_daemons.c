@@ -42,10 +42,17 @@ static void propose_borrowing(struct problem_search *search, enum coin coin)
                  borrowing.allows_empty_blocks ? "" : " from a lender that you trust");
 }
 
+// A daemon can pass its probe and still fail to send a template. One that syncs for a borrower has
+// no fault.
+static enum finding await_template(const struct problem_search *search, bool is_failing)
+{
+    return problem_absent_unless(!is_failing && view_awaits_daemon(search->view, search->coin));
+}
+
 static enum finding find_own_daemons(struct problem_search *search)
 {
     if (!search->daemons.is_failing || is_awaited(search, COIN_OWN))
-        return problem_absent_unless(search->daemons.is_checking);
+        return await_template(search, search->daemons.is_failing);
     write_text(&search->text, "No full node is ready.");
     write_text(&search->advice, daemons_advice(&search->daemons));
     propose_borrowing(search, COIN_OWN);
@@ -58,13 +65,15 @@ static enum finding find_aux_daemons(struct problem_search *search)
 {
     const struct node_merged *merged = &search->mining->merged;
     struct backend_view daemons;
-    if (!search->has_begun)
+    // After a restart, a daemon without a URL is only sought, even if it has worked before.
+    if (!search->has_begun || (search->mining->coins[COIN_AUX].daemons.sought != NULL &&
+                               firsts_has(&search->mining->firsts, FIRST_AUX_DAEMON)))
         return FINDING_UNKNOWN;
     view_backend(search->view, COIN_AUX, search->mining->coins[COIN_AUX].daemons.backend, &daemons);
     bool is_late = daemons.daemons_count > 0 && !daemons.has_work && !merged_is_awaited(merged);
     bool is_borrowing = view_is_borrowing(search->view, COIN_AUX);
     if ((!daemons.is_failing && !is_late) || is_awaited(search, COIN_AUX))
-        return FINDING_ABSENT;
+        return await_template(search, daemons.is_failing);
     // The troubles of the pool's own daemons come first.
     for (enum problem_kind kind = PROBLEM_NO_DAEMON; kind <= PROBLEM_DAEMON_SLOW; kind++)
         problem_find(search, kind, COIN_OWN);
@@ -77,10 +86,12 @@ static enum finding find_aux_daemons(struct problem_search *search)
         : merged->block_template != NULL
             ? "For up to ten minutes, miners work on its last block, which is soon outdated."
             : view_aux_loss_effect(search->view));
+    bool is_needed = search->view->config->aux_required && !is_borrowing;
+    if (is_needed)
+        write_format(&search->advice, " Miners can mine %s alone instead (set aux-required = 0).",
+                     problem_coin_title(search, COIN_OWN));
     propose_borrowing(search, COIN_AUX);
-    return problem_add(
-        search,
-        (struct view_problem){.is_error = search->view->config->aux_required && !is_borrowing});
+    return problem_add(search, (struct view_problem){.is_error = is_needed});
 }
 
 static enum finding find_no_daemon(struct problem_search *search)
@@ -96,8 +107,9 @@ static enum finding find_headers(struct problem_search *search)
 {
     const struct backend_view *daemons = &search->daemons;
     char progress[UNITS_PROGRESS_SIZE];
-    if (daemons->headers_wanted == 0)
-        return FINDING_ABSENT;
+    if (daemons->headers_wanted == 0) // a fetch begins with a template, and measures its gap first
+        return problem_absent_unless(view_awaits_daemon(search->view, COIN_OWN) ||
+                                     daemons->is_fetching);
     units_progress(100 * daemons->headers_fetched / daemons->headers_wanted, -1, progress);
     write_text(&search->text, "The node is fetching block headers from the full node.");
     write_format(&search->advice,
@@ -109,46 +121,52 @@ static enum finding find_headers(struct problem_search *search)
 PROBLEM_ROW(headers, "Fetching block headers", "The node has all block headers", SUBJECT_SOURCE,
             .find = find_headers);
 
-// A slow daemon that another one has replaced does not affect miners. Both coins share one code.
+// A slow daemon that another one has replaced does not affect miners. Both coins share one code, so
+// only one is reported.
 static enum finding find_slow_daemon(struct problem_search *search)
 {
-    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
-        struct backend_view daemons;
-        backend_get_view(search->mining->coins[coin].daemons.backend, &daemons);
-        for (size_t i = 0; i < daemons.daemons_count; i++) {
-            if (!daemons.daemons[i].is_active || !daemons.daemons[i].is_slow)
-                continue;
-            bool is_needed = coin == COIN_OWN || search->view->config->aux_required;
-            search->coin = coin;
-            return problem_add_worded(
-                search, (struct view_problem){.is_error = is_needed && !daemons.has_work,
-                                              .text = "A full node is slow.",
-                                              .advice = daemons.daemons[i].error.text});
-        }
+    enum coin coin = search->coin;
+    struct backend_view daemons;
+    if (coin == COIN_AUX && problem_find(search, search->kind, COIN_OWN) == FINDING_PRESENT)
+        return FINDING_UNKNOWN;
+    backend_get_view(search->mining->coins[coin].daemons.backend, &daemons);
+    for (size_t i = 0; i < daemons.daemons_count; i++) {
+        if (!daemons.daemons[i].is_active || !daemons.daemons[i].is_slow)
+            continue;
+        bool is_needed = coin == COIN_OWN || search->view->config->aux_required;
+        return problem_add_worded(search,
+                                  (struct view_problem){.is_error = is_needed && !daemons.has_work,
+                                                        .text = "A full node is slow.",
+                                                        .advice = daemons.daemons[i].error.text});
     }
-    return problem_absent_unless(search->daemons.is_checking);
+    return problem_absent_unless(view_awaits_daemon(search->view, coin));
 }
 
 PROBLEM_ROW(daemon_slow, "Your full node is slow", "The full node is fast enough again",
-            SUBJECT_SOURCE, .find = find_slow_daemon, .cost = COST_WORK, .action = CHECK_DAEMON);
+            SUBJECT_SOURCE, .find = find_slow_daemon, .cost = COST_WORK, .action = CHECK_DAEMON,
+            .aux_code = "daemon_slow");
 
-static enum finding find_old_version(struct problem_search *search)
+static enum finding find_report(struct problem_search *search)
 {
     struct view_daemons daemons;
     view_daemons(search->view, COIN_OWN, &daemons);
-    if (daemons.warning == NULL)
-        return problem_absent_unless(search->daemons.is_checking);
-    return problem_add_worded(search, (struct view_problem){.text = "A full node is too old.",
-                                                            .advice = daemons.warning});
+    bool is_version = search->kind == PROBLEM_DAEMON_VERSION;
+    const char *report = is_version ? daemons.warning : daemons.notice;
+    if (report == NULL)
+        return problem_absent_unless(daemons.backend.lacks_report);
+    const char *text = is_version ? "A full node is too old." : "A full node reports a warning.";
+    return problem_add_worded(search, (struct view_problem){.text = text, .advice = report});
 }
 
 PROBLEM_ROW(daemon_version, "A full node is too old", "The full nodes are recent enough",
-            SUBJECT_OWN, .find = find_old_version, .action = CHECK_DAEMON);
+            SUBJECT_OWN, .find = find_report, .action = CHECK_DAEMON);
+PROBLEM_ROW(daemon_warning, "A full node reports a warning", "The full nodes report no warning",
+            SUBJECT_OWN, .find = find_report);
 
 static enum finding find_large_templates(struct problem_search *search)
 {
     if (!error_is_set(&search->daemons.oversized))
-        return problem_absent_unless(search->daemons.is_checking);
+        return problem_absent_unless(view_awaits_daemon(search->view, COIN_OWN));
     return problem_add_worded(search,
                               (struct view_problem){.text = "Block templates are too large.",
                                                     .advice = search->daemons.oversized.text});
@@ -156,17 +174,3 @@ static enum finding find_large_templates(struct problem_search *search)
 
 PROBLEM_ROW(template_size, "Block templates are too large", "Block templates fit again",
             SUBJECT_OWN, .find = find_large_templates);
-
-static enum finding find_notice(struct problem_search *search)
-{
-    struct view_daemons daemons;
-    view_daemons(search->view, COIN_OWN, &daemons);
-    if (daemons.notice == NULL)
-        return problem_absent_unless(search->daemons.is_checking);
-    return problem_add_worded(
-        search,
-        (struct view_problem){.text = "A full node reports a warning.", .advice = daemons.notice});
-}
-
-PROBLEM_ROW(daemon_warning, "A full node reports a warning", "The full nodes report no warning",
-            SUBJECT_OWN, .find = find_notice);

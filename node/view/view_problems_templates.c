@@ -1,5 +1,6 @@
 // The finders for templates that arrive, but give blocks of little worth (view_problems_search.h).
 #include "node/base/text/units.h"
+#include "node/view/view_daemons.h"
 #include "node/view/view_network.h"
 #include "node/view/view_problems_search.h"
 
@@ -57,18 +58,17 @@ PROBLEM_ROW(old_tips, "New blocks look old", "New blocks have a current time aga
 // The setting shortens the first sync, and does no harm until the daemon makes templates.
 static enum finding find_blocks_only(struct problem_search *search)
 {
-    enum coin coin = search->coin;
-    struct backend_view seen;
-    backend_get_view(search->mining->coins[coin].daemons.backend, &seen);
+    struct view_daemons seen;
+    view_daemons(search->view, search->coin, &seen);
     bool may_be = false;
-    for (size_t i = 0; i < seen.daemons_count; i++) {
-        const struct daemon_view *daemon = &seen.daemons[i];
+    for (size_t i = 0; i < seen.backend.daemons_count; i++) {
+        const struct daemon_view *daemon = &seen.backend.daemons[i];
         may_be |= daemon->relay != RELAY_ALL;
         if (daemon->state != DAEMON_READY || daemon->relay != RELAY_BLOCKS_ONLY)
             continue;
         write_format(&search->text,
                      "%s accepts no transactions from its peers, so its blocks earn no fees.",
-                     problem_daemon_product(search, coin));
+                     problem_daemon_product(search, search->coin));
         write_format(
             &search->advice,
             "Remove blocksonly from the configuration of the full node at %s, and restart it.",

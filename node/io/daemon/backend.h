@@ -215,9 +215,11 @@ struct daemon_view {
 struct backend_view {
     size_t daemons_count;
     size_t ready_count;
-    bool is_checking; // a daemon has not answered yet
-    bool is_failing;  // every daemon has failed: a template that is still in use may be outdated
-    bool has_work;    // a template is in use and its tip is confirmed
+    bool is_checking;  // a daemon has not answered yet
+    bool lacks_report; // a daemon has not reported its version and warnings since the start
+    bool is_fetching;  // headers
+    bool is_failing;   // every daemon has failed: a template that is still in use may be outdated
+    bool has_work;     // a template is in use and its tip is confirmed
     int64_t template_height;                 // -1 without a template
     int64_t template_age_ms;                 // since it was requested
     int64_t confirmed_ms_ago;                // since its tip was confirmed; -1: never
@@ -231,6 +233,9 @@ struct backend_view {
 bool backend_is_failing(const struct backend *backend);
 // True if any daemon is in the state DAEMON_SYNCING. Accepts NULL.
 bool backend_is_syncing(const struct backend *backend);
+// True if the template in use has come from the daemon in use since its last failure, and not from
+// an earlier process.
+bool backend_is_serving(const struct backend *backend);
 // True while a block waits for the result of a daemon.
 bool backend_is_submitting(const struct backend *backend);
 // backend may be NULL: the view then has no daemons and is all zero.

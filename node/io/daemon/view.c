@@ -103,6 +103,13 @@ bool backend_is_syncing(const struct backend *backend)
     return false;
 }
 
+bool backend_is_serving(const struct backend *backend)
+{
+    const struct templates_state *templates = &backend->templates;
+    return backend->active != NO_DAEMON && templates->has_session_prev &&
+           templates->current != NULL && templates->daemon == backend->active;
+}
+
 bool backend_is_submitting(const struct backend *backend)
 {
     return submit_pending_count(backend) > 0;
@@ -123,6 +130,7 @@ void backend_get_view(struct backend *backend, struct backend_view *view)
             activation_describe(&backend->daemons[i], &view->activation);
         view->ready_count += view->daemons[i].state == DAEMON_READY ? 1 : 0;
         view->is_checking = view->is_checking || view->daemons[i].state == DAEMON_CHECKING;
+        view->lacks_report |= view->daemons[i].relay == RELAY_UNKNOWN;
     }
     view->is_failing = backend_is_failing(backend);
     view->has_work = templates->current != NULL;
@@ -132,6 +140,7 @@ void backend_get_view(struct backend *backend, struct backend_view *view)
     templates_describe_oversized(backend, &view->oversized);
     view->submissions_count = submit_pending_count(backend);
     const struct headers_state *headers = &backend->headers;
+    view->is_fetching = headers->is_wanted;
     if (headers->first >= 0 && headers->tip_height - headers->first > HEADERS_CHUNK_MAX) {
         view->headers_fetched = headers->reached - headers->first;
         view->headers_wanted = headers->tip_height - headers->first;

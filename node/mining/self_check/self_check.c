@@ -25,9 +25,8 @@
 #define PATIENCE_MS 30000
 // A daemon goes on with a call that the node has given up, and makes no template meanwhile. So a
 // call that has taken this long without a verdict is not repeated soon.
-#define SLOW_MS    30000
-#define REFUSAL_MS 3600000
-#define CALM_MS    86400000
+#define SLOW_MS 30000
+#define CALM_MS 86400000
 
 // The coinbases of these differ in their structure, so each has its own checks.
 enum coinbase_kind { KIND_SOLO, KIND_PAYS_FINDER, KIND_SHARED, KINDS_COUNT };
@@ -150,7 +149,7 @@ static void open_refusal(struct self_check *check, const struct self_check_resul
     bool is_news =
         !is_refusal_open(check, now) || strcmp(check->refusal.reason, refusal->reason) != 0;
     check->refusal = *refusal;
-    check->refusal_until = mono_after(now.mono, REFUSAL_MS);
+    check->refusal_until = mono_after(now.mono, SELF_CHECK_REFUSAL_MS);
     if (is_news)
         log_event(check->core->log, LOG_ERROR, "check", "coin daemon refused a block of this node",
                   LOG_TEXT("chain", chain_name(check)), LOG_TEXT("daemon", refusal->daemon),

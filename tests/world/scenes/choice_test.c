@@ -5,6 +5,7 @@
 #include "tests/world/client.h"
 #include "tests/world/command.h"
 #include "tests/world/scenes/cluster.h"
+#include "tests/world/scenes/lasting.h"
 #include "tests/world/scenes/loans.h"
 
 #define BEHIND    "does not get new blocks"
@@ -91,7 +92,8 @@ WORLD_TEST(daemon_without_new_blocks_is_a_problem_and_its_miners_stay)
     assert_true(works_on(site.rig, site.daemon));
 
     // Neither a new process nor a restart of the daemon solves it.
-    assert_true(shoal_upgrade(site.node));
+    const struct lasting lasting = {.node = site.node, .hook = site.hook, .span_ms = 3 * MINUTE};
+    lasting_keep("daemon_behind", &lasting);
     assert_true(is_behind(&site));
     coin_daemon_stop(site.daemon);
     world_advance(world, 3 * MINUTE);
@@ -102,7 +104,7 @@ WORLD_TEST(daemon_without_new_blocks_is_a_problem_and_its_miners_stay)
 
     coin_daemon_isolate(site.daemon, false);
     world_until(world, has_reason(site.node, "daemon"), 10 * SECOND);
-    world_until(world, inbox_count(site.hook, "is behind any more") == 1, 2 * MINUTE);
+    lasting_end("daemon_behind", &lasting);
 }
 
 WORLD_TEST(larger_home_with_a_daemon_that_is_behind_mines_solo_and_erases_no_credit)
@@ -200,12 +202,12 @@ WORLD_TEST(node_without_peers_warns_when_a_main_chain_stands_still_for_three_hou
     world_advance(world, 4 * MINUTE);
     assert_true(has_reason(scene.node, "daemon_dubious"));
     assert_int_equal(inbox_count(hook, "no new block for three hours"), 1);
-    shoal_stop(scene.node);
-    shoal_start(scene.node);
-    world_advance(world, 5 * MINUTE);
+    const struct lasting lasting = {.node = scene.node, .hook = hook, .span_ms = 3 * MINUTE};
+    lasting_keep("daemon_behind", &lasting);
     assert_int_equal(client_get(client_new(scene.node, "browser"), "/healthz").status, 503);
     assert_int_equal(shoal_try(scene.node, "status --check").status, 1);
-    assert_int_equal(inbox_count(hook, "is behind any more"), 0);
+    coin_daemon_mine(scene.daemon, 1);
+    lasting_end("daemon_behind", &lasting);
 }
 
 WORLD_TEST(daemon_that_calls_the_longer_branch_invalid_is_not_behind)
@@ -221,6 +223,12 @@ WORLD_TEST(daemon_that_calls_the_longer_branch_invalid_is_not_behind)
     assert_true(has_reason(site.node, "daemon_dubious"));
     assert_false(is_behind(&site));
     assert_int_equal(inbox_count(site.hook, "daemon_fork"), 1);
+
+    const struct lasting lasting = {.node = site.node, .hook = site.hook, .span_ms = 3 * MINUTE};
+    lasting_keep("daemon_fork", &lasting);
+    shoal_configure(site.node, "daemon = %s", coin_daemon_url(site.scene.daemon));
+    shoal_reload(site.node);
+    lasting_end("daemon_fork", &lasting);
 }
 
 WORLD_TEST(daemon_that_returns_without_the_new_blocks_calls_no_miner_back)
@@ -301,6 +309,12 @@ WORLD_TEST(auxiliary_daemon_that_is_behind_lends_nothing_and_loses_the_miners_of
     assert_int_equal(inbox_count(site.hook, "aux_daemon_behind"), 1);
     assert_string_equal(text_at(shoal_ask(borrower, "status"), "aux_borrowing.state"), "seeking");
     assert_string_equal(text_at(shoal_ask(borrower, "status"), "borrowing.state"), "active");
+
+    const struct lasting lasting = {.node = site.node, .hook = site.hook, .span_ms = 3 * MINUTE};
+    shoal_stop(borrower);
+    lasting_keep("aux_daemon_behind", &lasting);
+    coin_daemon_isolate(site.daemon, false);
+    lasting_end("aux_daemon_behind", &lasting);
 }
 
 WORLD_TEST(miners_of_both_coins_stay_at_the_fall_back_pool_until_both_daemons_work)

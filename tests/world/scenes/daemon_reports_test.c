@@ -4,6 +4,7 @@
 #include "tests/world/actors/scene.h"
 #include "tests/world/client.h"
 #include "tests/world/command.h"
+#include "tests/world/scenes/lasting.h"
 
 static struct scene begin_merged(struct world *world)
 {
@@ -11,6 +12,23 @@ static struct scene begin_merged(struct world *world)
     shoal_configure(scene.node, "notify-away = 1\nnotify = http://hook/");
     scene_start(&scene);
     return scene;
+}
+
+// For scenes with notify-away = 1, in which an all-clear follows within six seconds.
+static struct lasting briefly(const struct scene *scene, struct inbox *hook)
+{
+    return (struct lasting){
+        .node = scene->node, .hook = hook, .span_ms = 2 * MINUTE, .limit_ms = 7 * MINUTE};
+}
+
+// The node starts while the daemon is down, which shows nothing about the daemon's problem.
+static void restart_without(const struct scene *scene, struct coin_daemon *daemon)
+{
+    coin_daemon_stop(daemon);
+    shoal_stop(scene->node);
+    shoal_start(scene->node);
+    world_advance(scene->world, MINUTE);
+    coin_daemon_start(daemon);
 }
 
 static bool has_banner(struct shoal *node)
@@ -42,6 +60,8 @@ WORLD_TEST(dead_auxiliary_daemon_is_reported_at_once_while_its_last_template_is_
     assert_true(client_metric(client, "shoal_aux_daemon_ready{daemon=\"1\"}") == 0);
     assert_contains(stream_text(events), coin_daemon_url(scene.aux_daemon));
     world_until(world, inbox_count(hook, "\"code\":\"aux_daemon\"") == 1, 2 * MINUTE);
+    assert_int_equal(inbox_count(hook, "aux-required"), 1);
+    assert_contains(status.out, "aux-required");
 
     world_advance(world, 7 * MINUTE);
     assert_true(rig_is_connected(scene.rig));
@@ -87,6 +107,109 @@ WORLD_TEST(daemons_of_both_chains_are_reported_alike_for_as_long_as_they_fail)
         assert_reported(&scene, is_aux, FAULT_ERROR500, "getblocktemplate", 31 * SECOND);
         assert_reported(&scene, is_aux, FAULT_HANG, "getblocktemplate", 41 * SECOND);
     }
+}
+
+WORLD_TEST(daemon_that_passes_its_probes_is_failing_until_it_sends_a_template)
+{
+    struct inbox *hook = inbox_new(world, "hook");
+    struct scene scene = begin_merged(world);
+    const struct lasting lasting = briefly(&scene, hook);
+    coin_daemon_break(scene.daemon, FAULT_HANG, "getblocktemplate");
+    lasting_keep("daemon", &lasting);
+    coin_daemon_break(scene.daemon, FAULT_OFF, NULL);
+    lasting_end("daemon", &lasting);
+
+    coin_daemon_break(scene.aux_daemon, FAULT_HANG, "getblocktemplate");
+    lasting_keep("aux_daemon", &lasting);
+    coin_daemon_break(scene.aux_daemon, FAULT_OFF, NULL);
+    lasting_end("aux_daemon", &lasting);
+}
+
+WORLD_TEST(slow_daemon_is_reported_until_it_sends_a_template_in_time)
+{
+    struct inbox *hook = inbox_new(world, "hook");
+    struct scene scene = begin_merged(world);
+    const struct lasting lasting = briefly(&scene, hook);
+    coin_daemon_set_slow(scene.daemon, 25 * SECOND, 0);
+    lasting_keep("daemon_slow", &lasting);
+    restart_without(&scene, scene.daemon);
+    coin_daemon_set_slow(scene.daemon, 0, 0);
+    lasting_end("daemon_slow", &lasting);
+}
+
+WORLD_TEST(fetch_of_headers_is_reported_until_the_node_has_them)
+{
+    struct inbox *hook = inbox_new(world, "hook");
+    struct scene scene = {.world = world,
+                          .daemon = coin_daemon_new_bip54(world, "daemon", BIP54_OFF)};
+    scene.pool = coin_daemon_pool(scene.daemon);
+    scene.node = scene_add_node(&scene, "node");
+    const struct lasting lasting = briefly(&scene, hook);
+    shoal_configure(scene.node, "notify-away = 1\nnotify = http://hook/");
+    scene_start(&scene);
+    world_advance(world, 10 * SECOND); // the first fetch is a step of the checklist
+    shoal_stop(scene.node);
+    coin_daemon_mine(scene.daemon, HISTORY);
+    shoal_start(scene.node);
+    world_until(world, integer_at(shoal_ask(scene.node, "daemons"), "headers_wanted") > 0, MINUTE);
+    coin_daemon_break(scene.daemon, FAULT_SLOW, "getblockheader");
+    lasting_keep("headers", &lasting);
+    coin_daemon_break(scene.daemon, FAULT_OFF, NULL);
+    lasting_end("headers", &lasting);
+}
+
+WORLD_TEST(stalled_first_sync_is_reported_until_the_daemon_has_synced)
+{
+    coin_daemon_set_history(world, HISTORY_SHORT);
+    struct inbox *hook = inbox_new(world, "hook");
+    struct scene scene = scene_prepare(world);
+    struct lasting lasting = briefly(&scene, hook);
+    lasting.limit_ms = 4 * HOUR;
+    shoal_configure(scene.node, "notify-away = 1\nnotify = http://hook/");
+    coin_daemon_set_headers(scene.daemon, HISTORY_SHORT + 100);
+    shoal_start(scene.node);
+    lasting_keep("daemon_behind", &lasting);
+    coin_daemon_set_headers(scene.daemon, 0);
+    lasting_end("daemon_behind", &lasting);
+}
+
+WORLD_TEST(refusals_of_test_blocks_last_until_each_daemon_accepts_one)
+{
+    struct inbox *hook = inbox_new(world, "hook");
+    struct scene scene = scene_prepare(world);
+    struct coin_daemon *second = coin_daemon_new(world, "second", "devchain");
+    const struct lasting lasting = briefly(&scene, hook);
+    shoal_configure(scene.node, "notify-away = 1\nnotify = http://hook/\ndaemon = %s\ndaemon = %s",
+                    coin_daemon_url(scene.daemon), coin_daemon_url(second));
+    coin_daemon_break(scene.daemon, FAULT_OVERPAY, NULL);
+    scene_start(&scene);
+    world_until(world, inbox_count(hook, "daemon_refuses") == 1, 2 * MINUTE);
+    world_advance(world, MINUTE);
+    coin_daemon_break(second, FAULT_OVERPAY, NULL);
+    assert_true(shoal_upgrade(scene.node)); // checks both again
+    lasting_keep("work_refused", &lasting);
+    assert_int_equal(inbox_count(hook, "\"event\":\"solved\""), 0);
+    coin_daemon_break(second, FAULT_OFF, NULL);
+    lasting_end("work_refused", &lasting);
+
+    lasting_keep("daemon_refuses", &lasting);
+    coin_daemon_break(scene.daemon, FAULT_OFF, NULL);
+    lasting_end("daemon_refuses", &lasting);
+}
+
+WORLD_TEST(own_test_block_does_not_clear_a_miner_whose_block_was_refused)
+{
+    struct inbox *hook = inbox_new(world, "hook");
+    struct scene scene = scene_prepare(world);
+    const struct lasting lasting = briefly(&scene, hook);
+    shoal_configure(scene.node, "notify-away = 1\nnotify = http://hook/");
+    scene_start(&scene);
+    coin_daemon_script_proposals(scene.daemon,
+                                 (struct proposal_script){.count = 1, .text = "time-too-old"});
+    rig_submit(scene.rig, SHARE_PLAIN);
+    lasting_keep("share_refused", &lasting);
+    rig_submit(rig_start(scene.node, "ana.repaired"), SHARE_PLAIN);
+    lasting_end("share_refused", &lasting);
 }
 
 WORLD_TEST(second_auxiliary_daemon_keeps_the_check_good)
@@ -146,13 +269,19 @@ WORLD_TEST(old_litecoind_is_reported_until_its_upgrade_and_mining_continues)
     shoal_run(scene.node, "drain"); // takes the banner
     assert_contains(shoal_run(scene.node, "status"), "0.21.4");
     shoal_run(scene.node, "undrain");
+    const struct lasting lasting = briefly(&scene, hook);
+    lasting_keep("daemon_version", &lasting);
+    restart_without(&scene, scene.daemon);
+    world_advance(world, 20 * SECOND);
     coin_daemon_set_version(scene.daemon, 210508);
-    world_until(world, !has_banner(scene.node), 11 * SECOND);
+    lasting_end("daemon_version", &lasting);
 }
 
 WORLD_TEST(warnings_of_a_daemon_are_shown_also_beside_a_worse_problem)
 {
+    struct inbox *hook = inbox_new(world, "hook");
     struct scene scene = scene_prepare_cash(world);
+    shoal_configure(scene.node, "notify-away = 1\nnotify = http://hook/");
     scene_start(&scene);
     coin_daemon_set_warning(scene.daemon, "Disk space is low!");
     world_advance(world, 11 * SECOND);
@@ -160,6 +289,14 @@ WORLD_TEST(warnings_of_a_daemon_are_shown_also_beside_a_worse_problem)
     assert_contains(shoal_run(scene.node, "status --check"), "Disk space is low!");
     shoal_run(scene.node, "drain"); // takes the banner
     assert_contains(shoal_run(scene.node, "status"), "Disk space is low!");
+    shoal_run(scene.node, "undrain");
+
+    const struct lasting lasting = briefly(&scene, hook);
+    lasting_keep("daemon_warning", &lasting);
+    restart_without(&scene, scene.daemon);
+    world_advance(world, 20 * SECOND);
+    coin_daemon_set_warning(scene.daemon, NULL);
+    lasting_end("daemon_warning", &lasting);
 }
 
 WORLD_TEST(template_that_is_too_large_is_reported_across_blocks_until_one_fits)
@@ -184,7 +321,12 @@ WORLD_TEST(template_that_is_too_large_is_reported_across_blocks_until_one_fits)
     shoal_run(scene.node, "drain"); // takes the banner
     assert_contains(shoal_run(scene.node, "status"), "blockmaxsize=4000000");
     shoal_run(scene.node, "undrain");
+    const struct lasting lasting = briefly(&scene, hook);
+    lasting_keep("template_size", &lasting);
+    restart_without(&scene, daemon);
+    world_advance(world, 20 * SECOND);
     coin_daemon_mine(daemon, 3);
     world_until(world, !has_banner(scene.node), 11 * SECOND);
     assert_int_equal(shoal_logged(scene.node, "block templates fit again"), 1);
+    lasting_end("template_size", &lasting);
 }

@@ -11,6 +11,7 @@
 #include "tests/world/client.h"
 #include "tests/world/command.h"
 #include "tests/world/scenes/cluster.h"
+#include "tests/world/scenes/lasting.h"
 
 static struct coin_daemon *add_local_daemon(struct world *world, const char *chain)
 {
@@ -286,7 +287,8 @@ static bool mines_aux(struct shoal *node)
 WORLD_TEST(miners_earn_one_coin_until_the_auxiliary_daemon_is_found)
 {
     struct scene scene = prepare_merged(world);
-    shoal_configure(scene.node, "daemon =");
+    struct inbox *hook = inbox_new(world, "hook");
+    shoal_configure(scene.node, "daemon =\nnotify = http://hook/");
     scene_start(&scene);
     world_advance(world, 15 * MINUTE);
     assert_true(rig_is_connected(scene.rig)); // despite its address there, and aux-required
@@ -300,6 +302,12 @@ WORLD_TEST(miners_earn_one_coin_until_the_auxiliary_daemon_is_found)
     rig_submit(scene.rig, SHARE_AUX_BLOCK);
     assert_true(coin_daemon_paid(aux, 1, rig_aux_address(scene.rig)) > 0);
     assert_contains(shoal_run(scene.node, "daemons"), "127.0.0.1:20643");
+
+    const struct lasting lasting = {.node = scene.node, .hook = hook, .span_ms = 2 * MINUTE};
+    coin_daemon_stop(aux);
+    lasting_keep("aux_daemon", &lasting);
+    coin_daemon_start(aux);
+    lasting_end("aux_daemon", &lasting);
 }
 
 WORLD_TEST(one_click_adds_an_auxiliary_daemon_that_has_the_offered_login)

@@ -1,6 +1,7 @@
 // The owner is told if the node's templates give blocks of little worth.
 #include <string.h>
 #include "tests/world/actors/inbox.h"
+#include "tests/world/scenes/lasting.h"
 #include "tests/world/scenes/loans.h"
 
 // "" without this alert.
@@ -45,14 +46,15 @@ WORLD_TEST(old_fast_blocks_are_a_loss_until_the_clock_is_set)
     assert_string_equal(severity_of(scene.node, "old_tips"), "");
     world_until(world, inbox_count(hook, "old_tips") == 1, 5 * MINUTE);
 
-    assert_true(shoal_upgrade(node));
+    const struct lasting lasting = {.node = node, .hook = hook, .span_ms = 3 * MINUTE};
+    lasting_keep("old_tips", &lasting);
     mine_each_minute(&scene, 11);
     assert_string_equal(severity_of(node, "old_tips"), "loss");
     assert_int_equal(inbox_count(hook, "old_tips"), 1);
     host_set_clock(shoal_host(node), 0);
     world_advance(world, 2 * SECOND);
     assert_string_equal(severity_of(node, "old_tips"), "");
-    world_until(world, inbox_count(hook, "old_tips") == 2, 10 * MINUTE);
+    lasting_end("old_tips", &lasting);
 }
 
 // The nodes' clocks agree, and by them each block is 20 minutes old.
@@ -111,14 +113,12 @@ WORLD_TEST(daemon_that_relays_no_transactions_is_a_warning_once_it_has_synced)
     assert_false(json_is_present(value_at(shoal_ask(scene.node, "status"), "banner")));
     assert_int_equal(shoal_logged(scene.node, "blocksonly"), 1);
 
+    const struct lasting lasting = {.node = scene.node, .hook = hook, .span_ms = 3 * MINUTE};
     coin_daemon_stop(scene.daemon);
-    shoal_stop(scene.node);
-    shoal_start(scene.node);
-    world_advance(world, 10 * MINUTE);
-    assert_int_equal(inbox_count(hook, "blocks_only"), 1);
+    lasting_keep("blocks_only", &lasting);
     coin_daemon_set_blocks_only(scene.daemon, false);
     coin_daemon_start(scene.daemon);
-    world_until(world, inbox_count(hook, "blocks_only") == 2, 10 * MINUTE);
+    lasting_end("blocks_only", &lasting);
     assert_string_equal(severity_of(scene.node, "blocks_only"), "");
 
     coin_daemon_set_blocks_only(scene.aux_daemon, true);
