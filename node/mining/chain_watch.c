@@ -74,8 +74,8 @@ bool chain_watch_turn_ended(struct chain_watch *watch, const struct swarm *swarm
         return false;
     watch->look_at = mono_after(now.mono, LOOK_MS);
     struct swarm_progress progress = swarm_progress(swarm);
-    watch->is_synced = progress.phase == SYNC_DONE ||
-                       (progress.phase == SYNC_ALONE && swarm_refuses_work(swarm) == NULL);
+    watch->is_synced =
+        progress.phase == SYNC_DONE || (progress.phase == SYNC_ALONE && swarm_is_synced(swarm));
     chain_watch_look(watch, &progress, now);
     return true;
 }

@@ -165,7 +165,7 @@ void clock_view(struct node_clock *clock, const struct block_template *newest,
     find_blocks(clock, newest, &evidence);
     evidence.ahead_of_peers_s = swarm.clock_ahead_ms / 1000;
     evidence.ahead_of_few_s = swarm.clock_hint_ms / 1000;
-    evidence.is_held_back = swarm_refuses_work(clock->swarm) != NULL;
+    evidence.is_held_back = !swarm_is_synced(clock->swarm);
     evidence.is_solo = evidence.is_held_back && clock->core->is_built_in;
     clock_check(clock, &evidence, net_loop_now(clock->core->loop), view);
 }

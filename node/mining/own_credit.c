@@ -73,7 +73,7 @@ static void apply(struct own_credit *credit)
 // busy, and so blind the watch.
 void own_credit_follow(struct own_credit *credit, struct now now)
 {
-    bool is_synced = swarm_refuses_work(credit->work->swarm) == NULL;
+    bool is_synced = swarm_is_synced(credit->work->swarm);
     const struct credit_news news = credit_watch_follow(&credit->watch, is_synced, now.wall);
     if (news.has_rest_ended)
         log_plain(credit->work->core->log, LOG_INFO, "credit", "the rest from the pool has ended");

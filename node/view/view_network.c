@@ -21,15 +21,13 @@ static struct swarm_problem find_problem(const struct view *view)
     struct view_proxy proxy = view_proxy(view);
     if (problem.text == NULL || proxy.is_up)
         return problem;
-    return (struct swarm_problem){
-        .text = proxy.problem, .advice = proxy.advice, .stops_work = problem.stops_work};
+    return (struct swarm_problem){.text = proxy.problem, .advice = proxy.advice};
 }
 
 void view_network(const struct view *view, struct view_network *network)
 {
-    struct swarm_problem problem = find_problem(view);
-    *network = (struct view_network){.may_mint = !problem.stops_work,
-                                     .problem = problem.text,
+    *network = (struct view_network){.may_mint = swarm_is_synced(view->mining->swarm),
+                                     .problem = find_problem(view).text,
                                      .rule_change = swarm_rules_problem(view->mining->swarm).text};
     struct swarm_view swarm = read_swarm(view, &network->stats);
     struct swarm_progress progress = swarm_progress_of(&network->stats.sync);
@@ -39,7 +37,7 @@ void view_network(const struct view *view, struct view_network *network)
     network->progress = (struct view_progress){progress.phase, progress.is_behind,
                                                progress.done_percent, progress.remaining_s};
     network->phase_text = swarm.network != NULL ? sync_phase_text(progress.phase) : "not begun";
-    network->is_synced = !progress.is_behind && swarm_refuses_work(view->mining->swarm) == NULL;
+    network->is_synced = !progress.is_behind && network->may_mint;
     network->is_alone = swarm.is_alone;
     network->is_first = swarm.is_first;
     network->blocks_arrived = swarm.blocks_arrived;
@@ -61,8 +59,8 @@ static void find_stop(const struct view *view, struct view_sharechain *chain)
     struct swarm_problem problem = find_problem(view);
     const struct work_plan *plan = &view->mining->work.plan;
     const char *stopped = plan->jobs == WORK_JOBS_NONE ? plan->text : NULL;
-    chain->may_mint = !problem.stops_work && stopped == NULL;
-    if (problem.stops_work)
+    chain->may_mint = chain->network.may_mint && stopped == NULL;
+    if (!chain->network.may_mint)
         error_set(&chain->problem, "%s. %s%s%s", problem.text, swarm_first_advice(&problem),
                   problem.advice, swarm_last_resort(&problem));
     else if (stopped != NULL)
@@ -82,8 +80,8 @@ void view_sharechain(const struct view *view, struct view_sharechain *chain)
                                       .deep_forks_refused = port.deep_forks_refused,
                                       .deep_forks = port.deep_forks,
                                       .replacements = port.replacements};
-    find_stop(view, chain);
     view_network(view, &chain->network);
+    find_stop(view, chain);
     sharechain_tip(view->core->sharechain, &chain->tip);
     sharechain_counts(view->core->sharechain, &chain->counts);
     uint32_t root = sharechain_root_height(view->core->sharechain);

@@ -35,7 +35,7 @@ static enum finding find_network(struct problem_search *search)
         view_sync_progress(&stats.sync, progress);
     }
     const char *seeds = search->is_private ? network.seeds : NULL;
-    if (network.text == swarm_rendezvous_text(RENDEZVOUS_NO_DHT))
+    if (network.cause == SWARM_CAUSE_NO_DHT)
         write_text(&search->text, "The search for other nodes does not work");
     else
         problem_begin_sentence(&search->text, network.text);
@@ -49,8 +49,9 @@ static enum finding find_network(struct problem_search *search)
         write_format(&search->advice,
                      " The proxy answers, but reaches no node (%s): check its log.", unreached);
     write_text(&search->advice, swarm_last_resort(&network));
-    return problem_add(search, (struct view_problem){.is_pause_cause = network.stops_work,
-                                                     .is_about_seeds = network.is_about_seeds});
+    return problem_add(search,
+                       (struct view_problem){.is_pause_cause = !swarm_is_synced(swarm),
+                                             .is_about_seeds = network.cause == SWARM_CAUSE_SEEDS});
 }
 
 PROBLEM_ROW(network, "No other node is connected", "The wait for other nodes is over",

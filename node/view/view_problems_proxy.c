@@ -11,11 +11,10 @@ static enum finding find_proxy(struct problem_search *search)
     if (proxy.is_up)
         return FINDING_ABSENT;
     return problem_add_worded(
-        search,
-        (struct view_problem){.is_error = true,
-                              .is_pause_cause = swarm_problem(search->mining->swarm).stops_work,
-                              .text = proxy.problem,
-                              .advice = proxy.advice});
+        search, (struct view_problem){.is_error = true,
+                                      .is_pause_cause = !swarm_is_synced(search->mining->swarm),
+                                      .text = proxy.problem,
+                                      .advice = proxy.advice});
 }
 
 PROBLEM_ROW(proxy, "The proxy is not usable", "The proxy works again", SUBJECT_PEERS,

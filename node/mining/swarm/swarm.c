@@ -185,7 +185,7 @@ static void on_alone(void *context, struct now now)
              swarm_last_resort(&problem));
     // It is no fault to be the first node of a public pool.
     bool is_first = swarm->core->is_built_in && !swarm->has_had_peers && !swarm->knew_peers &&
-                    problem.text == swarm_rendezvous_text(RENDEZVOUS_NONE_FOUND);
+                    problem.cause == SWARM_CAUSE_NONE_FOUND;
     log_event(swarm->core->log, is_first ? LOG_INFO : LOG_ERROR, "network", problem.text,
               LOG_U64("seconds", NETWORK_ALONE_MS / 1000), LOG_TEXT("what_to_do", advice));
 }

@@ -25,7 +25,7 @@ struct swarm;
 
 struct swarm_events {
     void *context;
-    // swarm_refuses_work may have another answer, or this machine's clock was set.
+    // swarm_is_synced may have another answer, or this machine's clock was set.
     void (*changed)(void *context);
     // Most peers have another time.
     void (*clock_wrong)(void *context, int64_t ahead_ms);
@@ -75,12 +75,20 @@ void swarm_flush(struct swarm *swarm);
 
 #define SWARM_ADVICE_SIZE 1300 // fits the longest advice
 
+// The causes that callers tell apart.
+enum swarm_cause {
+    SWARM_CAUSE_OTHER,
+    SWARM_CAUSE_SEEDS,
+    SWARM_CAUSE_NO_DHT,
+    SWARM_CAUSE_NONE_FOUND,
+    SWARM_CAUSE_CLOSED_PORT,
+};
+
 // A problem with the network. The texts are valid as long as the swarm.
 struct swarm_problem {
     const char *text;   // no capital letter, no full stop; NULL: no problem
     const char *advice; // what to do, in full sentences
-    bool stops_work;
-    bool is_about_seeds;
+    enum swarm_cause cause;
     // HOST:PORT of those that fail, or NULL. The texts leave them out, because visitors and miners
     // get the texts.
     const char *seeds;
@@ -97,8 +105,9 @@ const char *swarm_last_resort(const struct swarm_problem *problem);
 struct swarm_problem swarm_twin_problem(const struct swarm *swarm);
 // The warning before a change of rules that this version lacks.
 struct swarm_problem swarm_rules_problem(const struct swarm *swarm);
-// The text of a problem that stops mining; NULL if mining may go on.
-const char *swarm_refuses_work(const struct swarm *swarm);
+// Whether the node may mine for the pool as far as peers are concerned. While it may not,
+// swarm_problem has a text.
+bool swarm_is_synced(const struct swarm *swarm);
 // True while a sync lacks so many links that mining starts later than after an ordinary outage.
 bool swarm_lacks_many_links(const struct swarm *swarm);
 // True if the node joins the pool, and knows no peers from an earlier run.

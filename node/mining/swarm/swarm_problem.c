@@ -114,8 +114,7 @@ static struct swarm_problem find_other_pool(const struct swarm *swarm)
         .text = swarm->membership.is_private ? "the seed has another pool file or secret"
                                              : "the seed belongs to another pool",
         .advice = swarm->core->is_built_in ? built_in_advice : swarm->other_pool_advice,
-        .stops_work = true,
-        .is_about_seeds = true};
+        .cause = SWARM_CAUSE_SEEDS};
 }
 
 static struct swarm_problem find_no_peer(const struct swarm *swarm,
@@ -128,23 +127,20 @@ static struct swarm_problem find_no_peer(const struct swarm *swarm,
         return find_other_pool(swarm);
     struct swarm_problem problem = swarm_seeds_problem(swarm, was_member ? STAGE_LOST : STAGE_NEW);
     if (problem.text == NULL)
-        problem = swarm_rendezvous_problem(swarm, true);
+        problem = swarm_rendezvous_problem(swarm);
     if (problem.text != NULL)
         return problem;
     if (swarm->has_rendezvous)
         return (struct swarm_problem){
             .text = "the node searches for other nodes",
             .advice =
-                "This takes up to two minutes; the Peers page (\"shoal dht\") shows the progress.",
-            .stops_work = true};
+                "This takes up to two minutes; the Peers page (\"shoal dht\") shows the progress."};
     if (was_member)
         return (struct swarm_problem){
             .text = "no peer is connected, so the latest shares of the pool are missing",
-            .advice = lost_advice,
-            .stops_work = true};
+            .advice = lost_advice};
     return (struct swarm_problem){.text = "no node of this pool has answered",
-                                  .advice = swarm->no_peer_advice,
-                                  .stops_work = true};
+                                  .advice = swarm->no_peer_advice};
 }
 
 // For a node that is synced, and so mines also without peers.
@@ -155,7 +151,7 @@ static struct swarm_problem find_alone(const struct swarm *swarm)
         return (struct swarm_problem){.text = NULL};
     struct swarm_problem problem = swarm_seeds_problem(swarm, STAGE_MINING);
     if (problem.text == NULL)
-        problem = swarm_rendezvous_problem(swarm, false);
+        problem = swarm_rendezvous_problem(swarm);
     if (problem.text != NULL || is_first)
         return problem;
     return (struct swarm_problem){
@@ -196,8 +192,7 @@ static struct swarm_problem find_no_address(const struct swarm *swarm)
     return (struct swarm_problem){
         .text = "the host names of the seeds are being resolved",
         .advice = "If this takes long, check these names and the DNS of this machine.",
-        .stops_work = true,
-        .is_about_seeds = true};
+        .cause = SWARM_CAUSE_SEEDS};
 }
 
 // After a power cut, the first node that returns cannot tell whether the others are down or only
@@ -224,7 +219,7 @@ static struct swarm_problem suspect_secret(const struct swarm *swarm, struct swa
     else if (swarm->membership.is_private)
         problem.secret_advice = "The pool's secret may have changed: first ask a member for a new "
                                 "invitation. ";
-    if (problem.secret_advice != NULL && problem.text == swarm->unreachable_text)
+    if (problem.secret_advice != NULL && problem.cause == SWARM_CAUSE_CLOSED_PORT)
         problem.text = swarm_rendezvous_text(RENDEZVOUS_NONE_REACHABLE);
     return problem;
 }
@@ -254,8 +249,8 @@ struct swarm_problem swarm_problem(const struct swarm *swarm)
         return (struct swarm_problem){.text = NULL};
     if (!swarm->has_identity)
         return (struct swarm_problem){.text = "the node identity is being created",
-                                      .advice = "This takes some seconds, only at the first start.",
-                                      .stops_work = true};
+                                      .advice =
+                                          "This takes some seconds, only at the first start."};
     if (swarm->network == NULL)
         return offer_start_alone(swarm, find_no_address(swarm));
     network_stats(swarm->network, &stats);
@@ -263,8 +258,7 @@ struct swarm_problem swarm_problem(const struct swarm *swarm)
         return (struct swarm_problem){
             .text = "the node connects to the peers that it knows",
             .advice =
-                "Mining starts when it has synced with one, or after ten seconds without any.",
-            .stops_work = true};
+                "Mining starts when it has synced with one, or after ten seconds without any."};
     // A first node compares tips with its first peer, which is no problem.
     if (network_is_synced(swarm->network) && stats.sync.is_behind &&
         stats.sync.phase != SYNC_COMPARING)
@@ -282,8 +276,7 @@ struct swarm_problem swarm_problem(const struct swarm *swarm)
         return offer_start_alone(swarm, suspect_secret(swarm, find_no_peer(swarm, &stats)));
     return (struct swarm_problem){.text = "the node is syncing with the pool",
                                   .advice = "Mining for the pool starts when it is done; the Peers "
-                                            "page (\"shoal chain\") shows the progress.",
-                                  .stops_work = true};
+                                            "page (\"shoal chain\") shows the progress."};
 }
 
 struct swarm_problem swarm_twin_problem(const struct swarm *swarm)
@@ -307,10 +300,13 @@ bool swarm_is_continued(const struct swarm *swarm)
     return !mono_is_due(swarm->synced_until, net_loop_now(swarm->core->loop));
 }
 
-const char *swarm_refuses_work(const struct swarm *swarm)
+bool swarm_is_synced(const struct swarm *swarm)
 {
+    struct network_stats stats;
     if (swarm->port == NULL || swarm_is_continued(swarm))
-        return NULL;
-    struct swarm_problem problem = swarm_problem(swarm);
-    return problem.stops_work ? problem.text : NULL;
+        return true;
+    if (!swarm->has_identity || swarm->network == NULL)
+        return false;
+    network_stats(swarm->network, &stats);
+    return !awaits_known_peers(swarm, &stats) && network_is_synced(swarm->network);
 }

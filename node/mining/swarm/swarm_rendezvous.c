@@ -181,7 +181,7 @@ static const char *forwarded_advice(const struct swarm *swarm)
            "connections to the peer port in.";
 }
 
-struct swarm_problem swarm_rendezvous_problem(const struct swarm *swarm, bool stops_work)
+struct swarm_problem swarm_rendezvous_problem(const struct swarm *swarm)
 {
     struct rendezvous_view view;
     network_rendezvous(swarm->network, &view);
@@ -193,19 +193,19 @@ struct swarm_problem swarm_rendezvous_problem(const struct swarm *swarm, bool st
         break;
     case RENDEZVOUS_NO_DHT:
         return (struct swarm_problem){
-            .text = text, .advice = no_dht_advice(swarm), .stops_work = stops_work};
+            .text = text, .advice = no_dht_advice(swarm), .cause = SWARM_CAUSE_NO_DHT};
     case RENDEZVOUS_NONE_FOUND:
         if (swarm_is_first(swarm))
             break;
-        return (struct swarm_problem){
-            .text = text, .advice = none_found_advice(swarm, &view), .stops_work = stops_work};
+        return (struct swarm_problem){.text = text,
+                                      .advice = none_found_advice(swarm, &view),
+                                      .cause = SWARM_CAUSE_NONE_FOUND};
     case RENDEZVOUS_NONE_REACHABLE:
         if (!swarm_could_forwarding_help(swarm, &view))
-            return (struct swarm_problem){
-                .text = text, .advice = forwarded_advice(swarm), .stops_work = stops_work};
+            return (struct swarm_problem){.text = text, .advice = forwarded_advice(swarm)};
         return (struct swarm_problem){.text = swarm->unreachable_text,
                                       .advice = swarm->unreachable_advice,
-                                      .stops_work = stops_work};
+                                      .cause = SWARM_CAUSE_CLOSED_PORT};
     }
     return (struct swarm_problem){.text = NULL};
 }

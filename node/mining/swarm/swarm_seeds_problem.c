@@ -92,13 +92,12 @@ struct swarm_problem swarm_seeds_problem(const struct swarm *swarm, enum swarm_s
     const struct swarm_seed *seed = NULL;
     enum seed_state state = swarm_seeds_state(swarm, &seed);
     const struct cause *cause = find_cause(swarm, state, seed);
-    bool is_mining = stage == STAGE_MINING;
     if (cause == NULL)
         return (struct swarm_problem){.text = NULL};
     struct swarm_problem problem = {.text = cause->text,
                                     .advice = cause->advice,
-                                    .stops_work = !is_mining,
-                                    .is_about_seeds = true,
+
+                                    .cause = SWARM_CAUSE_SEEDS,
                                     .seeds = seed->text};
     if (state != SEED_SILENT && state != SEED_REFUSES)
         return problem;

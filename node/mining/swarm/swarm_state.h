@@ -225,7 +225,7 @@ void swarm_rendezvous_close(struct swarm *swarm);
 // The engine's event; `context` is the swarm.
 void swarm_bootstrap_wanted(void *context, struct now now);
 // Why rendezvous has found no peer; no text if it is off, has found one, or cannot tell yet.
-struct swarm_problem swarm_rendezvous_problem(const struct swarm *swarm, bool stops_work);
+struct swarm_problem swarm_rendezvous_problem(const struct swarm *swarm);
 
 // swarm_contact.c.
 // Needs the membership. False if the store cannot be read.

@@ -42,7 +42,7 @@ static void on_timer(void *context, struct now now)
 {
     struct node_work *work = context;
     if (!mono_is_due(work->renew_at, now) && work->plan.jobs == WORK_JOBS_SOLO &&
-        swarm_refuses_work(work->swarm) != NULL)
+        !swarm_is_synced(work->swarm))
         net_timer_start(work->timer, mono_after(now.mono, WORK_RETRY_MS));
     else
         work_want(work);
@@ -392,9 +392,11 @@ static void look_at_node(struct node_work *work)
     facts->is_disk_full = pending >= STORE_PENDING_MAX;
     facts->is_built_in = work->core->is_built_in;
     facts->wrong_clock = clock_refuses_work(work->clock, work->block_template);
-    facts->not_synced = swarm_refuses_work(work->swarm);
-    facts->is_sync_long = facts->not_synced != NULL &&
-                          (swarm_lacks_many_links(work->swarm) || begins_with_nothing(work));
+    bool is_synced = swarm_is_synced(work->swarm);
+    facts->not_synced = is_synced ? NULL : swarm_problem(work->swarm).text;
+    assert(is_synced || facts->not_synced != NULL);
+    facts->is_sync_long =
+        !is_synced && (swarm_lacks_many_links(work->swarm) || begins_with_nothing(work));
 }
 
 // The work of the plan that holds if jobs can be made; NULL if there is none. Only an attempt shows

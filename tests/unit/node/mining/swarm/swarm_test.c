@@ -107,9 +107,10 @@ static void first_node_of_its_pool_may_mint_as_soon_as_it_has_an_identity(void *
     struct test *test = *state;
     test->fixture.config.is_first_node = true;
     struct swarm *swarm = open_swarm(test);
-    assert_non_null(strstr(swarm_refuses_work(swarm), "identity"));
+    assert_false(swarm_is_synced(swarm));
+    assert_non_null(strstr(swarm_problem(swarm).text, "identity"));
     run_until_begun(test);
-    assert_null(swarm_refuses_work(swarm));
+    assert_true(swarm_is_synced(swarm));
     swarm_stop(swarm);
 }
 
@@ -120,7 +121,7 @@ static void node_that_has_met_nobody_may_not_mint(void **state)
     struct swarm *swarm = open_swarm(test);
     run_until_begun(test);
     struct swarm_problem problem = swarm_problem(swarm);
-    assert_true(problem.stops_work);
+    assert_false(swarm_is_synced(swarm));
     assert_string_equal(problem.text, "no node of this pool has answered");
     // The advice names the pool file first, then the seeds.
     char id[16];
@@ -168,8 +169,7 @@ static void first_node_misses_the_others_once_it_has_a_seed(void **state)
     tick_later(test, NETWORK_ALONE_MS);
     struct swarm_problem problem = swarm_problem(swarm);
     assert_non_null(strstr(problem.text, "for two minutes"));
-    assert_false(problem.stops_work);
-    assert_null(swarm_refuses_work(swarm));
+    assert_true(swarm_is_synced(swarm));
 }
 
 // Such as a recreated container.
