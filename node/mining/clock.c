@@ -166,13 +166,15 @@ void clock_view(struct node_clock *clock, const struct block_template *newest,
     evidence.ahead_of_peers_s = swarm.clock_ahead_ms / 1000;
     evidence.ahead_of_few_s = swarm.clock_hint_ms / 1000;
     evidence.is_held_back = !swarm_is_synced(clock->swarm);
-    evidence.is_solo = evidence.is_held_back && clock->core->is_built_in;
+    evidence.is_solo = clock->is_solo;
     clock_check(clock, &evidence, net_loop_now(clock->core->loop), view);
 }
 
-const char *clock_refuses_work(struct node_clock *clock, const struct block_template *newest)
+const char *clock_refuses_work(struct node_clock *clock, const struct block_template *newest,
+                               bool is_solo)
 {
     struct clock_view view;
+    clock->is_solo = is_solo;
     clock_view(clock, newest, &view);
     if (!view.is_refused)
         return NULL; // an earlier caller may still display the last reason

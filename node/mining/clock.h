@@ -37,6 +37,7 @@ struct node_clock {
     int64_t least_ms;             // lower limit of real time minus monotonic clock, from the blocks
     struct mono_time valid_until; // of least_ms
     struct clock_view refused;    // last result of clock_refuses_work
+    bool is_solo;                 // as last passed to it
 };
 
 // Times in Unix seconds, durations in seconds.
@@ -48,7 +49,7 @@ struct clock_evidence {
     int64_t ahead_of_peers_s;
     int64_t ahead_of_few_s; // the same, also from only one or two peers
     bool is_held_back;      // the node may not mint because of its peers: not joined, or behind
-    bool is_solo;           // its miners get solo work meanwhile
+    bool is_solo;           // its jobs are solo (plan_is_solo)
 };
 
 void clock_check(struct node_clock *clock, const struct clock_evidence *evidence, struct now now,
@@ -57,7 +58,8 @@ void clock_check(struct node_clock *clock, const struct clock_evidence *evidence
 void clock_view(struct node_clock *clock, const struct block_template *newest,
                 struct clock_view *view);
 // Reason why this clock allows no work; NULL if it does. The text is valid as long as the node.
-const char *clock_refuses_work(struct node_clock *clock, const struct block_template *newest);
+const char *clock_refuses_work(struct node_clock *clock, const struct block_template *newest,
+                               bool is_solo);
 // Unix time of the block that this template builds on; 0 if it is unknown.
 int64_t clock_block_time(const struct node_clock *clock, const struct block_template *newest);
 // Advice to the operator about a wrong clock.

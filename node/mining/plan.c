@@ -279,6 +279,11 @@ struct work_plan plan_choose(const struct work_facts *facts)
     return plan;
 }
 
+bool plan_is_solo(const struct work_facts *facts)
+{
+    return plan_choose(facts).solo_reason != REASONS_COUNT;
+}
+
 bool plan_moves_alike(const struct work_plan *a, const struct work_plan *b)
 {
     return a->jobs == b->jobs && a->allows_solo == b->allows_solo &&

@@ -1,4 +1,5 @@
 #include "node/mining/work/daemon_mint.h"
+#include <assert.h>
 
 enum mint_result daemon_mint(struct sharechain *chain, struct mint_spec spec,
                              const struct block_template *block_template, struct mint **result)
@@ -10,7 +11,7 @@ enum mint_result daemon_mint(struct sharechain *chain, struct mint_spec spec,
         good = header_chain_best(headers);
     spec.prev = good->id;
     spec.coinbase_value = good->child_subsidy;
-    spec.is_alone = true;
+    assert(spec.is_alone); // the pool would refuse shares with these rules
     enum mint_result outcome = sharechain_mint(chain, &spec, result);
     if (outcome != MINT_OK)
         return outcome;

@@ -222,7 +222,7 @@ static void fetch_daemon_header(struct node_work *work, struct now now)
         work_fetch_now_and_then(work, &work->daemon_header, &own->prev, now);
 }
 
-static struct mint *make_mint(struct node_work *work, bool is_alone, bool wants_aux)
+static struct mint *make_mint(struct node_work *work, bool wants_aux)
 {
     const struct block_template *block_template = work->block_template;
     struct mint_spec spec = {
@@ -231,7 +231,7 @@ static struct mint *make_mint(struct node_work *work, bool is_alone, bool wants_
         .has_witness = block_template->has_witness,
         .witness_commitment = block_template->witness_commitment,
         .now = net_loop_now(work->core->loop).wall,
-        .is_alone = is_alone,
+        .is_alone = plan_is_solo(&work->facts),
     };
     struct aux_work aux_work;
     if (wants_aux && merged_work(work->merged, &aux_work))
@@ -293,9 +293,7 @@ struct node_workbase *work_draft(struct node_work *work, enum coin coin)
                                               plan_is_lagging(&work->facts.coins[coin]));
     if (work->block_template == NULL || work->block_template->is_provisional || !uses_daemon)
         return NULL;
-    bool is_alone = work->plan.solo_reason != REASONS_COUNT;
-    struct mint *mint =
-        make_mint(work, is_alone, coin == COIN_AUX || work->plan.coins[COIN_AUX].is_mined);
+    struct mint *mint = make_mint(work, coin == COIN_AUX || work->plan.coins[COIN_AUX].is_mined);
     bool is_usable = mint != NULL && template_agrees(work, mint) &&
                      (coin != COIN_AUX || mint->aux_work.height > 0);
     struct node_workbase *base = is_usable ? work_new(work, mint) : NULL;
@@ -391,12 +389,12 @@ static void look_at_node(struct node_work *work)
                   LOG_U64("pending_bytes", pending));
     facts->is_disk_full = pending >= STORE_PENDING_MAX;
     facts->is_built_in = work->core->is_built_in;
-    facts->wrong_clock = clock_refuses_work(work->clock, work->block_template);
     bool is_synced = swarm_is_synced(work->swarm);
     facts->not_synced = is_synced ? NULL : swarm_problem(work->swarm).text;
     assert(is_synced || facts->not_synced != NULL);
     facts->is_sync_long =
         !is_synced && (swarm_lacks_many_links(work->swarm) || begins_with_nothing(work));
+    facts->wrong_clock = clock_refuses_work(work->clock, work->block_template, plan_is_solo(facts));
 }
 
 // The work of the plan that holds if jobs can be made; NULL if there is none. Only an attempt shows
@@ -409,7 +407,7 @@ static struct node_workbase *try_plan(struct node_work *work)
     struct node_workbase *base = NULL;
     struct mint *mint = NULL;
     if (plan.jobs != WORK_JOBS_NONE && (work->mint != NULL || !merged_is_awaited(work->merged)))
-        mint = make_mint(work, plan.jobs == WORK_JOBS_SOLO, plan.coins[COIN_AUX].is_mined);
+        mint = make_mint(work, plan.coins[COIN_AUX].is_mined);
     if (mint != NULL && template_agrees(work, mint))
         base = work_new(work, mint);
     else if (mint != NULL)

@@ -51,7 +51,7 @@ static void assert_solo_by_old_rules(struct scene *scene)
 {
     struct mint *mint;
     struct block_template *made = judge(scene, scene->of_daemon);
-    const struct mint_spec spec = {.now = {made->time * INT64_C(1000)}};
+    const struct mint_spec spec = {.now = {made->time * INT64_C(1000)}, .is_alone = true};
     assert_int_equal(scene->agreement.state, AGREEMENT_DIFFERS);
     assert_int_equal(daemon_mint(scene->core.sharechain, spec, made, &mint), MINT_OK);
     assert_true(mint->is_alone);
