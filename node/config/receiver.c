@@ -12,11 +12,8 @@
 #define MATTERMOST_ID_SIZE 26
 #define URL_SIZE           1024
 
-// Earlier releases accepted receivers with these three faults.
-static const char only_mail_address[] =
-    "is a mail address without a server: write smtps://USER:PASSWORD@HOST/you@example.org";
-static const char only_host[] = "is only the name of a host";
-static const char slash_in_password[] = "has / in its password: write %2F instead";
+#define ONLY_MAIL_ADDRESS                                                                          \
+    "is a mail address without a server: write smtps://USER:PASSWORD@HOST/you@example.org"
 
 // The parts of a URL as texts.
 struct parts {
@@ -232,9 +229,6 @@ static bool is_mail_address(const char *text)
 
 static const char *set_mail(const struct parts *parts, struct receiver *receiver)
 {
-    // The rest of the password would become a part of the receiver's name.
-    if (strchr(strchrnul(strchrnul(parts->path, '@'), '/'), '@') != NULL)
-        return slash_in_password;
     if (!decode(parts->path, receiver->to) || !is_mail_address(receiver->to))
         return "has no mail address after the host: write smtps://HOST/you@example.org";
     if (!read_parameter(parts, "from", receiver->from))
@@ -318,7 +312,7 @@ static void copy_part(struct text_span part, size_t skipped, char out[URL_SIZE])
         snprintf(out, URL_SIZE, "%.*s", (int)(part.size - skipped), part.at + skipped);
 }
 
-static const char *parse_url(const char *text, struct receiver *receiver)
+static bool parse_url(const char *text, struct receiver *receiver, struct error *error)
 {
     const struct url url = url_split(text);
     const size_t count = sizeof(schemes) / sizeof(schemes[0]);
@@ -326,29 +320,35 @@ static const char *parse_url(const char *text, struct receiver *receiver)
     while (url.has_scheme && i < count && !url_part_is(url.scheme, schemes[i].name))
         i++;
     if (strncasecmp(text, "mailto:", 7) == 0)
-        return only_mail_address;
+        return error_set_code(error, ERROR_ONCE_ACCEPTED, ONLY_MAIL_ADDRESS);
     if (i == count)
-        return "begins with an unknown scheme";
+        return error_set(error, "begins with an unknown scheme");
     if (strlen(text) >= URL_SIZE)
-        return "is too long";
+        return error_set(error, "is too long");
     struct parts parts = {.scheme = schemes[i].scheme};
     copy_part(url.address, 0, parts.host);
     copy_part(url.path, 1, parts.path);
     copy_part(url.query, 1, parts.query);
     receiver->kind = schemes[i].kind;
     if (!url_read_login(&url, receiver->user, receiver->password, RECEIVER_PART_SIZE))
-        return "has no valid user and password";
+        return error_set(error, "has no valid user and password");
     // Without a scheme, you@example.org would be an account at the website of the mail provider.
     if (!url.has_scheme && strchr(text, '@') != NULL && parts.path[0] == '\0')
-        return only_mail_address;
+        return error_set_code(error, ERROR_ONCE_ACCEPTED, ONLY_MAIL_ADDRESS);
     bool has_name = url.has_scheme || strchr(parts.host, '.') != NULL;
     if (parts.host[0] == '\0' || !has_name)
-        return "has no host";
+        return error_set(error, "has no host");
     if (receiver->kind == RECEIVER_WEBHOOK)
         receiver->kind = kind_of_url(&parts);
     if (!url.has_scheme && receiver->kind == RECEIVER_WEBHOOK && parts.path[0] == '\0')
-        return only_host;
-    return set_kind(&parts, receiver);
+        return error_set_code(error, ERROR_ONCE_ACCEPTED, "is only the name of a host");
+    // The rest of the password would become a part of the receiver's name.
+    if (receiver->kind == RECEIVER_MAIL &&
+        strchr(strchrnul(strchrnul(parts.path, '@'), '/'), '@') != NULL)
+        return error_set_code(error, ERROR_ONCE_ACCEPTED,
+                              "has / in its password: write %%2F instead");
+    const char *fault = set_kind(&parts, receiver);
+    return fault == NULL || error_set(error, "%s", fault);
 }
 
 bool receiver_parse(const char *text, struct receiver *receiver, struct error *error)
@@ -359,11 +359,7 @@ bool receiver_parse(const char *text, struct receiver *receiver, struct error *e
         return error_set(error, "has a space in its URL");
     if (url == NULL)
         return error_set(error, "has more than an address before the URL");
-    const char *fault = parse_url(url, receiver);
-    bool was_accepted =
-        fault == only_mail_address || fault == only_host || fault == slash_in_password;
-    return fault == NULL ||
-           error_set_code(error, was_accepted ? ERROR_ONCE_ACCEPTED : ERROR_OTHER, "%s", fault);
+    return parse_url(url, receiver, error);
 }
 
 void receiver_describe(const struct receiver *receiver, char out[RECEIVER_NAME_SIZE])

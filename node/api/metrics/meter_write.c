@@ -229,7 +229,7 @@ static void write_self_check(const struct report_sources *sources, enum coin coi
     metrics_begin(text, metrics[0][0], metrics[0][1], "state");
     for (size_t i = 0; i < VIEW_SELF_CHECK_STATES_COUNT; i++)
         metrics_add(text, view_self_check_states[i],
-                    check.state == view_self_check_states[i] ? 1 : 0);
+                    strcmp(check.state, view_self_check_states[i]) == 0 ? 1 : 0);
     metrics_write(text, metrics[1][0], metrics[1][1],
                   check.is_answered ? (double)age_ms / 1e3 : NAN);
     metrics_begin(text, metrics[2][0], metrics[2][1], "answer");

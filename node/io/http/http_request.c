@@ -37,13 +37,11 @@ static const struct field_kind kinds[HTTP_FIELDS_COUNT] = {
     [HTTP_CSRF] = {"x-shoal-csrf", false},
 };
 
-// Marks an absent field; compared by address, because a present field may be empty.
-static const char nothing[] = "";
-
 struct fields {
     struct http_request *request;
     bool is_http_1_0;
     size_t count;
+    bool is_present[HTTP_FIELDS_COUNT]; // a present field may be empty
     bool is_repeated;
     bool has_blank; // in a field name
 };
@@ -58,10 +56,11 @@ static enum MHD_Result read_field(void *context, enum MHD_ValueKind kind, const 
     for (size_t i = 0; i < HTTP_FIELDS_COUNT; i++) {
         if (strcasecmp(kinds[i].name, name) != 0)
             continue;
-        if (fields->request->fields[i] == nothing)
+        if (!fields->is_present[i])
             fields->request->fields[i] = value == NULL ? "" : value;
         else if (!kinds[i].may_repeat)
             fields->is_repeated = true;
+        fields->is_present[i] = true;
     }
     return MHD_YES;
 }
@@ -120,10 +119,10 @@ static int check(const struct fields *fields, const char **wrong)
     if (request->path[0] != '/' || !is_plain(request->path) || !is_plain(request->query))
         return 400;
     *wrong = "The header field Host is missing: HTTP/1.1 requires it.";
-    if (request->fields[HTTP_HOST] == nothing && !fields->is_http_1_0)
+    if (!fields->is_present[HTTP_HOST] && !fields->is_http_1_0)
         return 400;
     *wrong = "A body needs a Content-Length; Transfer-Encoding is not supported.";
-    if (request->fields[HTTP_TRANSFER_ENCODING] != nothing)
+    if (fields->is_present[HTTP_TRANSFER_ENCODING])
         return 411;
     return 0;
 }
@@ -144,7 +143,7 @@ int http_request_read(struct http_request *request, struct MHD_Connection *libra
     request->path = "/";
     request->query = "";
     for (size_t i = 0; i < HTTP_FIELDS_COUNT; i++)
-        request->fields[i] = nothing;
+        request->fields[i] = "";
     MHD_get_connection_values(library, MHD_HEADER_KIND, read_field, &fields);
     char *path = read_authority(request, line->target);
     char *query = strchr(path, '?');

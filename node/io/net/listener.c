@@ -117,10 +117,11 @@ void net_listener_refuse_source(struct net_connection *connection, const char *r
     struct net_listener *listener = connection->listener;
     char peer[NET_ADDRESS_TEXT_SIZE];
     net_address_to_text(&connection->peer, peer);
-    log_event(listener->options.log, listener->refusal_logged == reason ? LOG_DEBUG : LOG_WARN,
-              "net", "connection refused, no valid PROXY header",
-              LOG_TEXT("listener", listener->address), LOG_TEXT("peer", peer),
-              LOG_TEXT("reason", reason));
+    bool is_repeated =
+        listener->refusal_logged != NULL && strcmp(listener->refusal_logged, reason) == 0;
+    log_event(listener->options.log, is_repeated ? LOG_DEBUG : LOG_WARN, "net",
+              "connection refused, no valid PROXY header", LOG_TEXT("listener", listener->address),
+              LOG_TEXT("peer", peer), LOG_TEXT("reason", reason));
     listener->refusal_logged = reason;
     listener->refused_count++;
     net_connection_reset(connection);

@@ -153,7 +153,7 @@ static void use_addresses(struct swarm_seed *seed, const struct net_address *add
 // Logs each reason only once, as lookups are repeated.
 static void log_failure(struct swarm_seed *seed, const char *reason)
 {
-    if (seed->failure == reason)
+    if (seed->failure != NULL && strcmp(seed->failure, reason) == 0)
         return;
     seed->failure = reason;
     log_event(seed->swarm->core->log, LOG_WARN, "network", "seed host name not resolved",
