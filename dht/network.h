@@ -218,6 +218,9 @@ size_t network_ban(struct network *network, const struct ip *address, int64_t ms
 // Whether mining may start as far as peers are concerned (docs/protocol/protocol.md, section 9,
 // Synced).
 bool network_is_synced(const struct network *network);
+// Whether enough peers have announced for long enough that no change of rules is unknown here.
+// The absence of `rules_change` does not show that.
+bool network_has_current_rules(const struct network *network, struct now now);
 // Whether a record has proven, within NETWORK_TWIN_MS, that another node runs with our identity.
 bool network_has_twin(const struct network *network, struct now now);
 

@@ -6,7 +6,8 @@
 // other. Only another majority ends it.
 #include "dht/network_state.h"
 
-#define MAJORITY_MS 3600000 // a majority counts once it has lasted this long
+#define MAJORITY_MS  3600000 // a majority counts once it has lasted this long
+#define UNANIMOUS_MS 600000  // peers return within this time after a restart of this node
 
 static void count_later(struct network *network, struct now now)
 {
@@ -84,6 +85,21 @@ static bool is_contested(const struct network *network)
     return network->switch_votes.warned != 0;
 }
 
+static bool has_stayed(const struct stream *stream, struct now now)
+{
+    return is_open(stream, now) && mono_is_due(mono_after(stream->since, UNANIMOUS_MS), now);
+}
+
+bool network_has_current_rules(const struct network *network, struct now now)
+{
+    const struct switch_votes *votes = &network->switch_votes;
+    struct stream *witnesses[STREAMS_MAX];
+    if (!is_contested(network))
+        return network_witnesses(network, has_stayed, now, witnesses) >= VOTERS_MIN;
+    return votes->warned == 0 && votes->has_majority && votes->level == 0 &&
+           mono_is_due(mono_after(votes->since, MAJORITY_MS), now);
+}
+
 void network_count_switch(struct network *network, struct now now)
 {
     struct switch_votes *votes = &network->switch_votes;
@@ -98,8 +114,8 @@ void network_count_switch(struct network *network, struct now now)
     bool has_lasted = has_majority && mono_is_due(mono_after(votes->since, MAJORITY_MS), now);
     // A node that returns after the change cannot follow its peers, and soon bans them.
     bool is_left_behind = level <= tip.level && !network_is_synced(network);
-    // A warning for another level ends at once, so that the next one is a new problem, and is
-    // notified. From the block of the change on, the remaining peers are old ones and know of none.
+    // A warning for another level ends at once. From the block of the change on, the remaining
+    // peers are old ones and know of none.
     if (level != 0 && level != votes->warned)
         warn(network, has_lasted || is_left_behind ? level : 0, now);
     else if (level == 0 && has_lasted && votes->warned > tip.level)

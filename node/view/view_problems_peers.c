@@ -7,7 +7,7 @@ static enum finding find_twin(struct problem_search *search)
 {
     struct swarm_problem twin = swarm_twin_problem(search->mining->swarm);
     if (twin.text == NULL)
-        return FINDING_ABSENT;
+        return problem_absent_unless(twin.is_unknown);
     return problem_add_worded(
         search, (struct view_problem){.is_error = true, .text = twin.text, .advice = twin.advice});
 }
@@ -28,7 +28,7 @@ static enum finding find_network(struct problem_search *search)
         problem_find(search, PROBLEM_TWIN, COIN_OWN) == FINDING_PRESENT)
         return FINDING_UNKNOWN;
     if (network.text == NULL)
-        return problem_absent_unless(swarm_awaits_members(swarm));
+        return problem_absent_unless(network.is_unknown);
     swarm_view(swarm, &parts);
     if (parts.network != NULL) {
         network_stats(parts.network, &stats);
@@ -78,9 +78,11 @@ static enum finding find_rule_change(struct problem_search *search)
 {
     struct swarm_problem rules = swarm_rules_problem(search->mining->swarm);
     if (rules.text == NULL)
-        return FINDING_ABSENT;
-    return problem_add_worded(search,
-                              (struct view_problem){.text = rules.text, .advice = rules.advice});
+        return problem_absent_unless(rules.is_unknown);
+    // Each warning is notified, so that an open one for another block hides none.
+    return problem_add_worded(search, (struct view_problem){.text = rules.text,
+                                                            .advice = rules.advice,
+                                                            .happened_at = rules.since});
 }
 
 PROBLEM_ROW(rule_change, "Update this node", "This node has the same rules as its peers",

@@ -8,8 +8,9 @@
 static enum finding find_proxy(struct problem_search *search)
 {
     struct view_proxy proxy = view_proxy(search->view);
+    enum net_proxy_state state = net_loop_proxy(search->view->core->loop)->view.state;
     if (proxy.is_up)
-        return FINDING_ABSENT;
+        return problem_absent_unless(state == NET_PROXY_UNTRIED);
     return problem_add_worded(
         search, (struct view_problem){.is_error = true,
                                       .is_pause_cause = !swarm_is_synced(search->mining->swarm),

@@ -97,7 +97,8 @@ static void publish_peer(struct swarm *swarm, const struct swarm_peer *peer, con
 static void on_peer_opened(void *context, uint32_t peer, struct now now)
 {
     struct swarm *swarm = context;
-    (void)now;
+    if (!swarm->has_had_peers || swarm->is_alone)
+        swarm->joined = now.mono;
     swarm->has_had_peers = true;
     swarm->is_alone = false;
     swarm_contact_note(swarm);

@@ -95,6 +95,9 @@ struct swarm_problem {
     bool may_start_alone; // first-node would end it
     bool mines_apart;
     const char *secret_advice; // NULL: the secret is no likely cause
+    // Without a text: the node lacks the evidence that the problem is absent.
+    bool is_unknown;
+    struct wall_time since; // of the warning before a change of rules
 };
 struct swarm_problem swarm_problem(const struct swarm *swarm);
 // Sentences that precede the advice, with a space after them; "" for most problems.
@@ -164,8 +167,6 @@ void swarm_withdraw_block(struct swarm *swarm, const struct hash256 *id);
 // True once the node has had no peer for so many blocks that no other chain can credit its new
 // shares (protocol section 7, rule 5). Never in a built-in pool.
 bool swarm_is_cut_off(const struct swarm *swarm);
-// The same, or no peer has connected since the secret changed. Both outlast a restart.
-bool swarm_awaits_members(const struct swarm *swarm);
 // Since the start.
 bool swarm_has_had_peers(const struct swarm *swarm);
 

@@ -110,11 +110,6 @@ bool swarm_contact_continues(const struct swarm *swarm)
            synced_ms < started_ms + RESTART_MS;
 }
 
-bool swarm_awaits_members(const struct swarm *swarm)
-{
-    return swarm->contact.has_new_secret || swarm_is_cut_off(swarm);
-}
-
 bool swarm_is_cut_off(const struct swarm *swarm)
 {
     return swarm->contact.is_known && !swarm_has_peers(swarm) && !swarm_is_first(swarm) &&

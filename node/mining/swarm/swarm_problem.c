@@ -148,7 +148,7 @@ static struct swarm_problem find_alone(const struct swarm *swarm)
 {
     bool is_first = swarm_is_first(swarm);
     if (!swarm->is_alone && !is_first)
-        return (struct swarm_problem){.text = NULL};
+        return (struct swarm_problem){.is_unknown = !swarm_has_peers(swarm)};
     struct swarm_problem problem = swarm_seeds_problem(swarm, STAGE_MINING);
     if (problem.text == NULL)
         problem = swarm_rendezvous_problem(swarm);
@@ -246,7 +246,7 @@ struct swarm_problem swarm_problem(const struct swarm *swarm)
 {
     struct network_stats stats;
     if (swarm->port == NULL)
-        return (struct swarm_problem){.text = NULL};
+        return (struct swarm_problem){.is_unknown = true};
     if (!swarm->has_identity)
         return (struct swarm_problem){.text = "the node identity is being created",
                                       .advice =
@@ -279,6 +279,18 @@ struct swarm_problem swarm_problem(const struct swarm *swarm)
                                             "page (\"shoal chain\") shows the progress."};
 }
 
+// Only a peer passes on the proof of a twin, and the twin may take an hour to dial that peer again.
+static bool may_hide_twin(const struct swarm *swarm)
+{
+    const struct now now = net_loop_now(swarm->core->loop);
+    bool is_identity_new =
+        swarm->identity_lane != NULL &&
+        !mono_is_due(mono_after(swarm->core->process_started.mono, NETWORK_TWIN_MS), now);
+    if (is_identity_new || swarm_is_first(swarm))
+        return false;
+    return !swarm_has_peers(swarm) || !mono_is_due(mono_after(swarm->joined, NETWORK_TWIN_MS), now);
+}
+
 struct swarm_problem swarm_twin_problem(const struct swarm *swarm)
 {
     static const char advice[] = "One is a copy of the other, such as a cloned disk or a restored "
@@ -290,7 +302,7 @@ struct swarm_problem swarm_twin_problem(const struct swarm *swarm)
         " in its data directory, and start it again. All credits stay valid.";
     if (swarm->network == NULL ||
         !network_has_twin(swarm->network, net_loop_now(swarm->core->loop)))
-        return (struct swarm_problem){.text = NULL};
+        return (struct swarm_problem){.is_unknown = may_hide_twin(swarm)};
     return (struct swarm_problem){.text = "another node has the identity of this one",
                                   .advice = swarm->is_proxied ? proxied_advice : advice};
 }

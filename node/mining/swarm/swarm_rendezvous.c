@@ -189,8 +189,9 @@ struct swarm_problem swarm_rendezvous_problem(const struct swarm *swarm)
     switch (view.state) {
     case RENDEZVOUS_OFF:
     case RENDEZVOUS_CONNECTED:
-    case RENDEZVOUS_LOOKING:
         break;
+    case RENDEZVOUS_LOOKING:
+        return (struct swarm_problem){.is_unknown = true};
     case RENDEZVOUS_NO_DHT:
         return (struct swarm_problem){
             .text = text, .advice = no_dht_advice(swarm), .cause = SWARM_CAUSE_NO_DHT};

@@ -22,6 +22,7 @@ void swarm_rules_change(struct swarm *swarm, struct level level)
                   "most peers no longer announce that change of the rules");
         return;
     }
+    swarm->rule_change_since = net_loop_now(swarm->core->loop).wall;
     // Owners compare it with the heights of their daemon. Before U, the result may be too low.
     struct pace pace = header_chain_best(sharechain_headers(swarm->core->sharechain))->pace;
     int64_t height = pace_first_height(pace, level);
@@ -33,6 +34,10 @@ void swarm_rules_change(struct swarm *swarm, struct level level)
 
 struct swarm_problem swarm_rules_problem(const struct swarm *swarm)
 {
-    return (struct swarm_problem){.text = swarm->rule_change[0] == '\0' ? NULL : swarm->rule_change,
-                                  .advice = advice};
+    if (swarm->rule_change[0] != '\0')
+        return (struct swarm_problem){
+            .text = swarm->rule_change, .advice = advice, .since = swarm->rule_change_since};
+    return (struct swarm_problem){
+        .is_unknown = swarm->network == NULL ||
+                      !network_has_current_rules(swarm->network, net_loop_now(swarm->core->loop))};
 }

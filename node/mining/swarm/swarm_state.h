@@ -119,9 +119,10 @@ struct swarm {
     bool is_stopping;
     bool is_alone;
     bool has_had_peers;
-    bool knew_peers;        // when the network was created
-    struct mono_time begun; // when the network was created
-    int64_t clock_ms;       // wall clock less monotonic clock at the end of the last turn
+    struct mono_time joined; // when the first peer connected, after the start or after is_alone
+    bool knew_peers;         // when the network was created
+    struct mono_time begun;  // when the network was created
+    int64_t clock_ms;        // wall clock less monotonic clock at the end of the last turn
     // Sockets
     struct net_listener *listeners[SWARM_SOCKETS_MAX];
     size_t listeners_count;
@@ -175,6 +176,7 @@ struct swarm {
     char other_pool_advice[450], no_peer_advice[700], silent_advice[SWARM_ADVICE_SIZE];
     char refusal_advice[SWARM_ADVICE_SIZE];
     char rule_change[64]; // the warning; empty: none
+    struct wall_time rule_change_since;
     // Loans, for the start of the engine
     struct mono_time poll_headers_at;
     struct loan_trust trust;

@@ -124,6 +124,28 @@ static void peers_of_the_own_release_end_a_warning_only_before_its_block(void **
     network_toynet_free(rig.toynet);
 }
 
+static bool is_current_after(struct rig *rig, int64_t ms)
+{
+    net_run(rig->toynet, ms);
+    return network_has_current_rules(rig->node->network, rig->toynet->now);
+}
+
+static void rules_are_current_once_three_peers_have_confirmed_them(void **state)
+{
+    (void)state;
+    struct rig rig;
+    begin(&rig, OWN);
+    join(&rig, 2, OWN);
+    assert_false(is_current_after(&rig, 700000));
+    join(&rig, 1, OWN);
+    assert_false(is_current_after(&rig, 500000));
+    assert_true(is_current_after(&rig, 200000));
+    join(&rig, 1, 5000); // against a claim, the majority needs an hour
+    assert_false(is_current_after(&rig, 700000));
+    assert_true(is_current_after(&rig, WAIT_MS - 700000));
+    network_toynet_free(rig.toynet);
+}
+
 static enum verdict refuse_share(void *context, const struct share_arrival *arrival, struct now now)
 {
     (void)context, (void)arrival, (void)now;
@@ -169,6 +191,7 @@ int main(void)
         cmocka_unit_test(warning_needs_three_voters_that_are_a_majority_for_an_hour),
         cmocka_unit_test(one_peer_cannot_lower_the_height_that_two_others_name),
         cmocka_unit_test(height_of_inbound_peers_must_be_ahead_and_not_too_far),
+        cmocka_unit_test(rules_are_current_once_three_peers_have_confirmed_them),
         cmocka_unit_test(peers_of_the_own_release_end_a_warning_only_before_its_block),
         cmocka_unit_test(node_that_returns_after_the_change_is_warned_before_it_loses_its_peers),
     };

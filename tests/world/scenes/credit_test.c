@@ -7,6 +7,7 @@
 #include "tests/world/client.h"
 #include "tests/world/command.h"
 #include "tests/world/scenes/cluster.h"
+#include "tests/world/scenes/lasting.h"
 
 #define LINK_BITS 0x2000ffffu // harder than all links of these scenes
 
@@ -121,8 +122,9 @@ WORLD_TEST(first_strike_warns_and_the_second_begins_a_rest_until_rejoin)
     scene_start(&stage.own);
     world_advance(world, 3 * MINUTE);
     assert_rests_solo(&stage);
-    assert_true(shoal_upgrade(node));
-    world_advance(world, 3 * MINUTE);
+    const struct lasting lasting = {
+        .node = node, .hook = stage.hook, .rig = stage.own.rig, .span_ms = 3 * MINUTE};
+    lasting_keep("not_credited", &lasting);
     assert_rests_solo(&stage);
     assert_int_equal(warnings(&stage), 2);
 
@@ -132,6 +134,7 @@ WORLD_TEST(first_strike_warns_and_the_second_begins_a_rest_until_rejoin)
     int64_t links = node_height(stage.stranger);
     find_link(world, stage.own.rig);
     assert_int_equal(node_height(stage.stranger), links + 1);
+    lasting_end("not_credited", &lasting);
 }
 
 WORLD_TEST(rest_uses_a_foreign_pool_but_no_public_node_and_ends_after_a_window)
@@ -214,6 +217,12 @@ WORLD_TEST(loss_of_a_guest_warns_owner_and_visitors_and_is_not_counted)
     struct json_value seen = client_read(client_new(stage.own.node, "visitor"), "status");
     assert_string_equal(text_at(seen, "alerts.0.code"), "guests_not_credited");
     assert_int_equal(integer_at(seen, "credit.strikes"), 0);
+
+    const struct lasting lasting = {
+        .node = stage.own.node, .hook = stage.hook, .span_ms = 3 * MINUTE};
+    lasting_keep("guests_not_credited", &lasting);
+    coin_daemon_mine(stage.own.daemon, stage.own.pool.window_blocks);
+    lasting_end("guests_not_credited", &lasting);
 }
 
 WORLD_TEST(resting_borrower_mines_solo_and_promises_no_credit)

@@ -6,6 +6,7 @@
 #include "tests/world/client.h"
 #include "tests/world/command.h"
 #include "tests/world/scenes/cluster.h"
+#include "tests/world/scenes/lasting.h"
 
 #define RENDEZVOUS      "rendezvous = 1\nrendezvous-node = " MAINLINE_DHT_NODE
 #define CUT_OFF         "\"code\":\"cut_off\""
@@ -237,9 +238,8 @@ static void tell_the_member_left_out(struct world *world, const char *settings)
     world_until(world, inbox_count(hook, "no longer earn credit") == 1, 5 * MINUTE);
     assert_contains(text_at(shoal_ask(left, "status"), "alerts.0.title"), "no credit");
 
-    shoal_stop(left);
-    shoal_start(left);
-    world_advance(world, 4 * MINUTE);
+    const struct lasting lasting = {.node = left, .hook = hook, .span_ms = 4 * MINUTE};
+    lasting_keep("cut_off", &lasting);
     assert_contains(advice_of(left), "secret may have changed");
     assert_int_equal(inbox_count(hook, "no longer earn credit"), 1);
     shoal_stop(left);
@@ -247,6 +247,7 @@ static void tell_the_member_left_out(struct world *world, const char *settings)
     shoal_start(left);
     world_until(world, node_peers(left) > 0 && count_at(shoal_ask(left, "status"), "alerts") == 0,
                 MINUTE);
+    lasting_end("cut_off", &lasting);
 }
 
 WORLD_TEST(member_with_a_seed_learns_of_the_secret_and_the_end_of_its_credit)

@@ -9,6 +9,7 @@
 #include "tests/world/client.h"
 #include "tests/world/command.h"
 #include "tests/world/scenes/cluster.h"
+#include "tests/world/scenes/lasting.h"
 
 #define TOR    "{'proxy':'tor:9050'}"
 #define LOST   "The proxy is missing in the settings."
@@ -133,9 +134,12 @@ WORLD_TEST(settings_that_have_lost_the_proxy_leave_the_node_hidden)
     assert_int_equal(unlink(path_of(node, "setup.conf")), 0);
     shoal_start(node);
     world_until(world, inbox_count(inbox, "The proxy is missing") == 1, 20 * MINUTE);
+    const struct lasting lasting = {.node = node, .hook = inbox, .span_ms = 3 * MINUTE};
+    lasting_keep("proxy_setting", &lasting);
     assert_is_hidden(node);
     save_for_restart(node, "settings/proxy", "{'use':'0'}");
     assert_stays_direct(node);
+    lasting_end("proxy_setting", &lasting);
 }
 
 WORLD_TEST(node_does_not_start_with_unusable_settings_or_an_unusable_copy)

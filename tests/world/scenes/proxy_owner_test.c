@@ -6,6 +6,7 @@
 #include "tests/world/client.h"
 #include "tests/world/command.h"
 #include "tests/world/scenes/cluster.h"
+#include "tests/world/scenes/lasting.h"
 
 struct hideout {
     struct scene scene; // its node is the seed
@@ -100,6 +101,23 @@ WORLD_TEST(proxy_that_is_down_is_reported_everywhere)
     socks_proxy_start(hideout.tor);
     world_until(world, inbox_count(home, "proxy works again") == 1, 5 * MINUTE);
     world_until(world, inbox_count(far, "The proxy is down") > 0, HOUR);
+}
+
+// After a start, the first handshake hangs for longer than the all-clear waits.
+WORLD_TEST(only_a_handshake_solves_a_proxy_that_hangs)
+{
+    struct hideout hideout = prepare(scene_begin(world));
+    const char *home_ip = host_ip(world_home_host(world, "home"));
+    const struct lasting lasting = {.node = hideout.node,
+                                    .hook = inbox_new(world, "home"),
+                                    .step_ms = SECOND,
+                                    .span_ms = MINUTE};
+    shoal_configure(hideout.node, "notify = http://%s/shoal\nnotify-away = 1", home_ip);
+    join_by_invitation(&hideout);
+    socks_proxy_settings(hideout.tor)->fault = SOCKS_PROXY_HANGS;
+    lasting_keep("proxy", &lasting);
+    socks_proxy_settings(hideout.tor)->fault = SOCKS_PROXY_WORKS;
+    lasting_end("proxy", &lasting);
 }
 
 WORLD_TEST(wrong_proxy_is_the_reason_why_miners_wait)

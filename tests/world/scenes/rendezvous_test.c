@@ -5,6 +5,7 @@
 #include "tests/world/client.h"
 #include "tests/world/command.h"
 #include "tests/world/scenes/cluster.h"
+#include "tests/world/scenes/lasting.h"
 
 #define NOT_RESOLVED "bootstrap host of the mainline DHT not resolved"
 
@@ -116,6 +117,20 @@ WORLD_TEST(status_names_the_port_if_no_found_node_is_reachable)
     assert_int_equal(figure(ann, "addresses_found"), 3);
     host_block_tcp(shoal_host(ann), false);
     world_until(world, node_peers(ann) > 0, 30 * SECOND);
+}
+
+WORLD_TEST(restart_of_a_first_node_does_not_solve_a_search_that_fails)
+{
+    struct inbox *hook = inbox_new(world, "hook");
+    struct scene scene = scene_prepare(world);
+    const struct lasting lasting = {
+        .node = scene.node, .hook = hook, .step_ms = 2 * SECOND, .span_ms = 3 * MINUTE};
+    shoal_configure(scene.node, "notify = http://hook/\nnotify-away = 1\nrendezvous = 1\n"
+                                "rendezvous-node = " MAINLINE_DHT_NODE);
+    scene_start(&scene);
+    lasting_keep("network", &lasting);
+    mainline_dht_new(world);
+    lasting_end("network", &lasting);
 }
 
 WORLD_TEST(invented_addresses_raise_no_alert_and_blame_no_mapped_port)

@@ -3,6 +3,7 @@
 #include "tests/world/actors/inbox.h"
 #include "tests/world/command.h"
 #include "tests/world/scenes/cluster.h"
+#include "tests/world/scenes/lasting.h"
 
 #define WARNING "update before block "
 
@@ -77,7 +78,7 @@ WORLD_TEST(three_newer_peers_cause_a_warning_after_an_hour_that_outlasts_them)
     assert_false(warns(scene.node, ""));
 }
 
-WORLD_TEST(false_warning_does_not_hide_the_notification_of_a_true_one)
+WORLD_TEST(false_warning_does_not_hide_a_true_one_which_only_an_update_solves)
 {
     struct inbox *hook = inbox_new(world, "hook");
     struct scene scene = begin_with_notifications(world);
@@ -86,4 +87,13 @@ WORLD_TEST(false_warning_does_not_hide_the_notification_of_a_true_one)
     change_release(&voters, 7000);
     world_until(world, inbox_count(hook, WARNING "7000") == 1, 70 * MINUTE);
     assert_false(warns(scene.node, "5000"));
+    assert_int_equal(inbox_count(hook, "\"code\":\"rule_change\""), 2); // and no all-clear
+
+    const struct lasting lasting = {
+        .node = scene.node, .hook = hook, .limit_ms = 15 * MINUTE, .span_ms = 12 * MINUTE};
+    lasting_keep("rule_change", &lasting);
+    shoal_stop(scene.node);
+    shoal_set_switch(scene.node, 7000);
+    shoal_start(scene.node);
+    lasting_end("rule_change", &lasting);
 }

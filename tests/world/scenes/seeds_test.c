@@ -5,6 +5,7 @@
 #include "tests/world/client.h"
 #include "tests/world/command.h"
 #include "tests/world/scenes/cluster.h"
+#include "tests/world/scenes/lasting.h"
 
 static bool banner_says(struct shoal *node, const char *text)
 {
@@ -147,9 +148,52 @@ WORLD_TEST(two_nodes_with_one_identity_report_it_until_one_gets_a_new_one)
     assert_int_equal(inbox_count(hook, "delete identity.key"), 1);
     assert_int_equal(shoal_logged(original, "another node has the identity"), 1);
 
+    const struct lasting lasting = {
+        .node = original, .hook = hook, .limit_ms = 70 * MINUTE, .span_ms = 5 * MINUTE};
+    lasting_keep("identity", &lasting);
     start_with_new_identity(copy);
-    world_until(world, !banner_says(original, "") && !banner_says(copy, ""), 70 * MINUTE);
+    lasting_end("identity", &lasting);
+    assert_false(banner_says(original, "") || banner_says(copy, ""));
     assert_int_equal(node_peers(scene.node), 2);
+}
+
+WORLD_TEST(outage_of_the_seed_does_not_solve_a_shared_identity_but_a_new_one_does_at_once)
+{
+    struct inbox *hook = inbox_new(world, "hook");
+    struct scene scene = scene_begin(world);
+    struct shoal *original = add_member(&scene, "original"), *copy = add_member(&scene, "copy");
+    const struct lasting lasting = {
+        .node = original, .hook = hook, .limit_ms = 5 * MINUTE, .span_ms = 2 * MINUTE};
+    shoal_configure(original, "notify = http://hook/");
+    shoal_start(original);
+    world_advance(world, MINUTE);
+    start_as_copy_of(copy, original);
+    world_advance(world, 2 * MINUTE);
+    shoal_stop(scene.node);
+    world_advance(world, 65 * MINUTE);
+    assert_int_equal(inbox_count(hook, "\"event\":\"solved\""), 0);
+    shoal_start(scene.node);
+    lasting_keep("identity", &lasting);
+    start_with_new_identity(original);
+    lasting_end("identity", &lasting);
+}
+
+// A first node mines at once after a start, and misses its peers only two minutes later.
+WORLD_TEST(only_a_peer_solves_the_loss_of_all_peers)
+{
+    struct inbox *hook = inbox_new(world, "hook");
+    struct scene scene = scene_prepare(world);
+    struct shoal *member = scene_add_node(&scene, "member");
+    const struct lasting lasting = {.node = scene.node, .hook = hook, .span_ms = 5 * MINUTE};
+    shoal_configure(scene.node, "notify = http://hook/");
+    scene_start(&scene);
+    shoal_seed(member, scene.node);
+    shoal_start(member);
+    world_advance(world, MINUTE);
+    shoal_stop(member);
+    lasting_keep("network", &lasting);
+    shoal_start(member);
+    lasting_end("network", &lasting);
 }
 
 WORLD_TEST(copy_of_its_own_seed_is_told_so)
