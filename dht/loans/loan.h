@@ -35,6 +35,10 @@
 #define LOAN_AVOID_MS      600000 // the same after its first fault; it doubles with each one
 #define LOAN_OFFER_MS      10000  // shortest time between two offers of an empty block to one peer
 
+// A lender remembers a refusal for this long. A borrower with other lenders asks only now and then,
+// and a warning must not come and go with that.
+#define LOAN_REFUSAL_KEPT_MS 3600000
+
 // The use of the templates of peers that are not trusted.
 enum loan_strangers {
     LOAN_STRANGERS_LEND,   // those of outbound peers are mined

@@ -14,10 +14,6 @@ static const struct token_limit blocks_allowed = {.count = 1, .per_ms = 1000, .b
 #define OWED_MS  2000
 #define OWED_MAX 16
 
-// A borrower with other lenders asks only now and then, and a warning must not come and go with
-// that.
-#define REFUSAL_KEPT_MS 3600000
-
 struct owed_receipt {
     struct shared_bytes *block; // NULL: a free slot
     enum coin coin;
@@ -169,7 +165,7 @@ static void receive_borrow(struct peer_lender *lender, uint32_t peer, struct tok
         lend(lender, message->coin, peer);
         return;
     }
-    offer->refused_until = mono_after(now.mono, REFUSAL_KEPT_MS);
+    offer->refused_until = mono_after(now.mono, LOAN_REFUSAL_KEPT_MS);
     answer(lender, peer, &(struct peer_message){.type = PEER_TEMPLATE, .coin = message->coin});
 }
 

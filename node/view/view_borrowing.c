@@ -241,8 +241,6 @@ struct view_lending view_lending(const struct view *view)
 {
     struct view_lending lending = {.has_aux = view->pool->aux_chain != NULL};
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
-        if (view->mining->coins[coin].lender == NULL)
-            continue;
         struct lender_view lender = lender_view(view->mining->coins[coin].lender);
         lending.is_on |= lender.is_on;
         lending.borrowers[coin] = lender.borrowers;

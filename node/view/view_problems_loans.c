@@ -2,6 +2,7 @@
 #include "node/view/view_problems_search.h"
 #include "node/mining/loans/lender.h"
 #include "node/view/view_borrowing.h"
+#include "node/view/view_daemons.h"
 
 #define RESTART_MS 300000 // a lender and its daemon are back from a restart within this time
 
@@ -14,28 +15,29 @@ static enum finding add_borrowing(struct problem_search *search, bool is_error)
                                                             .advice = borrowing.advice.text});
 }
 
-static bool is_seeking(const struct problem_search *search)
+// The end of a loan is no good news while the node lacks work that the owner wants, or has returned
+// to a daemon that may still be behind.
+static bool lacks_templates(struct problem_search *search)
 {
-    return view_lacks_own_work(search->view, search->coin) &&
-           !view_is_borrowing(search->view, search->coin);
-}
-
-// While the node has no work of the coin, the end of a loan is no good news.
-static bool lacks_templates(const struct problem_search *search)
-{
-    return is_seeking(search) ||
-           search->mining->work.plan.coins[search->coin].source == WORK_SOURCE_NONE;
+    const struct node_work *work = &search->mining->work;
+    enum coin coin = search->coin;
+    if (work->plan.coins[coin].source == WORK_SOURCE_DAEMON)
+        return !plan_is_lagging(&work->facts.coins[coin]) &&
+               problem_find(search, PROBLEM_DAEMON_BEHIND, coin) != FINDING_ABSENT;
+    return !view_is_borrowing(search->view, coin) &&
+           (coin == COIN_OWN || view_mines_coin(search->view, coin));
 }
 
 static enum finding find_no_lender(struct problem_search *search)
 {
-    if (!is_seeking(search))
+    if (!view_lacks_own_work(search->view, search->coin) ||
+        view_is_borrowing(search->view, search->coin))
         return problem_absent_unless(lacks_templates(search));
     return add_borrowing(search,
                          search->coin == COIN_OWN || search->mining->work.facts.is_aux_required);
 }
 
-PROBLEM_ROW(no_lender, "No peer lends work", "The node has templates again", SUBJECT_SOURCE,
+PROBLEM_ROW(no_lender, "No peer lends work", "The node no longer seeks a lender", SUBJECT_SOURCE,
             .find = find_no_lender, .cost = COST_WORK, .action = ADD_DAEMON,
             .aux_code = "aux_no_lender", .aux_action = ADD_AUX_DAEMON);
 
@@ -103,20 +105,21 @@ PROBLEM_ROW(lender_lost, "Your lender sends no work",
 
 static bool withholds_templates(const struct view *view, enum coin coin)
 {
-    if (view->mining->coins[coin].lender == NULL ||
-        view->mining->work.plan.coins[coin].source != WORK_SOURCE_DAEMON)
-        return false;
-    struct lender_view lender = lender_view(view->mining->coins[coin].lender);
-    return !lender.is_on && lender.has_refused;
+    return view->mining->work.plan.coins[coin].source == WORK_SOURCE_DAEMON &&
+           lender_view(view->mining->coins[coin].lender).has_refused;
 }
 
 // In a built-in pool, strangers ask all the time, and the owner has chosen to refuse them.
 static enum finding find_lending_off(struct problem_search *search)
 {
     const struct view *view = search->view;
-    if (view->core->is_built_in ||
-        !(withholds_templates(view, COIN_OWN) || withholds_templates(view, COIN_AUX)))
+    struct lender_view own = lender_view(view->mining->coins[COIN_OWN].lender);
+    if (view->core->is_built_in || own.is_on)
         return FINDING_ABSENT;
+    // A restart forgets the refusals, and a daemon that is down has nothing to withhold.
+    if (!withholds_templates(view, COIN_OWN) && !withholds_templates(view, COIN_AUX))
+        return problem_absent_unless(problem_is_early(search, LOAN_REFUSAL_KEPT_MS) ||
+                                     (own.has_refused && view_has_daemon(view, COIN_OWN)));
     write_text(&search->text, "A member without a working full node has asked this node for "
                               "templates, but lending is off.");
     write_text(&search->advice, "Unless another node lends, that member cannot mine in this pool. "

@@ -43,6 +43,7 @@ void lender_free(struct lender *lender);
 // Call at the end of each turn of the loop with the node's newest template of this coin; NULL if
 // there is none, or if the daemon refuses its blocks.
 void lender_turn_ended(struct lender *lender, struct block_template *newest, struct now now);
+// All zero for NULL.
 struct lender_view lender_view(const struct lender *lender);
 
 // The events of struct loan_lender_events.

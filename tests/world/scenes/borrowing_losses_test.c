@@ -3,6 +3,7 @@
 #include "tests/world/actors/cheat.h"
 #include "tests/world/actors/inbox.h"
 #include "tests/world/command.h"
+#include "tests/world/scenes/lasting.h"
 #include "tests/world/scenes/loans.h"
 
 struct deal {
@@ -174,10 +175,6 @@ WORLD_TEST(lasting_change_to_empty_blocks_is_notified_once)
         shoal_stop(deal.scene.node);
         world_advance(world, is_lasting ? 7 * MINUTE : 4 * MINUTE);
         assert_string_equal(shown(&deal, "borrowing.source"), "empty");
-        if (is_lasting) {
-            restart(&deal);
-            world_advance(world, 3 * MINUTE);
-        }
         assert_int_equal(inbox_count(deal.hook, "\"lender_lost\""), is_lasting);
         shoal_start(deal.scene.node);
         world_advance(world, 3 * MINUTE);
@@ -187,6 +184,11 @@ WORLD_TEST(lasting_change_to_empty_blocks_is_notified_once)
     shoal_reload(deal.home);
     world_until(world, inbox_count(deal.hook, "\"lender_lost\"") == 3, 7 * MINUTE);
     assert_contains(shown(&deal, "banner.advice"), "compare the node id");
+    const struct lasting lasting = {.node = deal.home, .hook = deal.hook, .span_ms = 4 * MINUTE};
+    lasting_keep("lender_lost", &lasting);
+    shoal_configure(deal.home, "lender =");
+    shoal_reload(deal.home);
+    lasting_end("lender_lost", &lasting);
 }
 
 static void await_doubt(const struct deal *deal)

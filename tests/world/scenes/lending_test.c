@@ -1,6 +1,7 @@
 // Honest lenders and borrowers: blocks on their way to the daemons, and the lent templates.
 #include <string.h>
 #include "sharechain/pool/pool_built_in.h"
+#include "tests/world/scenes/lasting.h"
 #include "tests/world/scenes/loans.h"
 
 #define RECEIVED "block received from peer"
@@ -128,6 +129,26 @@ WORLD_TEST(club_lends_by_default_and_both_sides_learn_of_the_switch)
     assert_true(is_asked_to_lend(club.node));
     world_advance(world, 56 * MINUTE);
     assert_false(is_asked_to_lend(club.node));
+}
+
+WORLD_TEST(refused_member_is_a_problem_until_lending_is_on)
+{
+    struct scene club = scene_prepare(world);
+    const struct lasting lasting = {
+        .node = club.node, .hook = inbox_new(world, "hook"), .span_ms = 3 * MINUTE};
+    shoal_configure(club.node, "lend-templates = 0\nnotify = http://hook/");
+    scene_start(&club);
+    struct shoal *friend = loans_add_borrower(&club, "friend", club.node);
+    shoal_start(friend);
+    world_advance(world, 2 * MINUTE);
+    coin_daemon_stop(club.daemon);
+    world_advance(world, 15 * MINUTE);
+    assert_int_equal(inbox_count(lasting.hook, "lending_off"), 1);
+    coin_daemon_start(club.daemon);
+    shoal_stop(friend); // a refusal counts for an hour
+    lasting_keep("lending_off", &lasting);
+    loans_set_lending(club.node, true);
+    lasting_end("lending_off", &lasting);
 }
 
 WORLD_TEST(auto_lends_only_in_a_built_in_pool)

@@ -7,6 +7,7 @@
 #include "tests/world/client.h"
 #include "tests/world/command.h"
 #include "tests/world/scenes/cluster.h"
+#include "tests/world/scenes/lasting.h"
 
 struct owner {
     struct scene scene; // its node lends
@@ -40,6 +41,11 @@ static const char *save(const struct owner *owner, struct client *admin, const c
                                        world_text(world, "{'mode':'save',%s}", members));
     assert_contains(answer.text, "\"is_saved\":true");
     return text_at(answer.json, "result");
+}
+
+static struct lasting lasting_of(const struct owner *owner)
+{
+    return (struct lasting){.node = owner->node, .hook = owner->hook, .span_ms = 3 * MINUTE};
 }
 
 // A node with a peer, but without daemons and without permission to borrow.
@@ -129,9 +135,12 @@ WORLD_TEST(node_borrows_only_when_asked_and_names_the_remedy_without_a_lender)
     assert_string_equal(text_at(status_of(&owner), "banner.level"), "error");
     assert_int_equal(client_get(owner.admin, "/healthz").status, 503);
     world_until(world, inbox_count(owner.hook, "no peer lends") == 1, 3 * MINUTE);
+    const struct lasting lasting = lasting_of(&owner);
+    lasting_keep("no_lender", &lasting);
 
-    lend(&owner);
-    world_until(world, has(&owner, "borrowing.state", "active"), 3 * MINUTE);
+    set_lending(&owner, true);
+    lasting_end("no_lender", &lasting);
+    assert_true(has(&owner, "borrowing.state", "active"));
     assert_int_equal(integer_at(shoal_ask(owner.scene.node, "status"), "lending.borrowers"), 1);
     assert_contains(shoal_run(owner.scene.node, "status"), "to 1 node");
 }
@@ -196,6 +205,9 @@ WORLD_TEST(configuration_without_a_lender_borrows_from_strangers_with_a_warning)
     assert_contains(problems_of(&owner), "aux_untrusted_lender");
     assert_int_equal(client_get(owner.admin, "/healthz").status, 200);
     save(&owner, owner.admin, "prices", "'currency':'EUR'"); // other cards still work
+    const struct lasting lasting = lasting_of(&owner);
+    lasting_keep("untrusted_lender", &lasting);
+    owner.admin = client_with_role(owner.node, "admin");
 
     // The key of the seed line has the same form, but is not the id of any node.
     trust(&owner, text_at(shoal_ask(owner.scene.node, "dht"), "own.dht_key"));
@@ -204,21 +216,63 @@ WORLD_TEST(configuration_without_a_lender_borrows_from_strangers_with_a_warning)
     trust(&owner, id_of(owner.scene.node));
     world_until(world, has(&owner, "aux_borrowing.source", "trusted"), MINUTE);
     assert_null(strstr(problems_of(&owner), "untrusted_lender"));
+    lasting_end("untrusted_lender", &lasting);
+}
+
+WORLD_TEST(search_for_a_lender_ends_when_the_owner_gives_up_merged_mining)
+{
+    struct scene scene = scene_prepare_merged(world);
+    const struct lasting lasting = {
+        .node = scene.node, .hook = inbox_new(world, "hook"), .span_ms = 3 * MINUTE};
+    shoal_configure(scene.node, "aux-daemon =\naux-required = 0\nborrow-templates = 1");
+    shoal_configure(scene.node, "notify = http://hook/");
+    shoal_start(scene.node);
+    lasting_keep("aux_no_lender", &lasting);
+    shoal_configure(scene.node, "borrow-templates = 0");
+    shoal_reload(scene.node);
+    lasting_end("aux_no_lender", &lasting);
+}
+
+static void mine_aux_block(void *daemon)
+{
+    coin_daemon_mine(daemon, 1);
+}
+
+// After a start, the node uses the daemon until it has stood still for long enough again.
+WORLD_TEST(loan_for_a_daemon_without_new_blocks_outlasts_a_restart)
+{
+    struct owner owner = join(scene_prepare_merged(world));
+    struct coin_daemon *stuck = coin_daemon_new(world, "stuck", "devchain-aux");
+    coin_daemon_connect(stuck, owner.scene.aux_daemon);
+    coin_daemon_isolate(stuck, true);
+    lend(&owner);
+    shoal_configure(owner.node, "daemon = %s\naux-daemon = %s\nborrow-templates = 1",
+                    coin_daemon_url(owner.scene.daemon), coin_daemon_url(stuck));
+    shoal_reload(owner.node);
+    mine_slowly(&owner, owner.scene.aux_daemon, 3);
+    rig_submit(owner.scene.rig, SHARE_LINK);
+    struct lasting lasting = lasting_of(&owner);
+    lasting.step = mine_aux_block;
+    lasting.context = owner.scene.aux_daemon;
+    lasting.step_ms = MINUTE;
+    lasting_keep("aux_borrowing", &lasting);
+    coin_daemon_isolate(stuck, false);
+    lasting_end("aux_borrowing", &lasting);
 }
 
 WORLD_TEST(end_of_a_loan_is_good_news_only_with_other_work)
 {
     struct owner owner = borrow(scene_prepare(world));
-    const char *solved = "borrows its devchain templates\\\" lasted";
-    world_until(world, inbox_count(owner.hook, "borrows its devchain") == 1, 3 * MINUTE);
+    const struct lasting lasting = lasting_of(&owner);
+    lasting_keep("borrowing", &lasting);
+    owner.admin = client_with_role(owner.node, "admin");
     set_lending(&owner, false);
     world_until(world, inbox_count(owner.hook, "has no devchain work") == 1, 10 * MINUTE);
     save(&owner, owner.admin, "templates", "'borrow':'0'");
     world_advance(world, 3 * MINUTE);
-    assert_int_equal(inbox_count(owner.hook, solved), 0);
     assert_int_equal(notified(&owner, "solved"), 0);
     add_daemon(&owner, "daemon", owner.scene.daemon);
-    world_until(world, inbox_count(owner.hook, solved) == 1, 3 * MINUTE);
+    lasting_end("borrowing", &lasting);
 }
 
 static void claim_too_much(struct block_template *lent)
