@@ -1,16 +1,19 @@
 // The problems of a coin that changes to fast blocks otherwise than the pool.
 #include "node/base/text/calendar.h"
 #include "node/view/view_problems_search.h"
+#include "node/view/view_daemons.h"
 #include "node/view/view_upstream.h"
 
 #define REMINDER_S (INT64_C(30) * 86400)
 
-// True until a template has shown whether the daemon agrees.
+// True until a template has shown whether the daemon agrees. A loan shows that only for a node
+// without a daemon.
 static bool is_unchecked(const struct problem_search *search)
 {
     return search->view->pool->chain->fast_time != 0 &&
            search->mining->coins[COIN_OWN].sources.agreement.state == AGREEMENT_UNKNOWN &&
-           search->mining->work.plan.coins[COIN_OWN].source != WORK_SOURCE_PEERS;
+           (view_has_daemon(search->view, COIN_OWN) ||
+            search->mining->work.plan.coins[COIN_OWN].source != WORK_SOURCE_PEERS);
 }
 
 static enum finding find_disagreement(struct problem_search *search)
@@ -64,8 +67,10 @@ static enum finding find_coin_upgrade(struct problem_search *search)
         problem.advice =
             "Check the full nodes of the lenders. If they work, the coin's upgrade may "
             "have been postponed or changed: update shoal.";
-    } else {
-        return problem_absent_unless(is_unchecked(search));
+    } else { // a daemon that is down or syncs announces nothing
+        return problem_absent_unless(is_unchecked(search) ||
+                                     (view_has_daemon(search->view, COIN_OWN) &&
+                                      search->daemons.ready_count < search->daemons.daemons_count));
     }
     return problem_add_worded(search, problem);
 }

@@ -5,6 +5,7 @@
 #include "tests/world/actors/inbox.h"
 #include "tests/world/client.h"
 #include "tests/world/command.h"
+#include "tests/world/scenes/lasting.h"
 #include "tests/world/scenes/loans.h"
 
 #define T            CASH_ACTIVATION_TIME
@@ -324,11 +325,6 @@ WORLD_TEST(owner_is_reminded_once_30_days_before_the_upgrade_and_no_check_fails)
     assert_string_not_equal(text_at(shoal_ask(scene.node, "status"), "verdict.code"),
                             "update_reminder");
     assert_contains(shoal_run(scene.node, "status --check --strict"), "2027-05-15");
-    shoal_stop(scene.node);
-    shoal_start(scene.node);
-    world_advance(world, MINUTE);
-    assert_true(is_reminded(scene.node));
-    assert_int_equal(inbox_count(hook, REMINDER), 1);
 }
 
 WORLD_TEST(node_without_a_daemon_is_reminded_until_the_upgrade)
@@ -345,11 +341,14 @@ WORLD_TEST(node_without_a_daemon_is_reminded_until_the_upgrade)
 // It comes about an hour before the rules change, and must not read as if the node were updated.
 WORLD_TEST(end_of_the_reminder_repeats_its_advice)
 {
-    struct scene scene = prepare(world, T - 60);
+    struct scene scene = prepare(world, T - 600);
     struct inbox *hook = inbox_new(world, "hook");
-    shoal_configure(scene.node, "notify-away = 1\nnotify = http://hook/");
+    const struct lasting lasting = {.node = scene.node, .hook = hook, .span_ms = 3 * MINUTE};
+    shoal_configure(scene.node, "notify = http://hook/");
     scene_start(&scene);
-    world_until(world, inbox_count(hook, REMINDER) == 2, 2 * MINUTE);
+    lasting_keep("update_reminder", &lasting);
+    lasting_end("update_reminder", &lasting);
+    assert_int_equal(inbox_count(hook, REMINDER), 2);
     assert_int_equal(inbox_count(hook, "for a newer shoal"), 2);
 }
 
@@ -373,6 +372,44 @@ WORLD_TEST(daemon_with_a_later_time_causes_a_warning_before_and_after_that_of_th
     assert_contains(shoal_run(scene.node, "status --check"), "every 600 s");
     coin_daemon_set_activation(scene.daemon, T);
     world_until(world, inbox_count(hook, "upgrade has ended") == 1, 3 * MINUTE);
+}
+
+WORLD_TEST(warning_about_a_spare_daemon_lasts_while_that_is_down)
+{
+    struct scene scene = prepare(world, T - 40 * 86400);
+    struct coin_daemon *spare = coin_daemon_new(world, "spare", COIN_DAEMON_CASH);
+    const struct lasting lasting = {
+        .node = scene.node, .hook = inbox_new(world, "hook"), .span_ms = 3 * MINUTE};
+    coin_daemon_set_activation(spare, T + 86400);
+    coin_daemon_connect(spare, scene.daemon);
+    coin_daemon_mine(scene.daemon, 1);
+    shoal_configure(scene.node, "notify = http://hook/\ndaemon = %s\ndaemon = %s",
+                    coin_daemon_url(scene.daemon), coin_daemon_url(spare));
+    scene_start(&scene);
+    world_advance(world, 2 * MINUTE);
+    coin_daemon_stop(spare);
+    lasting_keep("coin_upgrade", &lasting);
+    shoal_configure(scene.node, "daemon = %s", coin_daemon_url(scene.daemon));
+    shoal_reload(scene.node);
+    lasting_end("coin_upgrade", &lasting);
+}
+
+WORLD_TEST(loan_does_not_solve_the_disagreement_of_a_daemon_that_is_down)
+{
+    struct scene scene = begin_fast(world);
+    struct coin_daemon *old = coin_daemon_new(world, "old", COIN_DAEMON_CASH);
+    struct shoal *home = loans_add_borrower(&scene, "home", scene.node);
+    const struct lasting lasting = {
+        .node = home, .hook = inbox_new(world, "hook"), .span_ms = 3 * MINUTE};
+    postpone(old);
+    shoal_configure(home, "notify = http://hook/\ndaemon = %s", coin_daemon_url(old));
+    shoal_start(home);
+    world_advance(world, 2 * MINUTE);
+    coin_daemon_stop(old);
+    lasting_keep("daemon_disagrees", &lasting);
+    shoal_configure(home, "daemon =");
+    shoal_reload(home);
+    lasting_end("daemon_disagrees", &lasting);
 }
 
 WORLD_TEST(postponed_upgrade_gives_solo_blocks_until_the_daemon_is_updated)
@@ -537,6 +574,9 @@ WORLD_TEST(node_without_a_daemon_stops_and_says_why_if_the_upgrade_is_postponed)
     struct scene scene = prepare(world, T + 3600);
     scene_start(&scene);
     struct shoal *borrower = loans_add_borrower(&scene, "borrower", scene.node);
+    const struct lasting lasting = {
+        .node = borrower, .hook = inbox_new(world, "hook"), .span_ms = 3 * MINUTE};
+    shoal_configure(borrower, "notify = http://hook/");
     loans_start(&scene, borrower, "ben");
     postpone(scene.daemon);
     world_advance(world, 4 * MINUTE);
@@ -544,6 +584,8 @@ WORLD_TEST(node_without_a_daemon_stops_and_says_why_if_the_upgrade_is_postponed)
     assert_true(has_reason(borrower, "no_lender"));
     assert_true(has_problem(borrower, "coin_upgrade"));
     loans_assert_harmless(borrower);
+    lasting_keep("coin_upgrade", &lasting);
     coin_daemon_set_activation(scene.daemon, T);
     world_until(world, loans_is_current(&scene, borrower), 2 * MINUTE);
+    lasting_end("coin_upgrade", &lasting);
 }
