@@ -8,7 +8,6 @@
 #define HOUR_MS       INT64_C(3600000)
 #define PERIOD_BLOCKS 36
 #define PERIOD_MIN_MS (2 * HOUR_MS)
-#define LOST_MAX      0.1
 #define KEEP_FACTOR   0.75   // a finding stays with this part of the evidence that began it
 #define SHARES_MIN    300    // of any fate, before rejects count for a finding
 #define LATE_MIN      10     // late shares, before they do
@@ -91,6 +90,7 @@ static struct efficiency_figures figures_of(const double sum[COUNTERS_COUNT], in
         .remote_part = sum[COUNTED_REMOTE_LOST] / all,
         .unchecked_part = fdim(all, sum[COUNTED_COMPARED]) / all,
         .daemon_late_part = fmin(1, sum[COUNTED_DAEMON_LATE_MS] / (double)span_ms),
+        .mining_ms = sum[COUNTED_MINING_MS],
         .shares = (uint64_t)ceil(sum[COUNTED_SHARES])};
 }
 
@@ -124,9 +124,10 @@ static bool judge(struct efficiency_tally *tally)
     const struct efficiency_counts sum = sum_of(tally, tally->period_ms);
     bool was_wasting = tally->is_wasting, was_late = tally->is_daemon_late;
     double factor = was_wasting ? KEEP_FACTOR : 1;
-    tally->is_wasting = proven_loss(sum.of, tally->period_ms, factor) > factor * LOST_MAX;
+    tally->is_wasting =
+        proven_loss(sum.of, tally->period_ms, factor) > factor * EFFICIENCY_LOST_MAX;
     tally->is_daemon_late = sum.of[COUNTED_DAEMON_LATE_MS] / (double)tally->period_ms >
-                            (was_late ? KEEP_FACTOR : 1) * LOST_MAX;
+                            (was_late ? KEEP_FACTOR : 1) * EFFICIENCY_LOST_MAX;
     return tally->is_wasting != was_wasting || tally->is_daemon_late != was_late;
 }
 

@@ -11,8 +11,9 @@
 #include "node/base/coin.h"
 #include "node/base/time.h"
 
-#define EFFICIENCY_HOURS  25 // the current one, and a day before it
-#define EFFICIENCY_DAY_MS INT64_C(86400000)
+#define EFFICIENCY_HOURS    25  // the current one, and a day before it
+#define EFFICIENCY_LOST_MAX 0.1 // a larger part of a period is a finding
+#define EFFICIENCY_DAY_MS   INT64_C(86400000)
 
 struct store;
 
@@ -74,6 +75,7 @@ struct efficiency_figures {
     double remote_part;      // lost by the fault of remote miners, which may be strangers
     double unchecked_part;   // whose lateness the node could not see
     double daemon_late_part; // of the time
+    double mining_ms;        // without long pauses between shares
     uint64_t shares;
 };
 // Of the last span_ms, at most a day. The oldest hour counts in proportion.

@@ -3,7 +3,8 @@
 #include "node/view/view_daemons.h"
 
 #define HOUR_MS        3600000
-#define STILL_LOST_MIN 0.05 // of the last hour
+#define STILL_LOST_MIN 0.05   // of the last hour
+#define RETURN_MS      600000 // miners are back this long after a start
 
 static const struct {
     const char *fate, *advice;
@@ -25,11 +26,14 @@ static const struct efficiency_tally *efficiency_of(const struct problem_search 
     return &search->mining->books->efficiency.coins[coin];
 }
 
-static bool is_bridged(const struct problem_search *search, enum coin coin)
+// The counts age during an outage, too. So while there are miners, only an hour of mining with a
+// small loss shows that the cause is gone.
+static bool lacks_good_hour(const struct problem_search *search, double part_of_hour)
 {
-    const struct coin_facts *facts = &search->mining->work.facts.coins[coin];
-    return plan_is_lagging(facts) &&
-           (facts->peers == PEERS_OFFER_LEVEL || facts->peers == PEERS_OFFER_AHEAD);
+    const struct efficiency_tally *own = efficiency_of(search, COIN_OWN);
+    return (view_has_miners(search->view) || problem_is_early(search, RETURN_MS)) &&
+           (part_of_hour > EFFICIENCY_LOST_MAX ||
+            efficiency_figures(own, own->period_ms).mining_ms < HOUR_MS);
 }
 
 static const char *loan_advice(const struct problem_search *search, enum coin coin)
@@ -39,7 +43,8 @@ static const char *loan_advice(const struct problem_search *search, enum coin co
         [BORROW_EMPTY_BLOCKS] = "While it lacks a block, miners mine empty blocks.",
         [BORROW_FROM_STRANGER] =
             "While it lacks a block, a stranger lends templates, and could spoil a block."};
-    if (is_bridged(search, coin))
+    enum peers_offer peers = search->mining->work.facts.coins[coin].peers;
+    if (peers == PEERS_OFFER_LEVEL || peers == PEERS_OFFER_AHEAD)
         return of_source[search->mining->coins[coin].borrowing.source];
     return search->mining->work.plan.coins[coin].seeks_peers
                ? "No peer lends templates to bridge the delay."
@@ -55,9 +60,11 @@ static enum finding find_late_daemon(struct problem_search *search)
     // A delay counts only when it ends, and only if another node shows it. So a daemon seems to
     // improve when it gets no blocks at all, and when the other nodes stop mining.
     if (!plan_is_lagging(facts))
-        return problem_absent_unless(view_has_daemon(search->view, coin) &&
-                                     (facts->lags || facts->daemon != DAEMON_OFFER_GOOD ||
-                                      !waste_can_compare(&search->mining->waste, coin)));
+        return problem_absent_unless(
+            view_has_daemon(search->view, coin) &&
+            (facts->lags || facts->daemon != DAEMON_OFFER_GOOD ||
+             !waste_can_compare(&search->mining->waste, coin) ||
+             lacks_good_hour(search, efficiency_figures(efficiency, HOUR_MS).daemon_late_part)));
     write_format(&search->text,
                  "%s gets new blocks late. It lacked the newest block for about %.0f %% of the "
                  "last %.0f hours.",
@@ -87,15 +94,15 @@ static enum finding find_waste(struct problem_search *search)
     enum coin coin = search->coin;
     const struct efficiency_tally *efficiency = efficiency_of(search, coin);
     const struct node_work *work = &search->mining->work;
-    if (!efficiency->is_wasting)
-        return problem_absent_unless(plan_is_behind(&work->facts, &work->plan, coin));
     const struct efficiency_figures period = efficiency_figures(efficiency, efficiency->period_ms);
-    enum waste_cause cause = main_cause(&period);
-    // A rejected share is lost for both coins, and one alert says so.
-    if (period.shares == 0 || (coin == COIN_AUX && cause == WASTE_REJECTED &&
-                               efficiency_of(search, COIN_OWN)->is_wasting))
-        return problem_absent_unless(plan_is_behind(&work->facts, &work->plan, coin));
     const struct efficiency_figures hour = efficiency_figures(efficiency, HOUR_MS);
+    enum waste_cause cause = main_cause(&period);
+    if (!efficiency->is_wasting || period.shares == 0)
+        return problem_absent_unless(plan_is_behind(&work->facts, &work->plan, coin) ||
+                                     lacks_good_hour(search, 1 - hour.useful_part));
+    // A rejected share is lost for both coins, and one alert says so.
+    if (coin == COIN_AUX && cause == WASTE_REJECTED && efficiency_of(search, COIN_OWN)->is_wasting)
+        return FINDING_UNKNOWN;
     bool goes_on = 1 - hour.useful_part > STILL_LOST_MIN;
     bool is_of_remote = 1 - hour.useful_part - hour.remote_part <= STILL_LOST_MIN;
     write_format(&search->text,

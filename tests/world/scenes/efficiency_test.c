@@ -130,6 +130,17 @@ WORLD_TEST_V1(rejects_of_a_miner_that_may_be_a_stranger_are_only_a_warning, OWN_
     assert_string_equal(homes_alert(&homes, "work_wasted"), "warning");
     assert_string_equal(text_at(shoal_ask(homes.own.node, "status"), "verdict.severity"),
                         "warning");
+
+    // The counts age while the node is off.
+    const struct lasting lasting = homes_lasting(&homes);
+    shoal_stop(homes.own.node);
+    world_advance(world, 3 * HOUR);
+    coin_daemon_mine(homes.peer.daemon, 1);
+    shoal_start(homes.own.node);
+    lasting_keep("work_wasted", &lasting);
+    homes.miners[2].hashrate = 0;
+    rig_disconnect(homes.miners[2].rig);
+    lasting_end("work_wasted", &lasting);
 }
 
 WORLD_TEST_V1(rejects_are_one_alert_for_both_coins_that_outlasts_a_crash, OWN_PROTOCOL)

@@ -115,6 +115,19 @@ WORLD_TEST_V1(block_found_during_a_bridged_delay_reaches_the_chain, OWN_PROTOCOL
     assert_true(shoal_upgrade(homes.own.node));
     assert_true(watch(&homes, 20 * MINUTE).old < 0.03);
     assert_int_equal(homes_told(&homes, "block_lost") + homes_told(&homes, "block_rejected"), 0);
+
+    // The counts age while the node is off.
+    const struct lasting lasting = homes_lasting(&homes);
+    shoal_stop(homes.own.node);
+    world_advance(world, 2 * HOUR);
+    coin_daemon_mine(homes.peer.daemon, 1);
+    world_advance(world, 3 * MINUTE);
+    shoal_start(homes.own.node);
+    lasting_keep("daemon_late", &lasting);
+    coin_daemon_set_delay(homes.own.daemon, 0);
+    homes.miners[1].hashrate = 0; // with a miner, the end takes an hour
+    rig_disconnect(homes.own.rig);
+    lasting_end("daemon_late", &lasting);
 }
 
 static struct two_homes begin_late(struct world *world, const char *settings)

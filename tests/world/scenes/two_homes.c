@@ -137,6 +137,22 @@ void homes_run(struct two_homes *homes, int64_t duration_ms)
     }
 }
 
+static void run_minute(void *homes)
+{
+    homes_run(homes, MINUTE);
+}
+
+struct lasting homes_lasting(struct two_homes *homes)
+{
+    return (struct lasting){.node = homes->own.node,
+                            .hook = homes->hook,
+                            .step = run_minute,
+                            .context = homes,
+                            .step_ms = 1,
+                            .limit_ms = 4 * HOUR,
+                            .span_ms = 3 * MINUTE};
+}
+
 const char *homes_alert(const struct two_homes *homes, const char *code)
 {
     struct json_value alerts = value_at(shoal_ask(homes->own.node, "status"), "alerts");

@@ -6,6 +6,7 @@
 #include "node/base/coin.h"
 #include "tests/world/actors/inbox.h"
 #include "tests/world/actors/scene.h"
+#include "tests/world/scenes/lasting.h"
 
 #define HOMES_MINERS_MAX 6
 #define HOMES_HASHRATE   2e11 // a share of difficulty 512 in 11 seconds
@@ -33,6 +34,8 @@ struct home_miner *homes_start(struct two_homes *homes);
 struct home_miner *homes_add_miner(struct two_homes *homes, const struct rig_options *options,
                                    double hashrate);
 void homes_run(struct two_homes *homes, int64_t duration_ms);
+// For a problem of the own node, while both homes mine.
+struct lasting homes_lasting(struct two_homes *homes);
 
 // The severity of this alert of the own node; "" if it has none.
 const char *homes_alert(const struct two_homes *homes, const char *code);
