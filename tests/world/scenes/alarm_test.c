@@ -5,6 +5,7 @@
 #include "tests/world/client.h"
 #include "tests/world/command.h"
 #include "tests/world/scenes/cluster.h"
+#include "tests/world/scenes/lasting.h"
 
 // With the usual `notify-away`, other problems are reported after a minute.
 static void start_with_hook(struct scene *scene)
@@ -40,9 +41,8 @@ WORLD_TEST(rejected_block_is_a_problem_for_a_day_also_over_a_restart)
     assert_contains(status.out, "Reason: bad-cb-amount.");
     assert_contains(status.out, "1 block for the pool (1 rejected)");
 
-    shoal_stop(scene.node);
-    shoal_start(scene.node);
-    world_advance(world, 3 * MINUTE);
+    const struct lasting lasting = {.node = scene.node, .hook = hook, .span_ms = 3 * MINUTE};
+    lasting_keep("block_rejected", &lasting);
     assert_string_equal(text_at(shoal_ask(scene.node, "status"), "banner.code"), "block_rejected");
     assert_int_equal(inbox_count(hook, "block_rejected"), 1);
     assert_int_equal(inbox_count(hook, "\"event\":\"block\""), 0);
@@ -51,7 +51,7 @@ WORLD_TEST(rejected_block_is_a_problem_for_a_day_also_over_a_restart)
     world_advance(world, 24 * HOUR);
     coin_daemon_mine(scene.daemon, 1);
     shoal_start(scene.node);
-    world_advance(world, 2 * MINUTE);
+    lasting_end("block_rejected", &lasting);
     shoal_run(scene.node, "status --check");
     message = only_message(hook, SOLVED);
     assert_string_equal(text_at(message, "title"),

@@ -4,6 +4,7 @@
 #include "tests/world/actors/inbox.h"
 #include "tests/world/client.h"
 #include "tests/world/command.h"
+#include "tests/world/scenes/lasting.h"
 #include "tests/world/scenes/loans.h"
 
 struct member {
@@ -154,9 +155,17 @@ WORLD_TEST(lender_reports_a_rejected_solo_block_and_checks_its_own_work)
     assert_int_equal(inbox_count(trio.lender.hook, "block 2101 of a borrower is lost"), 1);
     assert_int_equal(inbox_count(trio.borrower.hook, "solo block 2101 of this node may be lost"),
                      1);
-    restart(trio.lender);
+    const struct lasting lasting = {
+        .node = trio.lender.node, .hook = trio.lender.hook, .span_ms = 2 * MINUTE};
+    lasting_keep("block_lost", &lasting);
     assert_contains(text_at(problems_of(trio.lender), "0.advice"), "bad-cb-amount");
     assert_calm(trio.other);
+    shoal_stop(trio.other.node);
+    shoal_stop(trio.borrower.node);
+    shoal_stop(trio.lender.node);
+    world_advance(world, DAY);
+    shoal_start(trio.lender.node);
+    lasting_end("block_lost", &lasting);
 }
 
 static void withhold(struct world *world, enum coin coin)
