@@ -10,8 +10,10 @@
 #define MONTH_S (YEAR_S / 12)
 
 #define NOT_COUNTED(blocks)                                                                        \
-    "No work of this address counts for the pool's next block. "                                   \
-    "New work counts after about " blocks " blocks of the coin."
+    "Work of this address is recorded, and counts after about " blocks " blocks of the coin."
+#define BY_LOT(verb)                                                                               \
+    "This part is too small for a payout from every block, so payouts are drawn by lot. On "       \
+    "average they equal the part. The next block " verb " this address."
 
 // The average number of hashes for the block of a coin; 0 if there is no work for it.
 static double block_work(const struct view *view, enum coin coin)
@@ -119,7 +121,7 @@ static double part_of_newest(const struct view *view, const struct script *scrip
 }
 
 static struct view_outlook make_outlook(const struct view *view, const struct script *script,
-                                        double part)
+                                        double part, bool is_pending)
 {
     const struct mint *mint = view->mining->work.mint;
     if (mint == NULL)
@@ -157,19 +159,16 @@ static struct view_outlook make_outlook(const struct view *view, const struct sc
     else if (part <= 0 && parts.solo >= 1)
         outlook.explanation = "All miners of this address mine solo: only a block that they find "
                               "pays it, and pays it alone.";
+    else if (part <= 0 && !is_pending)
+        outlook.explanation = "This address has no recent recorded share, so the pool's blocks do "
+                              "not pay it. A small miner can need hours to find one.";
     else if (part <= 0)
         outlook.explanation =
             view_blocks_per_level(view) > 1 ? NOT_COUNTED("sixty") : NOT_COUNTED("six");
     else if (outlook.is_exact)
         outlook.explanation = "Every block of the pool pays exactly this part.";
-    else if (is_paid)
-        outlook.explanation = "This part is too small for a payout from every block, so payouts "
-                              "are drawn by lot. On average they equal the part. The next block "
-                              "pays this address.";
     else
-        outlook.explanation = "This part is too small for a payout from every block, so payouts "
-                              "are drawn by lot. On average they equal the part. The next block "
-                              "does not pay this address.";
+        outlook.explanation = is_paid ? BY_LOT("pays") : BY_LOT("does not pay");
     return outlook;
 }
 
@@ -182,7 +181,8 @@ struct view_outlook view_outlook(const struct view *view, const struct script *p
     sharechain_script_weights(view->core->sharechain, payout, &epoch, &weights);
     double sum = u256_to_double(&window.sum);
     double part = sum > 0 ? u256_to_double(&weights.window) / sum : 0;
-    struct view_outlook outlook = make_outlook(view, payout, part);
+    bool is_pending = weights.loose_count > 0 || !u256_is_zero(&weights.credited_after);
+    struct view_outlook outlook = make_outlook(view, payout, part, is_pending);
     outlook.weights = weights;
     outlook.part = part;
     return outlook;

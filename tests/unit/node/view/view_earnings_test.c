@@ -48,7 +48,8 @@ static void address_without_work_in_the_window_learns_the_cause(void **state)
     node_fixture_grow(fixture, 30, 3);
     assert_true(explains(fixture, 9, "No work yet"));
     node_fixture_mint(fixture);
-    assert_true(explains(fixture, 9, "No work of this address counts"));
+    assert_true(explains(fixture, 9, "no recent recorded share"));
+    assert_false(explains(fixture, 9, "counts after"));
     struct now now = net_loop_now(node->loop);
     const struct stratum_checked_share share = {.channel = {1}, .worker = "rig", .difficulty = 1};
     now.mono.ms -= 600000;

@@ -394,7 +394,7 @@ static void stranger_has_a_page_of_zeros(void **state)
     assert_true(u256_is_zero(&weight));
     assert_int_equal(json_size(json_get(answer.root, "paid")), 0);
     assert_true(json_is_null(json_get(answer.root, "is_exact")));
-    assert_text_has(answer.root, "explanation", "No work of this address counts");
+    assert_text_has(answer.root, "explanation", "no recent recorded share");
     answer_clear(&answer);
 }
 

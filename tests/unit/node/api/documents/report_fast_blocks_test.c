@@ -193,7 +193,7 @@ static void new_work_counts_after_six_levels(void **state)
 {
     struct node_fixture *fixture = *state;
     const struct view *view = fixture->node.view;
-    const struct script other = maker_script(9);
+    const struct script miner = maker_script(2);
     struct view_job job;
     struct answer answer;
     reach(fixture, U + 1);
@@ -211,7 +211,8 @@ static void new_work_counts_after_six_levels(void **state)
         assert_int_equal(hash_equal(&epoch, &fixture->pool.id), left > 0);
     }
     assert_int_equal((int)view_income(view).counts_after_s, 3600);
-    assert_non_null(strstr(view_outlook(view, &other).explanation, "sixty blocks"));
+    node_fixture_grow(fixture, 1, 2); // the first shares of this miner, and no block
+    assert_non_null(strstr(view_outlook(view, &miner).explanation, "sixty blocks"));
     ask(&fixture->node, &answer, "{\"command\":\"status\"}");
     assert_int_equal(get_u64(json_get(answer.root, "pool"), "blocks_per_level"), 10);
     answer_clear(&answer);
