@@ -6,6 +6,9 @@
 // bound how often that can happen. Trusted networks and loopback have no score, but an operator can
 // ban them. The module also counts sessions per address and computes the waiting time after a
 // refused user name. Its table is bounded and drops the least important entries first.
+//
+// A nearby miner (owners.h) may repeat an accepted share. Its other offences count, because a proxy
+// can make strangers look nearby.
 #ifndef SHOAL_STRATUM_BAN_H
 #define SHOAL_STRATUM_BAN_H
 

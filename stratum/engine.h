@@ -637,8 +637,8 @@ void session_return_token(struct session *session);
 // True if miners of this session receive jobs.
 bool session_has_miner(const struct session *session);
 void session_name(const struct session *session, char out[SESSION_NAME_SIZE]);
-// Records an offence. If it leads to a ban, closes the session with the given reason.
-void session_offend(struct session *session, enum ban_offence offence, enum stratum_close reason);
+// Records an offence of this miner. If it leads to a ban, closes the session with the given reason.
+void session_offend(struct channel *channel, enum ban_offence offence, enum stratum_close reason);
 
 // channel.c
 void channel_open(struct channel *channel, struct session *session, struct channel_id id);

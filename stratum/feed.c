@@ -249,7 +249,7 @@ void stratum_set_work(struct stratum *stratum, const struct stratum_work *source
     work->templates_size = feed->templates_size += source->new_template_size;
     stratum->totals.works++;
     if (feed == stratum->own)
-        service_resume(&stratum->service);
+        service_resume(&stratum->service, stratum->now.mono);
     size_t two_jobs = 2 * job_notify_size_max(work);
     size_t least = feed == stratum->own ? LIMIT_SESSION_SEND_BYTES : stratum->send_max;
     stratum->send_max = two_jobs > least ? two_jobs : least;
@@ -263,7 +263,7 @@ void stratum_set_work(struct stratum *stratum, const struct stratum_work *source
 void stratum_hold(struct stratum *stratum, const char *reason, struct now now)
 {
     engine_enter(stratum, now);
-    service_hold(&stratum->service, reason);
+    service_hold(&stratum->service, reason, stratum->now.mono);
     set_work(stratum, stratum->own, NULL);
     engine_leave(stratum);
 }

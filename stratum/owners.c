@@ -49,30 +49,48 @@ static bool has_room_for_login(const struct session *session)
     return count < REMOTE_LOGINS_PER_HOST || owners_is_nearby(&session->peer);
 }
 
-void owners_note_rebuff(const struct channel *channel, enum rebuff rebuff)
+// Returns the miner's entry; NULL if it gets none.
+static struct rebuffed *note(const struct channel *channel, enum rebuff rebuff, int64_t lasts_ms)
 {
     const struct session *session = channel->session;
     const struct stratum *stratum = session->engine;
     struct rebuffed *list = list_of(session, rebuff), *unused = NULL;
-    struct mono_time until = mono_after(stratum->now.mono, STRATUM_UNSERVED_MS);
+    struct mono_time until = mono_after(stratum->now.mono, lasts_ms);
     for (struct rebuffed *entry = list; entry < list + OWNERS_REBUFFED_MAX; entry++) {
         if (is_entry_of(entry, channel, rebuff)) {
             entry->until = until;
             entry->count++;
-            return;
+            return entry;
         }
         if (unused == NULL && mono_is_due(entry->until, stratum->now))
             unused = entry;
     }
-    if (unused != NULL && !session->peer.is_guest &&
-        (rebuff == REBUFF_LOGIN ? has_room_for_login(session) : channel->user.size > 0))
-        *unused = (struct rebuffed){.until = until,
-                                    .since = stratum->now.mono,
-                                    .count = 1,
-                                    .agent = agent_key(session),
-                                    .ip = session->peer.ip,
-                                    .group = stratum_group_of(&channel->payee),
-                                    .user = channel->user};
+    if (unused == NULL || session->peer.is_guest ||
+        (rebuff == REBUFF_LOGIN ? !has_room_for_login(session) : channel->user.size == 0))
+        return NULL;
+    *unused = (struct rebuffed){.until = until,
+                                .since = stratum->now.mono,
+                                .count = 1,
+                                .agent = agent_key(session),
+                                .ip = session->peer.ip,
+                                .group = stratum_group_of(&channel->payee),
+                                .user = channel->user,
+                                .payout = channel->payee.payout};
+    return unused;
+}
+
+void owners_note_rebuff(const struct channel *channel, enum rebuff rebuff)
+{
+    note(channel, rebuff, STRATUM_UNSERVED_MS);
+}
+
+void owners_note_ban(const struct channel *channel, enum stratum_close reason)
+{
+    struct rebuffed *entry = note(channel, REBUFF_BAN, STRATUM_BANNED_MS);
+    if (entry == NULL)
+        return;
+    entry->ban_reason = reason;
+    entry->banned_at = channel->session->engine->now.wall;
 }
 
 void owners_settle(const struct channel *channel, enum rebuff rebuff)
@@ -125,11 +143,66 @@ static void add_counts(struct stratum_rebuffs *counts, const struct rebuffed_lis
     }
 }
 
+static const char *ban_text(const struct rebuffed *entry)
+{
+    return entry->ban_reason == STRATUM_CLOSE_FLOOD
+               ? "The node banned its IP address for too many messages."
+               : "The node banned its IP address for too many invalid shares.";
+}
+
+// The table of bans decides, because the operator can lift one.
+static void add_bans(struct stratum_rebuffs *counts, const struct stratum *stratum,
+                     const struct rebuffed *list, struct now now)
+{
+    for (const struct rebuffed *entry = list; entry < list + OWNERS_REBUFFED_MAX; entry++) {
+        if (mono_is_due(entry->until, now))
+            continue;
+        counts->has_recent_ban = true;
+        if (ban_is_banned(stratum->entrance.bans, &entry->ip, now.mono) && counts->banned++ == 0) {
+            counts->banned_worker = entry->user.text + entry->user.worker_at;
+            counts->ban_text = ban_text(entry);
+        }
+    }
+}
+
+// Later entries are left out, or passing strangers could hold back an all-clear for ever.
+static bool has_returned(const struct stratum *stratum, enum rebuff rebuff, struct now now)
+{
+    struct mono_time end = mono_after(stratum->service.admitting_since, STRATUM_UNSERVED_MS);
+    for (size_t i = 0; i < OWNERS_REBUFFED_MAX; i++) {
+        const struct rebuffed *nearby = &stratum->owners.nearby.of[rebuff][i];
+        const struct rebuffed *remote = &stratum->owners.remote.of[rebuff][i];
+        if ((!mono_is_due(nearby->until, now) && nearby->since.ms < end.ms) ||
+            (!mono_is_due(remote->until, now) && remote->since.ms < end.ms))
+            return true;
+    }
+    return false;
+}
+
 struct stratum_turned_away stratum_turned_away(const struct stratum *stratum, struct now now)
 {
-    struct stratum_turned_away miners = {.nearby.refused = 0};
+    struct stratum_turned_away miners = {
+        .has_refused_again = has_returned(stratum, REBUFF_LOGIN, now),
+        .has_invalid_again = has_returned(stratum, REBUFF_INVALID_SHARE, now)};
     add_counts(&miners.nearby, &stratum->owners.nearby, 0, now);
+    add_bans(&miners.nearby, stratum, stratum->owners.nearby.of[REBUFF_BAN], now);
     miners.all = miners.nearby;
+    add_bans(&miners.all, stratum, stratum->owners.remote.of[REBUFF_BAN], now);
     add_counts(&miners.all, &stratum->owners.remote, REMOTE_LOGINS_MS_MIN, now);
     return miners;
+}
+
+const char *stratum_find_ban(const struct stratum *stratum, const struct script *payout,
+                             const char *worker, struct wall_time since, struct now now)
+{
+    const struct rebuffed_lists *places[] = {&stratum->owners.nearby, &stratum->owners.remote};
+    for (size_t i = 0; i < (size_t)2 * OWNERS_REBUFFED_MAX; i++) {
+        const struct rebuffed *entry =
+            &places[i / OWNERS_REBUFFED_MAX]->of[REBUFF_BAN][i % OWNERS_REBUFFED_MAX];
+        if (!mono_is_due(entry->until, now) && entry->banned_at.ms >= since.ms &&
+            script_equal(&entry->payout, payout) &&
+            strcmp(entry->user.text + entry->user.worker_at, worker) == 0)
+            return ban_text(entry);
+    }
+    return NULL;
 }

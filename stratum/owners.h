@@ -15,7 +15,7 @@
 struct channel;
 
 // Why a miner was turned away.
-enum rebuff { REBUFF_LOGIN, REBUFF_NO_WORK, REBUFF_INVALID_SHARE, REBUFFS_COUNT };
+enum rebuff { REBUFF_LOGIN, REBUFF_NO_WORK, REBUFF_INVALID_SHARE, REBUFF_BAN, REBUFFS_COUNT };
 
 struct rebuffed {
     struct mono_time until; // the entry is unused from then on
@@ -25,6 +25,9 @@ struct rebuffed {
     struct ip ip;
     enum stratum_group group;
     struct user_name user;
+    struct script payout;
+    enum stratum_close ban_reason; // of the last ban
+    struct wall_time banned_at;
 };
 
 struct owners {
@@ -38,5 +41,7 @@ bool owners_is_nearby(const struct stratum_peer *peer);
 // The miner is turned away for this reason, or has overcome it.
 void owners_note_rebuff(const struct channel *channel, enum rebuff rebuff);
 void owners_settle(const struct channel *channel, enum rebuff rebuff);
+// The engine has banned the miner's address for its offence.
+void owners_note_ban(const struct channel *channel, enum stratum_close reason);
 
 #endif

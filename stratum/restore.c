@@ -75,7 +75,7 @@ static void settle_works(struct stratum_restore *restoring)
         }
     }
     if (restoring->is_serving && stratum->own->work != NULL)
-        service_resume(&stratum->service);
+        service_resume(&stratum->service, stratum->now.mono);
     free(restoring->works);
 }
 

@@ -16,13 +16,19 @@ static void change(struct service *service, enum service_state state, const char
     service->reason = reason;
 }
 
-void service_resume(struct service *service)
+void service_resume(struct service *service, struct mono_time now)
 {
+    if (!service_admits_miners(service))
+        service->admitting_since = now;
+    if (service->state != SERVICE_SERVING)
+        service->serving_since = now;
     change(service, SERVICE_SERVING, NULL);
 }
 
-void service_hold(struct service *service, const char *reason)
+void service_hold(struct service *service, const char *reason, struct mono_time now)
 {
+    if (!service_admits_miners(service))
+        service->admitting_since = now;
     change(service, SERVICE_HOLDING, reason);
 }
 

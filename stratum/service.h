@@ -26,15 +26,16 @@ struct closing {
 
 struct service {
     enum service_state state;
-    const char *reason;     // why there is no own work; NULL while SERVING
-    struct closing closing; // continues in any state
+    const char *reason;                              // why there is no own work; NULL while SERVING
+    struct closing closing;                          // continues in any state
+    struct mono_time admitting_since, serving_since; // valid while they last
 };
 
 void service_init(struct service *service);
 // The node has own work.
-void service_resume(struct service *service);
+void service_resume(struct service *service, struct mono_time now);
 // The node has no own work, but keeps its miners.
-void service_hold(struct service *service, const char *reason);
+void service_hold(struct service *service, const char *reason, struct mono_time now);
 bool service_admits_miners(const struct service *service);
 // True if no feed has work, and miners are refused or wait for it.
 bool service_lacks_work(const struct stratum *stratum);

@@ -320,7 +320,8 @@ bool session_take_token(struct session *session)
         return false;
     if (take_token(session))
         return true;
-    session_offend(session, BAN_FLOOD, STRATUM_CLOSE_FLOOD);
+    session_offend(session->channels_count > 0 ? session->channels[0] : &session->channel,
+                   BAN_FLOOD, STRATUM_CLOSE_FLOOD);
     session_close(session, STRATUM_CLOSE_FLOOD);
     return false;
 }
@@ -336,8 +337,9 @@ void session_name(const struct session *session, char out[SESSION_NAME_SIZE])
     hex_encode(session->resume_key, SESSION_RESUME_KEY_SIZE, out + 2 * EXTRANONCE_NUMBER_SIZE);
 }
 
-void session_offend(struct session *session, enum ban_offence offence, enum stratum_close reason)
+void session_offend(struct channel *channel, enum ban_offence offence, enum stratum_close reason)
 {
+    struct session *session = channel->session;
     struct stratum *stratum = session->engine;
     stratum->offended_at = stratum->now.mono;
     if (!ban_add_offence(session_entrance(session)->bans, &session->peer.ip, offence,
@@ -347,6 +349,7 @@ void session_offend(struct session *session, enum ban_offence offence, enum stra
     log_event(stratum->env->log, level, "stratum", "address banned",
               LOG_TEXT("address", session->peer.text), LOG_TEXT("why", stratum_close_text(reason)),
               LOG_I64("seconds", stratum->config.ban_ms / 1000));
+    owners_note_ban(channel, reason);
     session_close(session, reason);
 }
 

@@ -324,6 +324,14 @@ void stratum_totals(const struct stratum *stratum, struct now now, struct stratu
     if (mono_is_due(stratum->refusing_until, now))
         totals->refusing = STRATUM_CONNECTED;
     totals->is_refusing_nearby = !mono_is_due(stratum->refusing_nearby_until, now);
+    const struct service *service = &stratum->service;
+    if (service_admits_miners(service))
+        totals->admitting_ms = now.mono.ms - service->admitting_since.ms;
+    if (service->state == SERVICE_SERVING)
+        totals->own_work_ms = now.mono.ms - service->serving_since.ms;
+    totals->has_refused =
+        service_admits_miners(service) &&
+        stratum->refusing_until.ms - STRATUM_REFUSING_MS >= service->admitting_since.ms;
     totals->is_paused = service_lacks_work(stratum);
     totals->pause_reason = stratum->service.reason;
     totals->hashrate_1m = rate_get(&stratum->rate, RATE_1M, now.mono);

@@ -660,17 +660,27 @@ void stratum_each_refused(const struct stratum *stratum, stratum_refused_visitor
 
 // The miners that are no guests and cannot mine, up to 32 of each kind and place (owners.h).
 #define STRATUM_UNSERVED_MS 900000 // a miner at its backup pool tries again within ten minutes
+#define STRATUM_BANNED_MS   (600000 + STRATUM_UNSERVED_MS) // a ban, and the miner's return after it
 struct stratum_rebuffs {
     size_t refused;  // for their user name or password, without a valid login since
     size_t unserved; // sent away without work while others were admitted, and without a job since
     size_t invalid;  // with many invalid shares and no valid one
     const char *invalid_worker; // the name of one of these, until the next call of the engine
+    size_t banned;              // by the engine, and the ban still stands
+    const char *banned_worker;  // like invalid_worker
+    const char *ban_text;       // a sentence with the reason for its ban; static
+    bool has_recent_ban;        // within STRATUM_BANNED_MS
 };
 struct stratum_turned_away {
     struct stratum_rebuffs nearby; // in the node's own network, and so the owner's
     struct stratum_rebuffs all;    // with the remote ones, which may be strangers
+    // A miner has returned with this fault after a restart or a pause. It may not count yet.
+    bool has_refused_again, has_invalid_again;
 };
 struct stratum_turned_away stratum_turned_away(const struct stratum *stratum, struct now now);
+// The ban_text of a worker that the engine has recently banned, at `since` or later; else NULL.
+const char *stratum_find_ban(const struct stratum *stratum, const struct script *payout,
+                             const char *worker, struct wall_time since, struct now now);
 // The node has work for this group again, although its miners may not have returned yet.
 void stratum_forget_unserved(struct stratum *stratum, enum stratum_group group);
 
@@ -707,6 +717,10 @@ struct stratum_totals {
     enum stratum_refusal refusing;
     bool is_refusing_nearby; // a limit has refused a host in the node's own network (owners.h)
     bool has_seen_nearby;    // such a host has tried to connect since the start
+    bool has_refused;        // a limit has refused one of the owner's miners within admitting_ms
+    // For how long this process has admitted miners without a break, and has had its own work for
+    // them. Faults of miners show only during these times.
+    int64_t admitting_ms, own_work_ms;
     uint64_t closes[STRATUM_CLOSES_COUNT];
     uint64_t jobs_sent;
     uint64_t jobs_replaced;   // dropped for a newer one because the miner read too slowly

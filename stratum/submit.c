@@ -233,26 +233,32 @@ static void answer_rejected(struct channel *channel, const struct answer *answer
     if (row->is_offence && channel->work_accepted <= 0)
         owners_note_rebuff(channel, REBUFF_INVALID_SHARE);
     if (row->is_offence && !is_excused)
-        session_offend(channel->session, row->offence, STRATUM_CLOSE_INVALID_SHARES);
+        session_offend(channel, row->offence, STRATUM_CLOSE_INVALID_SHARES);
     if (verdict != STRATUM_BUSY)
         count_reject(channel);
 }
 
-static void reject(struct stratum *stratum, struct channel *channel, const struct submit *submit,
-                   enum stratum_verdict verdict)
+// A faulty chip can report each result hundreds of times. A ban would cost its owner the first
+// copies, which are good work.
+static void reject_repeat(struct stratum *stratum, struct channel *channel,
+                          const struct submit *submit, bool meets_target)
 {
-    struct stratum_checked_share checked = {.verdict = verdict};
+    struct stratum_checked_share checked = {.verdict = submit->verdict};
     count(stratum, channel, submit, &checked);
+    bool is_excused = meets_target && submit->verdict == STRATUM_DUPLICATE && checked.is_nearby;
     if (channel != NULL)
-        answer_rejected(channel, &submit->answer, verdict, false);
+        answer_rejected(channel, &submit->answer, submit->verdict, is_excused);
 }
 
 void submit_reject(struct channel *channel, const struct submit *submit,
                    enum stratum_verdict verdict)
 {
+    struct stratum_checked_share checked = {.verdict = verdict};
     gather_check(channel->session->engine);
-    if (!channel->is_closed)
-        reject(channel->session->engine, channel, submit, verdict);
+    if (channel->is_closed)
+        return;
+    count(channel->session->engine, channel, submit, &checked);
+    answer_rejected(channel, &submit->answer, verdict, false);
 }
 
 // A device that truncates the coinbase hashes another header, so that none of its shares comes
@@ -417,13 +423,13 @@ static void finish(struct stratum *stratum, struct channel *channel, struct subm
     };
     bool is_new_block = (share.is_block || share.is_aux_block) &&
                         can_tell_if_new(stratum, submit) && note_block(stratum, hash);
-    if (submit->is_repeated && !is_new_block) {
-        reject(stratum, channel, submit, submit->verdict);
-        return;
-    }
     struct u256 value = target_of_hash(hash);
     double reached = target_to_difficulty(&value, stratum->algorithm);
     double difficulty = difficulty_met(stratum, channel, &submit->sent, hash, reached);
+    if (submit->is_repeated && !is_new_block) {
+        reject_repeat(stratum, channel, submit, difficulty > 0);
+        return;
+    }
     if (share.verdict == STRATUM_ACCEPTED && difficulty <= 0)
         share.verdict = STRATUM_LOW_DIFFICULTY;
     else if (share.verdict == STRATUM_ACCEPTED && submit->user == NULL)

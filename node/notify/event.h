@@ -24,7 +24,7 @@ struct notify_fact {
     uint64_t links_left; // of the old share-chain
     bool is_solo;        // a block that pays its miner alone
     const char *loss;    // a constant sentence on why a block pays nothing
-    const char *cause;   // sentences on why all workers have stopped; the watch keeps them
+    const char *cause;   // sentences on why the worker has stopped; the watch keeps them
     char coin[12];
     struct script aux_script; // what a payment of the auxiliary chain went to
     bool is_repeated;         // that payment was listed for another miner; totals leave it out

@@ -63,6 +63,8 @@ static void write_sent_away(const struct draft *draft)
 static void write_away(const struct draft *draft)
 {
     const char *cause = draft->facts[0]->cause;
+    for (size_t i = 1; i < draft->count; i++) // one banned worker does not explain the others
+        cause = draft->facts[i]->cause == NULL ? NULL : cause;
     if (draft->facts[0]->is_sent_away && cause == NULL) {
         write_sent_away(draft);
         return;

@@ -49,6 +49,7 @@ struct watched {
     bool is_after_outage;
     bool is_guest; // not saved: the next look tells
     struct wall_time stopped_at;
+    const char *ban;                    // the sentence on a ban that has stopped it; NULL: none
     uint64_t look;                      // number of the last look that found the worker
     struct watched_device *device;      // NULL: none was ever known
     struct watched_trouble *troubles[]; // one for each of watch_workers.kinds; NULL means QUIET
@@ -395,6 +396,7 @@ static void see(void *context, const struct view_worker *figures)
     watched->look = watch->look;
     if (figures->book.activity == ACTIVITY_STOPPED) {
         watched->stopped_at = figures->book.stopped_at;
+        watched->ban = view_find_ban(look->view, figures);
         watched->is_after_outage = look->now.wall.ms - watched->stopped_at.ms >=
                                    look->now.mono.ms - watch->serving_since.ms;
     }
@@ -446,7 +448,7 @@ static struct notify_fact fact_of(const struct watch_workers *watch, const struc
                                .is_after_outage = watched->is_after_outage,
                                .is_sent_away = trouble->finding.is_sent_away,
                                .cause = watch->has_cause && !watched->is_guest ? watch->cause.text
-                                                                               : NULL,
+                                                                               : watched->ban,
                                .value = trouble->finding.value,
                                .usual = trouble->finding.usual};
     memcpy(fact.name, watched->name, strlen(watched->name) + 1);

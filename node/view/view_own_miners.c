@@ -19,6 +19,12 @@ struct stratum_turned_away view_turned_away(const struct view *view)
     return stratum_turned_away(view->mining->miners.stratum, view_now(view));
 }
 
+const char *view_find_ban(const struct view *view, const struct view_worker *worker)
+{
+    return stratum_find_ban(view->mining->miners.stratum, worker->payout, worker->book.name,
+                            worker->book.stopped_at, view_now(view));
+}
+
 bool view_address_change(const struct view *view, struct error *text)
 {
     const struct home_address *home = &view->mining->miners.home;

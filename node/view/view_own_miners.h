@@ -5,7 +5,7 @@
 
 #include <stddef.h>
 #include "node/base/error.h"
-#include "node/view/view.h"
+#include "node/view/view_workers.h"
 #include "stratum/stratum.h"
 
 struct view_own_miners {
@@ -20,5 +20,7 @@ struct view_own_miners view_own_miners(const struct view *view);
 bool view_address_change(const struct view *view, struct error *text);
 // The miners that cannot mine here.
 struct stratum_turned_away view_turned_away(const struct view *view);
+// The sentence on a ban that has stopped this worker; NULL if none has.
+const char *view_find_ban(const struct view *view, const struct view_worker *worker);
 
 #endif

@@ -56,6 +56,7 @@
     X(BOOK_FULL, workers)                                                                          \
     X(MINER_UNSERVED, miner_unserved)                                                              \
     X(LOGIN_REFUSED, login_refused)                                                                \
+    X(MINER_BANNED, miner_banned)                                                                  \
     X(INVALID_SHARES, invalid_shares)                                                              \
     X(UNTRUSTED_LENDER, untrusted_lender)                                                          \
     X(BORROWING, borrowing)                                                                        \

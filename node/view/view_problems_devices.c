@@ -66,11 +66,12 @@ static void write_failure(struct buffer *text, const struct stratum_refused_devi
 static enum finding find(struct problem_search *search)
 {
     struct misfits misfits = {.view = search->view, .kind = search->kind};
-    // A restart forgets the refused devices, and they return one by one.
-    bool is_early = problem_is_early(search, VIEW_REFUSAL_LASTS_MS);
+    // Only the pool's jobs show these faults. After a restart or a pause, devices return one by
+    // one.
+    bool is_early = view_stratum_totals(search->view).own_work_ms < VIEW_REFUSAL_LASTS_MS;
     view_each_refused(search->view, add_misfit, &misfits);
     if (misfits.count == 0)
-        return problem_absent_unless(is_early);
+        return problem_absent_unless(is_early || search->mining->work.plan.jobs != WORK_JOBS_POOL);
     if (search->kind == PROBLEM_DEVICE_LIMIT)
         write_limit(&search->text, &misfits.newest);
     else

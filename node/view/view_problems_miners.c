@@ -5,13 +5,10 @@
 #include "node/view/view_problems_search.h"
 #include "node/view/view_stratum.h"
 
-static enum finding find_full_logins(struct problem_search *search)
+static enum finding find_full_logins(struct problem_search *search, bool is_unknown)
 {
-    struct stratum_totals totals = view_stratum_totals(search->view);
     if (!upstreams_is_full(feeds_upstreams(search->mining->miners.feeds)))
-        return problem_absent_unless(problem_is_early(search, VIEW_REFUSAL_LASTS_MS) &&
-                                     totals.refusals[STRATUM_REFUSED_FULL] == 0 &&
-                                     totals.refusals[STRATUM_REFUSED_ADDRESS] == 0);
+        return problem_absent_unless(is_unknown);
     write_text(&search->text,
                "The node refuses miners. It has reached its limit of logins at fall-back pools.");
     write_text(&search->advice, "Give the miners a backup pool, or connect some to a second node.");
@@ -25,10 +22,11 @@ static enum finding find_full_logins(struct problem_search *search)
 static enum finding find_refused(struct problem_search *search)
 {
     const struct config *config = search->view->config;
-    enum stratum_refusal refusal = view_stratum_totals(search->view).refusing;
-    bool is_of_address = refusal == STRATUM_REFUSED_ADDRESS;
-    if (refusal == STRATUM_CONNECTED)
-        return find_full_logins(search);
+    struct stratum_totals totals = view_stratum_totals(search->view);
+    bool is_of_address = totals.refusing == STRATUM_REFUSED_ADDRESS;
+    if (totals.refusing == STRATUM_CONNECTED)
+        return find_full_logins(search,
+                                totals.admitting_ms < VIEW_REFUSAL_LASTS_MS && !totals.has_refused);
     write_format(
         &search->text, "The node refuses miners. It has reached its limit of %u connections%s.",
         is_of_address ? config->stratum_connections_per_address : config->stratum_connections,
@@ -36,11 +34,10 @@ static enum finding find_refused(struct problem_search *search)
     write_format(&search->advice,
                  "Raise %s in the configuration file and reload it, or connect some miners to a "
                  "second node.",
-                 stratum_refusal_limit(refusal));
+                 stratum_refusal_limit(totals.refusing));
     return problem_add(
-        search, (struct view_problem){.is_error = true,
-                                      .may_be_stranger =
-                                          !view_stratum_totals(search->view).is_refusing_nearby});
+        search,
+        (struct view_problem){.is_error = true, .may_be_stranger = !totals.is_refusing_nearby});
 }
 
 PROBLEM_ROW(miners_refused, "A limit keeps miners out", "The node has room for your miners again",
@@ -49,7 +46,8 @@ PROBLEM_ROW(miners_refused, "A limit keeps miners out", "The node has room for y
 static enum finding find_full_book(struct problem_search *search)
 {
     if (!miner_book_is_full(search->view->books->miner_book, view_now(search->view)))
-        return FINDING_ABSENT;
+        return problem_absent_unless(view_stratum_totals(search->view).admitting_ms <
+                                     VIEW_REFUSAL_LASTS_MS);
     write_text(&search->text, "More workers mine here than the node can list.");
     write_text(&search->advice, "All are paid, but some are missing in the lists and "
                                 "notifications. Connect a part of them to a second node.");

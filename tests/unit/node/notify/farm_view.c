@@ -16,6 +16,13 @@ struct look farm_look(struct farm *farm)
         .view = &farm->view, .clock = farm->clock, .away_ms = AWAY_MS, .now = farm->now};
 }
 
+const char *view_find_ban(const struct view *view, const struct view_worker *worker)
+{
+    (void)view;
+    (void)worker;
+    return NULL;
+}
+
 bool view_address_change(const struct view *view, struct error *text)
 {
     (void)view;

@@ -1,0 +1,142 @@
+// The bans that a node sets by itself, and what the owner of a faulty device learns of them.
+#include <string.h>
+#include "tests/world/actors/scene.h"
+#include "tests/world/command.h"
+#include "tests/world/scenes/lasting.h"
+
+#define COPIES 200
+#define BANNED "\"code\":\"miner_banned\""
+
+struct home {
+    struct scene scene;
+    struct inbox *hook;
+    struct rig *device;
+};
+
+// Only the host "attic" is nearby.
+static struct home begin(struct world *world, const char *host)
+{
+    struct home home = {.scene = scene_prepare(world), .hook = inbox_new(world, "hook")};
+    shoal_configure(home.scene.node, "notify = http://hook/");
+    scene_start(&home.scene);
+    world_home_host(world, "attic");
+    home.device = rig_new(home.scene.node, &(struct rig_options){.name = "ben.echo", .host = host});
+    world_advance(world, MINUTE);
+    assert_true(rig_connect(home.device));
+    world_until(world, rig_has_job(home.device), SECOND);
+    rig_submit(home.device, SHARE_PLAIN);
+    return home;
+}
+
+// Returns whether the node has accepted the first copy.
+static bool send_copies(struct rig *rig, enum rig_share_kind kind)
+{
+    struct rig_share share = rig_find(rig, kind);
+    bool is_accepted = strcmp(rig_send(rig, &share), "accepted") == 0;
+    for (int i = 1; i < COPIES && rig_is_connected(rig); i++)
+        assert_string_not_equal(rig_send(rig, &share), "accepted");
+    return is_accepted;
+}
+
+// Repeats a share while its job is known: a standard channel gets a new one for each duplicate.
+static void provoke_ban(struct rig *rig, enum rig_share_kind kind)
+{
+    struct rig_share share = rig_find(rig, kind);
+    for (int i = 0; i < COPIES && rig_is_connected(rig); i++) {
+        if (strcmp(rig_send(rig, &share), "21 invalid-job-id") == 0)
+            share = rig_find(rig, kind);
+    }
+    assert_false(rig_is_connected(rig));
+}
+
+static struct json_value status_of(const struct home *home)
+{
+    world_advance(home->scene.world, 2 * SECOND);
+    return shoal_ask(home->scene.node, "status");
+}
+
+WORLD_TEST(home_device_that_repeats_each_share_mines_on_and_its_owner_is_told)
+{
+    struct home home = begin(world, "attic");
+    int64_t end_ms = world_elapsed(world) + 10 * MINUTE;
+    while (inbox_count(home.hook, "worker_rejects") == 0) {
+        assert_true(send_copies(home.device, SHARE_PLAIN));
+        assert_true(rig_is_connected(home.device));
+        rig_submit(home.scene.rig, SHARE_PLAIN);
+        world_advance(world, 10 * SECOND);
+        assert_true(world_elapsed(world) < end_ms);
+    }
+    struct json_value told = inbox_messages(home.hook, "worker_rejects");
+    assert_string_equal(text_at(told, "0.body.workers.0"), "echo");
+    assert_int_equal(inbox_count(home.hook, BANNED), 0);
+}
+
+WORLD_TEST(same_device_at_a_public_address_is_banned_and_the_alert_omits_its_name)
+{
+    struct home home = begin(world, "far");
+    provoke_ban(home.device, SHARE_PLAIN);
+    assert_false(rig_connect(home.device));
+    struct json_value status = status_of(&home);
+    assert_string_equal(text_at(status, "verdict.code"), "miner_banned");
+    assert_string_equal(text_at(status, "verdict.severity"), "warning");
+    assert_null(strstr(text_at(status, "alerts.0.text"), "echo"));
+    world_advance(world, 10 * MINUTE);
+    assert_true(rig_connect(home.device));
+}
+
+WORLD_TEST(ban_of_a_home_device_is_told_with_its_reason_and_the_worker)
+{
+    struct home home = begin(world, "attic");
+    provoke_ban(home.device, SHARE_TOO_EASY);
+    assert_false(rig_connect(home.device));
+    struct json_value status = status_of(&home);
+    assert_string_equal(text_at(status, "verdict.code"), "miner_banned");
+    assert_string_equal(text_at(status, "verdict.severity"), "loss");
+    const char *texts[] = {shoal_run(home.scene.node, "status"), NULL};
+    world_until(world, inbox_count(home.hook, BANNED) == 1, 2 * MINUTE);
+    texts[1] = text_at(inbox_messages(home.hook, BANNED), "0.body.text");
+    for (size_t i = 0; i < 2; i++) {
+        assert_contains(texts[i], "invalid shares");
+        assert_contains(texts[i], "\"echo\"");
+    }
+    for (int i = 0; i < 12; i++) {
+        rig_submit(home.scene.rig, SHARE_PLAIN);
+        world_advance(world, MINUTE);
+    }
+    assert_contains(text_at(inbox_messages(home.hook, "worker_away"), "0.body.text"), "banned");
+    assert_int_equal(inbox_count(home.hook, "power"), 0);
+}
+
+WORLD_TEST(alert_ends_when_the_operator_lifts_the_ban)
+{
+    struct home home = begin(world, "attic");
+    provoke_ban(home.device, SHARE_TOO_EASY);
+    const char *address = text_at(shoal_ask(home.scene.node, "miners"), "bans.0.address");
+    shoal_run(home.scene.node, world_text(world, "unban --miners %s", address));
+    assert_int_equal(count_at(status_of(&home), "alerts"), 0);
+}
+
+static void offend(void *rig)
+{
+    if (!rig_is_connected(rig))
+        rig_connect(rig);
+    if (rig_is_connected(rig) && rig_has_job(rig)) {
+        rig_submit(rig, SHARE_PLAIN);
+        send_copies(rig, SHARE_TOO_EASY);
+    }
+}
+
+WORLD_TEST_V1(device_that_is_banned_again_and_again_is_one_problem, "one protocol is enough")
+{
+    struct home home = begin(world, "attic");
+    struct lasting lasting = {.node = home.scene.node,
+                              .hook = home.hook,
+                              .step = offend,
+                              .context = home.device,
+                              .step_ms = 3 * MINUTE,
+                              .span_ms = 30 * MINUTE};
+    lasting_keep("miner_banned", &lasting);
+    lasting.step = NULL;
+    lasting.span_ms = 5 * MINUTE;
+    lasting_end("miner_banned", &lasting);
+}
