@@ -513,6 +513,9 @@ void miner_book_checked(struct miner_book *book, const struct stratum_checked_sh
     }
     if (owner != NULL)
         group_add(book, owner->group, checked, hashes, now);
+    else if (is_good && checked->payout != NULL && !checked->is_guest &&
+             book->groups_count >= book->options.addresses_max)
+        miner_book_left_out(book, now.wall, now); // its connection can last for months
     struct worker *worker = owner == NULL ? NULL : worker_of_share(book, owner, checked, now);
     // Another pool pays for its own work.
     if (is_good && checked->payout != NULL && checked->is_own)
