@@ -18,8 +18,8 @@ PASSING = {
 
 
 def check_scenes(tree: Tree) -> Iterator[Finding]:
-    scenes = "".join(text for path, text in tree.items() if SCENE.fullmatch(path))
-    text = tree.get(LIST, "")
+    scenes = "".join(text for path, text in tree.texts.items() if SCENE.fullmatch(path))
+    text = tree.texts.get(LIST, "")
     for match in CODE.finditer(text):
         code = match[1]
         if code not in PASSING and not all(

@@ -103,7 +103,8 @@ static void codes_of_problems_stay(void **state)
                    "blocks_only aux_blocks_only not_credited guests_not_credited "
                    "update_reminder notify ";
     enum coin coin;
-    for (const char *code = strtok(codes, " "); code != NULL; code = strtok(NULL, " ")) {
+    char *rest = codes;
+    for (const char *code; (code = strtok_r(rest, " ", &rest)) != NULL;) {
         if (view_problem_of_code(code, &coin) == PROBLEM_KINDS_COUNT)
             fail_msg("the code %s is gone", code);
     }
