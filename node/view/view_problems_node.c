@@ -75,7 +75,7 @@ static enum finding find_clock(struct problem_search *search)
     const struct clock_view *clock = &search->clock;
     if (!clock->is_refused && clock->ahead_s == 0) // the evidence comes from blocks and peers
         return problem_absent_unless(search->mining->work.block_template == NULL ||
-                                     swarm_awaits_members(search->mining->swarm) ||
+                                     swarm_problem(search->mining->swarm).mines_apart ||
                                      problem_is_early(search, PEERS_TIMES_MS));
     if (!clock->is_refused)
         problem_find(search, PROBLEM_NO_DAEMON, COIN_OWN);
