@@ -244,30 +244,11 @@ static void see_loss(struct watched_problem *problem, const struct view_alert *a
              alert->advice);
 }
 
-// A problem that has only given way to this loss is not solved.
-static void keep_related(struct watch_node *watch, enum problem_kind loss, enum coin coin)
-{
-    enum problem_subject subject =
-        loss == PROBLEM_MINER_UNSERVED ? SUBJECT_EFFECT : view_problem_subject(loss);
-    for (enum problem_kind kind = 0; kind < PROBLEM_KINDS_COUNT && subject != SUBJECT_OWN; kind++) {
-        if (view_problem_subject(kind) == subject || view_problem_subject(kind) == SUBJECT_EFFECT)
-            watch_node_keep(watch, view_problem_code(kind, coin));
-    }
-}
-
 static void see_alert(void *context, const struct view_alert *alert)
 {
     const struct problems_check *check = context;
     struct watched_problem *problem = find(check->watch, alert->code);
-    enum coin coin;
-    enum problem_kind kind = view_problem_of_code(alert->code, &coin);
-    // The alert about a borrower's daemon outlasts its problem, for example while it syncs again.
-    if (alert->has_failed_daemon && !alert->is_about_spare)
-        watch_node_keep(check->watch, alert->code);
-    if (!alert->is_loss)
-        return;
-    keep_related(check->watch, kind, coin);
-    if (problem != NULL && problem->is_there)
+    if (alert->is_loss && problem != NULL && problem->is_there)
         see_loss(problem, alert, check->look);
 }
 
