@@ -8,6 +8,7 @@
 #define UNSEEN_FACTOR 2
 // A connection from the internet is believed to waste so many times its accepted work.
 #define REJECTED_FACTOR 4
+#define ECHO_MS         1000
 
 static struct now now_of(const struct node_waste *waste)
 {
@@ -64,11 +65,27 @@ static double believed_work(const struct node_waste *waste,
     return REJECTED_FACTOR * miner->work_accepted / waste->books->hashes_per_difficulty / rejects;
 }
 
-static void count_rejected(struct node_waste *waste, struct channel_id channel,
+// A faulty chip reports one result many times in a row, which costs no work. A duplicate that comes
+// later was hashed again.
+static bool is_echo(struct node_waste *waste, struct channel_id channel, struct wall_time share_at)
+{
+    struct wall_time now = now_of(waste).wall;
+    bool continues =
+        channel.number == waste->echoing.number && now.ms - waste->echo_at.ms < ECHO_MS;
+    if (!continues && now.ms - share_at.ms >= ECHO_MS)
+        return false;
+    waste->echoing = channel;
+    waste->echo_at = now;
+    return true;
+}
+
+static void count_rejected(struct node_waste *waste, const struct stratum_checked_share *checked,
                            struct tallied_share share)
 {
     struct stratum_session_view miner;
-    if (!stratum_find_session(waste->work->stratum, channel, now_of(waste), &miner))
+    if (!stratum_find_session(waste->work->stratum, checked->channel, now_of(waste), &miner))
+        return;
+    if (checked->verdict == STRATUM_DUPLICATE && is_echo(waste, checked->channel, miner.share_at))
         return;
     share.fate = COUNTED_REJECTED;
     share.is_compared = miner.has_own_jobs;
@@ -92,7 +109,7 @@ void waste_share_checked(struct node_waste *waste, const struct stratum_checked_
     if (checked->is_guest || checked->payout == NULL) // a closed session may have been a guest's
         return;
     if (checked->verdict != STRATUM_ACCEPTED)
-        count_rejected(waste, checked->channel, share);
+        count_rejected(waste, checked, share);
     else if (checked->is_own)
         count_own(waste, checked->share, share);
     else

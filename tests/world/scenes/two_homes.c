@@ -117,10 +117,13 @@ static void mine(const struct two_homes *homes, struct home_miner *miner)
     if (rig_is_silent(rig) || !happens(world, miner->hashrate * STEP_MS / SECOND / SCALE_HASHES /
                                                   difficulty_of(homes, miner)))
         return;
-    const struct rig_share share = rig_find_bits(rig, ANY_BITS, BLOCK_BITS);
-    rig_send(rig, &share);
-    if (happens(world, miner->duplicates) && rig_has_job(rig))
-        rig_send(rig, &share);
+    if (happens(world, miner->duplicates) && miner->has_sent)
+        rig_send(rig, &miner->last_share);
+    if (!rig_has_job(rig))
+        return;
+    miner->last_share = rig_find_bits(rig, ANY_BITS, BLOCK_BITS);
+    miner->has_sent = true;
+    rig_send(rig, &miner->last_share);
 }
 
 void homes_run(struct two_homes *homes, int64_t duration_ms)

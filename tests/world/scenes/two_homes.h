@@ -21,7 +21,9 @@ struct two_homes {
     struct home_miner {
         struct rig *rig;
         double hashrate;   // 0: it is switched off
-        double duplicates; // the part of its shares that it sends twice
+        double duplicates; // the part of its shares that it finds and sends again
+        struct rig_share last_share;
+        bool has_sent;
         double low_difficulty;
     } miners[HOMES_MINERS_MAX]; // the first one is the peer's
     size_t miners_count;
