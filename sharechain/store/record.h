@@ -21,6 +21,7 @@ enum record_kind {
     RECORD_HEADER_INDEX,    // the same
     RECORD_NETWORK,         // mining/swarm/swarm.c
     RECORD_CONTACT,         // mining/swarm/swarm_contact.c
+    RECORD_RULE_WARNING,    // mining/swarm/swarm_rules.c
     RECORD_WORK_SALT,       // mining/swarm/swarm_identity.c
     RECORD_PEER_BAN,        // mining/swarm/bans.c
     RECORD_MINER_BAN,       // the same

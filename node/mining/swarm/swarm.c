@@ -34,7 +34,7 @@ static bool load_saved(struct swarm *swarm, struct error *error)
                 DHT_SAVED_SIZE_MAX + PEERS_SAVED_SIZE_MAX + MAINLINE_SAVED_SIZE_MAX + 4096);
     enum found found = record_get(store, RECORD_NETWORK, saved_key(swarm), &swarm->saved);
     swarm->has_saved = found == FOUND_YES;
-    if (found != FOUND_LATER && swarm_contact_load(swarm) &&
+    if (found != FOUND_LATER && swarm_contact_load(swarm) && swarm_rules_load(swarm) &&
         bans_load(store, BANS_NODES, &swarm->bans))
         return true;
     return error_set(error, "the known peers and their bans" RECORD_UNREADABLE);

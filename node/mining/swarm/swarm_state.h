@@ -177,6 +177,7 @@ struct swarm {
     char refusal_advice[SWARM_ADVICE_SIZE];
     char rule_change[64]; // the warning; empty: none
     struct wall_time rule_change_since;
+    uint32_t warned_level; // of the last warning, also from an earlier run; 0: none
     // Loans, for the start of the engine
     struct mono_time poll_headers_at;
     struct loan_trust trust;
@@ -254,6 +255,7 @@ bool swarm_is_continued(const struct swarm *swarm);
 bool swarm_is_first(const struct swarm *swarm);
 
 // swarm_rules.c: most peers announce a change of rules at this coin level; 0: no longer.
+bool swarm_rules_load(struct swarm *swarm); // false if the store cannot be read
 void swarm_rules_change(struct swarm *swarm, struct level level);
 uint32_t swarm_rules_switch(const struct swarm *swarm); // `switch` of the own HELLO
 
@@ -267,7 +269,6 @@ void swarm_hasher_open(struct swarm *swarm);
 void swarm_chain_turn(struct swarm *swarm, struct now now);
 
 // swarm.c.
-bool swarm_has_peers(const struct swarm *swarm);
 // Starts the engine as soon as identity and seeds are ready.
 void swarm_begin_if_ready(struct swarm *swarm);
 bool swarm_has_failing_proxy(const struct swarm *swarm);

@@ -97,3 +97,24 @@ WORLD_TEST(false_warning_does_not_hide_a_true_one_which_only_an_update_solves)
     shoal_start(scene.node);
     lasting_end("rule_change", &lasting);
 }
+
+WORLD_TEST(outdated_peers_do_not_solve_a_change_that_has_passed_but_an_update_without_peers_does)
+{
+    struct inbox *hook = inbox_new(world, "hook");
+    struct scene scene = begin_with_notifications(world);
+    uint32_t level = (uint32_t)coin_daemon_height(scene.daemon) + 3;
+    struct voters voters = join_three(&scene, level);
+    world_until(world, inbox_count(hook, WARNING) == 1, 70 * MINUTE);
+    coin_daemon_mine(scene.daemon, 5);
+    world_advance(world, MINUTE);
+    change_release(&voters, 0);
+    const struct lasting lasting = {
+        .node = scene.node, .hook = hook, .limit_ms = 15 * MINUTE, .span_ms = 14 * MINUTE};
+    lasting_keep("rule_change", &lasting);
+    for (size_t i = 0; i < 3; i++)
+        shoal_stop(voters.nodes[i]);
+    shoal_stop(scene.node);
+    shoal_set_switch(scene.node, level);
+    shoal_start(scene.node);
+    lasting_end("rule_change", &lasting);
+}
