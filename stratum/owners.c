@@ -154,14 +154,18 @@ static const char *ban_text(const struct rebuffed *entry)
 static void add_bans(struct stratum_rebuffs *counts, const struct stratum *stratum,
                      const struct rebuffed *list, struct now now)
 {
+    const struct rebuffed *newest = NULL;
     for (const struct rebuffed *entry = list; entry < list + OWNERS_REBUFFED_MAX; entry++) {
         if (mono_is_due(entry->until, now))
             continue;
-        counts->has_recent_ban = true;
-        if (ban_is_banned(stratum->entrance.bans, &entry->ip, now.mono) && counts->banned++ == 0) {
-            counts->banned_worker = entry->user.text + entry->user.worker_at;
-            counts->ban_text = ban_text(entry);
-        }
+        counts->recent_bans++;
+        counts->banned += ban_is_banned(stratum->entrance.bans, &entry->ip, now.mono);
+        if (newest == NULL || entry->until.ms > newest->until.ms)
+            newest = entry;
+    }
+    if (newest != NULL) {
+        counts->banned_worker = newest->user.text + newest->user.worker_at;
+        counts->ban_text = ban_text(newest);
     }
 }
 

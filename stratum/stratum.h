@@ -667,9 +667,9 @@ struct stratum_rebuffs {
     size_t invalid;  // with many invalid shares and no valid one
     const char *invalid_worker; // the name of one of these, until the next call of the engine
     size_t banned;              // by the engine, and the ban still stands
-    const char *banned_worker;  // like invalid_worker
-    const char *ban_text;       // a sentence with the reason for its ban; static
-    bool has_recent_ban;        // within STRATUM_BANNED_MS
+    size_t recent_bans;         // within STRATUM_BANNED_MS
+    const char *banned_worker;  // of the newest recent ban, like invalid_worker
+    const char *ban_text;       // a sentence with the reason for that ban; static
 };
 struct stratum_turned_away {
     struct stratum_rebuffs nearby; // in the node's own network, and so the owner's

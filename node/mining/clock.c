@@ -102,7 +102,8 @@ void clock_check(struct node_clock *clock, const struct clock_evidence *evidence
     int64_t pool_s = evidence->pool_time - wall_seconds(now.wall);
     int64_t behind_s = pool_s >= SLACK_S && pool_s > blocks_s ? pool_s : blocks_s;
     bool is_least = behind_s > 0 && -evidence->ahead_of_peers_s < behind_s;
-    *view = (struct clock_view){.ahead_s = is_least ? -behind_s : evidence->ahead_of_peers_s};
+    *view = (struct clock_view){.ahead_s = is_least ? -behind_s : evidence->ahead_of_peers_s,
+                                .is_disputed = evidence->ahead_of_few_s != 0};
     if (view->ahead_s == 0) {
         write_hint(evidence, view);
         return;

@@ -22,6 +22,7 @@ struct swarm;
 struct clock_view {
     int64_t ahead_s;            // error of this clock; below 0: behind; 0: no error found
     bool is_refused;            // no work is created with this clock
+    bool is_disputed;           // by its peers, even if they are too few to prove an error
     char text[CLOCK_TEXT_SIZE]; // the error, lower case, without full stop; "" if none
     // If one or two peers suggest that the clock keeps the node from joining: a space and a
     // sentence, to follow the advice on that problem. Else "".
@@ -49,7 +50,7 @@ struct clock_evidence {
     int64_t ahead_of_peers_s;
     int64_t ahead_of_few_s; // the same, also from only one or two peers
     bool is_held_back;      // the node may not mint because of its peers: not joined, or behind
-    bool is_solo;           // its jobs are solo (plan_is_solo)
+    bool is_solo;           // it mines solo until it has joined (plan_is_alone)
 };
 
 void clock_check(struct node_clock *clock, const struct clock_evidence *evidence, struct now now,

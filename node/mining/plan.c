@@ -186,6 +186,11 @@ static enum work_reason find_stop(const struct work_facts *facts, const struct w
     return facts->no_jobs != NULL ? REASON_NO_JOBS : REASONS_COUNT;
 }
 
+bool plan_is_alone(const struct work_facts *facts)
+{
+    return facts->is_built_in && facts->not_synced != NULL;
+}
+
 static enum work_reason find_solo_reason(const struct work_facts *facts,
                                          const struct work_plan *plan)
 {
@@ -195,7 +200,7 @@ static enum work_reason find_solo_reason(const struct work_facts *facts,
         return REASON_BEHIND;
     if (facts->is_resting)
         return REASON_NOT_CREDITED;
-    return facts->is_built_in && facts->not_synced != NULL ? REASON_ALONE : REASONS_COUNT;
+    return plan_is_alone(facts) ? REASON_ALONE : REASONS_COUNT;
 }
 
 static enum work_supply leave(const struct work_facts *facts)

@@ -121,6 +121,8 @@ struct work_plan {
 struct work_plan plan_choose(const struct work_facts *facts);
 // True if the node's jobs are solo, or would be if it made any.
 bool plan_is_solo(const struct work_facts *facts);
+// True if that is so because the node has not joined a built-in pool, whatever other reason it has.
+bool plan_is_alone(const struct work_facts *facts);
 // True if the source of this coin is a daemon that is behind.
 bool plan_is_behind(const struct work_facts *facts, const struct work_plan *plan, enum coin coin);
 // True if the daemon works and accepts the node's blocks, but lags.

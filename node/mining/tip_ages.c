@@ -10,6 +10,11 @@ int64_t tip_ages_last_s(const struct tip_ages *ages, struct now now)
     return wall_seconds(now.wall) - (now.mono.ms - ages->last.at.ms) / 1000 - ages->last.time_s;
 }
 
+bool tip_ages_confirm_clock(const struct tip_ages *ages, struct now now)
+{
+    return ages->state == TIPS_CURRENT && tip_ages_last_s(ages, now) >= -CURRENT_S;
+}
+
 static void count_old_tip(struct tip_ages *ages)
 {
     if (ages->old_count++ == 0)

@@ -255,7 +255,7 @@ static void see_alert(void *context, const struct view_alert *alert)
 void watch_node_look(struct watch_node *watch, const struct look *look)
 {
     struct problems_check check = {.watch = watch, .look = look};
-    struct findings findings = view_each_problem(look->view, see_problem, &check);
+    struct findings findings = view_each_problem(look->view, false, see_problem, &check);
     view_each_alert(look->view, false, see_alert, &check);
     for (enum problem_kind kind = 0; kind < PROBLEM_KINDS_COUNT; kind++) {
         for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {

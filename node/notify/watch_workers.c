@@ -395,8 +395,9 @@ static void see(void *context, const struct view_worker *figures)
         return;
     watched->look = watch->look;
     if (figures->book.activity == ACTIVITY_STOPPED) {
+        if (watched->ban == NULL || watched->stopped_at.ms != figures->book.stopped_at.ms)
+            watched->ban = view_find_ban(look->view, figures); // the engine soon forgets it
         watched->stopped_at = figures->book.stopped_at;
-        watched->ban = view_find_ban(look->view, figures);
         watched->is_after_outage = look->now.wall.ms - watched->stopped_at.ms >=
                                    look->now.mono.ms - watch->serving_since.ms;
     }

@@ -301,7 +301,7 @@ void view_each_alert(const struct view *view, bool is_private, view_alert_visit 
         .advice = "This takes some seconds."};
     struct alerts alerts = {.view = view,
                             .is_starting = view->mining->work.plan.reason == REASON_STARTING};
-    problem_find_all(view, is_private, see, &alerts);
+    view_each_problem(view, is_private, see, &alerts);
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
         find_failed_spare(&alerts, coin);
     for (enum severity severity = 0; severity < SEVERITIES_COUNT; severity++) {

@@ -33,11 +33,11 @@
     X(SOLO, solo)                                                                                  \
     X(NO_SOLO, no_solo)                                                                            \
     X(PAUSED, paused)                                                                              \
+    X(PROXY_SETTING, proxy_setting)                                                                \
     X(BLOCK_REJECTED, block_rejected)                                                              \
     X(BLOCK_LOST, block_lost)                                                                      \
     X(DAEMON_REFUSES, daemon_refuses)                                                              \
     X(SHARE_REFUSED, share_refused)                                                                \
-    X(PROXY_SETTING, proxy_setting)                                                                \
     X(DAEMON_LATE, daemon_late)                                                                    \
     X(WORK_WASTED, work_wasted)                                                                    \
     X(GUESTS_NOT_CREDITED, guests_not_credited)                                                    \

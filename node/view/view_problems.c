@@ -55,17 +55,12 @@ static struct findings run(struct problem_search search, bool (*is_wanted)(enum 
     return search.findings;
 }
 
-struct findings problem_find_all(const struct view *view, bool is_private,
-                                 view_problem_visit *visit, void *context)
+struct findings view_each_problem(const struct view *view, bool is_private,
+                                  view_problem_visit *visit, void *context)
 {
     return run(
         (struct problem_search){view, .is_private = is_private, .visit = visit, .context = context},
         NULL);
-}
-
-struct findings view_each_problem(const struct view *view, view_problem_visit *visit, void *context)
-{
-    return problem_find_all(view, false, visit, context);
 }
 
 static bool is_about_block(enum problem_kind kind)
@@ -124,6 +119,6 @@ bool view_banner(const struct view *view, bool is_private, view_problem_visit *v
 {
     struct banner banner = {
         .view = view, .is_private = is_private, .visit = visit, .context = context};
-    problem_find_all(view, is_private, visit_first, &banner);
+    view_each_problem(view, is_private, visit_first, &banner);
     return banner.is_found;
 }

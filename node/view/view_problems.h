@@ -38,9 +38,9 @@ struct findings {
     enum finding of[PROBLEM_KINDS_COUNT][COINS_COUNT];
 };
 
-// Visits all problems, the most important first. Their texts may be shown to visitors.
-struct findings view_each_problem(const struct view *view, view_problem_visit *visit,
-                                  void *context);
+// Visits all problems, the most important first. Only private texts name the owner's payee.
+struct findings view_each_problem(const struct view *view, bool is_private,
+                                  view_problem_visit *visit, void *context);
 // The same for the kinds that are about a block of this node.
 void view_each_block_problem(const struct view *view, view_problem_visit *visit, void *context);
 // The same for devices for which the coinbase is too long.

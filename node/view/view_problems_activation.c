@@ -68,9 +68,9 @@ static enum finding find_coin_upgrade(struct problem_search *search)
             "Check the full nodes of the lenders. If they work, the coin's upgrade may "
             "have been postponed or changed: update shoal.";
     } else { // a daemon that is down or syncs announces nothing
-        return problem_absent_unless(is_unchecked(search) ||
-                                     (view_has_daemon(search->view, COIN_OWN) &&
-                                      search->daemons.ready_count < search->daemons.daemons_count));
+        return problem_absent_unless(
+            is_unchecked(search) ||
+            (view_has_daemon(search->view, COIN_OWN) && problem_awaits_daemons(search)));
     }
     return problem_add_worded(search, problem);
 }

@@ -6,6 +6,8 @@
 #include "node/view/view_upstream.h"
 #include "node/base/text/units.h"
 
+#define SPARE_AWAITED_MS 3600000 // after a start of the machine
+
 // The error of a single daemon includes the advice.
 static const char *daemons_advice(const struct backend_view *daemons)
 {
@@ -14,9 +16,8 @@ static const char *daemons_advice(const struct backend_view *daemons)
     return "The overview (\"shoal daemons\") shows the problem of each. Check their logs, too.";
 }
 
-// A daemon that syncs is the usual start of a borrower, and problem_find_borrowing shows its
-// progress.
-// That does not hold while miners still have the daemon's last template.
+// A daemon that syncs is the usual start of a borrower, and the problem `borrowing` shows its
+// progress. That does not hold while miners still have the daemon's last template.
 static bool is_awaited(const struct problem_search *search, enum coin coin)
 {
     struct view_borrowing borrowing;
@@ -146,6 +147,13 @@ PROBLEM_ROW(daemon_slow, "Your full node is slow", "The full node is fast enough
             SUBJECT_SOURCE, .find = find_slow_daemon, .cost = COST_WORK, .action = CHECK_DAEMON,
             .aux_code = "daemon_slow");
 
+// A spare that stays down must not keep a problem open: that would hide the next one of its kind.
+bool problem_awaits_daemons(const struct problem_search *search)
+{
+    return search->daemons.ready_count < search->daemons.daemons_count &&
+           (search->daemons.ready_count == 0 || problem_is_early(search, SPARE_AWAITED_MS));
+}
+
 static enum finding find_report(struct problem_search *search)
 {
     struct view_daemons daemons;
@@ -153,7 +161,8 @@ static enum finding find_report(struct problem_search *search)
     bool is_version = search->kind == PROBLEM_DAEMON_VERSION;
     const char *report = is_version ? daemons.warning : daemons.notice;
     if (report == NULL)
-        return problem_absent_unless(daemons.backend.lacks_report);
+        return problem_absent_unless(daemons.backend.lacks_report &&
+                                     problem_awaits_daemons(search));
     const char *text = is_version ? "A full node is too old." : "A full node reports a warning.";
     return problem_add_worded(search, (struct view_problem){.text = text, .advice = report});
 }

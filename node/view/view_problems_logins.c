@@ -25,7 +25,8 @@ static enum finding absent_after(const struct problem_search *search, int64_t ms
 }
 
 // `nearby` is the name of a nearby worker, or NULL. A remote name can be the text of a stranger.
-static enum finding add_miners(struct problem_search *search, size_t count, const char *nearby)
+static enum finding add_miners(struct problem_search *search, size_t count, const char *nearby,
+                               size_t affected)
 {
     if (nearby == NULL)
         write_text(&search->text, " It connects from the internet, and may not be yours.");
@@ -33,8 +34,9 @@ static enum finding add_miners(struct problem_search *search, size_t count, cons
         write_format(&search->text, " Its worker name is \"%s\".", nearby);
     if (count > 1)
         write_text(&search->text, " Other miners are affected, too.");
-    return problem_add(search,
-                       (struct view_problem){.is_error = true, .may_be_stranger = nearby == NULL});
+    return problem_add(search, (struct view_problem){.is_error = true,
+                                                     .may_be_stranger = nearby == NULL,
+                                                     .affected = affected});
 }
 
 static enum finding find_refused_logins(struct problem_search *search)
@@ -51,7 +53,7 @@ static enum finding find_refused_logins(struct problem_search *search)
         write_format(&search->text, " Reason: %s", newest.reason.text);
     write_text(&search->advice, "Correct the pool settings of that miner. The Workers page "
                                 "(\"shoal workers\") lists the refused ones.");
-    return add_miners(search, 1, is_remote ? NULL : "");
+    return add_miners(search, 1, is_remote ? NULL : "", 0);
 }
 
 PROBLEM_ROW(login_refused, "A miner cannot log in", "No login has been refused lately", SUBJECT_OWN,
@@ -63,10 +65,13 @@ static enum finding find_ban(struct problem_search *search)
 {
     struct stratum_turned_away miners = view_turned_away(search->view);
     if (miners.all.banned == 0)
-        return absent_after(search, STRATUM_BANNED_MS, miners.all.has_recent_ban);
-    write_format(&search->text, "A miner is banned. %s", miners.all.ban_text);
+        return absent_after(search, STRATUM_BANNED_MS, miners.all.recent_bans > 0);
+    bool is_nearby = miners.nearby.banned > 0;
+    write_format(&search->text, "A miner is banned. %s",
+                 is_nearby ? miners.nearby.ban_text : miners.all.ban_text);
     write_text(&search->advice, "Check its firmware and overclocking. A ban lasts ten minutes.");
-    return add_miners(search, miners.all.banned, miners.nearby.banned_worker);
+    return add_miners(search, miners.all.banned, is_nearby ? miners.nearby.banned_worker : NULL,
+                      1 + miners.nearby.recent_bans); // all strangers count as one
 }
 
 PROBLEM_ROW(miner_banned, "A miner is banned", "No miner has been banned lately", SUBJECT_OWN,
@@ -77,10 +82,10 @@ static enum finding find_invalid_shares(struct problem_search *search)
     struct stratum_turned_away miners = view_turned_away(search->view);
     if (miners.all.invalid == 0)
         return absent_after(search, VIEW_REFUSAL_LASTS_MS,
-                            miners.has_invalid_again || miners.all.has_recent_ban);
+                            miners.has_invalid_again || miners.all.recent_bans > 0);
     write_text(&search->text, "A miner sends only invalid shares, and earns nothing.");
     write_text(&search->advice, "Check its mining algorithm, firmware and overclocking.");
-    return add_miners(search, miners.all.invalid, miners.nearby.invalid_worker);
+    return add_miners(search, miners.all.invalid, miners.nearby.invalid_worker, 0);
 }
 
 PROBLEM_ROW(invalid_shares, "A miner sends only invalid shares",

@@ -73,10 +73,12 @@ PROBLEM_ROW(store_repaired, "The disk has damaged data", "A week has passed with
 static enum finding find_clock(struct problem_search *search)
 {
     const struct clock_view *clock = &search->clock;
+    bool is_confirmed =
+        swarm_has_peers(search->mining->swarm)
+            ? !clock->is_disputed && !problem_is_early(search, PEERS_TIMES_MS)
+            : tip_ages_confirm_clock(&search->mining->tip_ages, view_now(search->view));
     if (!clock->is_refused && clock->ahead_s == 0) // the evidence comes from blocks and peers
-        return problem_absent_unless(search->mining->work.block_template == NULL ||
-                                     swarm_problem(search->mining->swarm).mines_apart ||
-                                     problem_is_early(search, PEERS_TIMES_MS));
+        return problem_absent_unless(search->mining->work.block_template == NULL || !is_confirmed);
     if (!clock->is_refused)
         problem_find(search, PROBLEM_NO_DAEMON, COIN_OWN);
     return problem_add_worded(search, (struct view_problem){.is_pause_cause = clock->is_refused,

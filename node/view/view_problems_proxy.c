@@ -25,6 +25,10 @@ static enum finding find_lost_proxy(struct problem_search *search)
 {
     if (!config_proxy_is_from_copy(search->view->config))
         return FINDING_ABSENT;
+    for (enum problem_kind kind = search->kind + 1; kind <= PROBLEM_INVALID_SHARES; kind++) {
+        for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
+            problem_find(search, kind, coin); // these are worse, since the node is still hidden
+    }
     write_text(&search->text, "The proxy is missing in the settings.");
     write_text(&search->advice,
                "The node keeps the last saved one, so its IP address stays hidden. "

@@ -51,6 +51,8 @@ enum finding problem_absent_unless(bool is_unknown);
 bool problem_is_early(const struct problem_search *search, int64_t ms);
 // True while miners are sent away, or a restart may have forgotten that they were.
 bool problem_may_lack_service(const struct problem_search *search);
+// True while a daemon of the pool's own coin that is not ready may still have something to report.
+bool problem_awaits_daemons(const struct problem_search *search);
 // Reports the problem with the text and the advice that the search has.
 enum finding problem_add(struct problem_search *search, struct view_problem problem);
 // Reports a problem that has its texts already.
@@ -61,9 +63,5 @@ void problem_end_sentence(struct buffer *text);
 const char *problem_finish(struct buffer *text);
 const char *problem_coin_title(const struct problem_search *search, enum coin coin);
 const char *problem_daemon_product(const struct problem_search *search, enum coin coin);
-
-// view_problems.c
-struct findings problem_find_all(const struct view *view, bool is_private,
-                                 view_problem_visit *visit, void *context);
 
 #endif

@@ -75,24 +75,33 @@ static void judge_without_miners(const struct view *view, struct view_verdict *v
     view_each_refused(view, see_refusal, &(struct refusal_search){view_now(view).wall, verdict});
 }
 
-// Stopped and slow workers are no loss: the owner may have switched them off or down.
-static void judge_miners(const struct view *view, struct view_verdict *verdict)
+static void judge_stopped(const struct view *view, struct view_own_miners own,
+                          struct view_verdict *verdict)
 {
-    struct view_own_miners own = view_own_miners(view);
-    if (own.stopped > 0 && view_address_change(view, &verdict->text)) {
-        set(verdict, "address_changed", "warning", "Warning");
+    struct stratum_rebuffs nearby = view_turned_away(view).nearby;
+    set(verdict, "workers_stopped", "warning", "Warning");
+    if (own.mining == 0)
         error_set(&verdict->title, "%zu %s not mining", own.stopped, workers_are(own.stopped));
-    } else if (own.stopped > 0) {
-        set(verdict, "workers_stopped", "warning", "Warning");
-        if (own.mining == 0)
-            error_set(&verdict->title, "%zu %s not mining", own.stopped, workers_are(own.stopped));
-        else
-            error_set(&verdict->title, "%zu of %zu workers %s not mining", own.stopped,
-                      own.stopped + own.mining, own.stopped == 1 ? "is" : "are");
+    else
+        error_set(&verdict->title, "%zu of %zu workers %s not mining", own.stopped,
+                  own.stopped + own.mining, own.stopped == 1 ? "is" : "are");
+    if (view_address_change(view, &verdict->text))
+        verdict->code = "address_changed";
+    else if (nearby.recent_bans >= own.stopped)
+        error_set(&verdict->text, "Worker \"%s\": %s", nearby.banned_worker, nearby.ban_text);
+    else
         error_set(
             &verdict->text,
             "%s may mine at another node or a backup pool. If not, check %s power and network.",
             own.stopped == 1 ? "It" : "They", own.stopped == 1 ? "its" : "their");
+}
+
+// Stopped and slow workers are no loss: the owner may have switched them off or down.
+static void judge_miners(const struct view *view, struct view_verdict *verdict)
+{
+    struct view_own_miners own = view_own_miners(view);
+    if (own.stopped > 0) {
+        judge_stopped(view, own, verdict);
     } else if (own.slow > 0) {
         set(verdict, "workers_slow", "warning", "Warning");
         error_set(&verdict->title, "%zu %s slower than usual", own.slow, workers_are(own.slow));

@@ -59,7 +59,7 @@ static bool visit_receivers(const struct report_sources *sources, enum api_role 
 void report_each_problem(const struct report_sources *sources, view_problem_visit *visit,
                          void *context)
 {
-    view_each_problem(sources->view, visit, context);
+    view_each_problem(sources->view, false, visit, context);
     visit_receivers(sources, API_PUBLIC, visit, context);
 }
 

@@ -463,7 +463,7 @@ void daemon_describe_knots(const struct daemon_client *client, struct error *err
 {
     error_set(error,
               "%s is not on Bitcoin's chain: it is Bitcoin Knots 29.3.knots20260508 or later, so "
-              "its sync never ends. " USE_OTHER_PROGRAM,
+              "it will not catch up. " USE_OTHER_PROGRAM,
               client->shown);
 }
 

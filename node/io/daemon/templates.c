@@ -361,7 +361,7 @@ static void receive_job(struct backend *backend, struct template_job *job)
     bool lacks_peers = job->reply.is_error && job->reply.code == RPC_NOT_CONNECTED;
     bool is_waiting = lacks_peers ? daemon->is_syncing
                                   : job->reply.is_error && job->reply.code == RPC_STILL_SYNCING;
-    // A restarted daemon takes the old tip of a stopped chain for a sync. Test chains are exempt.
+    // On a chain that has stopped, a restarted daemon reports a sync because its tip is old.
     if (is_waiting && !lacks_peers && daemon->has_left_bitcoin) {
         daemon_describe_knots(&daemon->client, &error);
         is_waiting = false;

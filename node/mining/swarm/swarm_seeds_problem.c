@@ -96,7 +96,6 @@ struct swarm_problem swarm_seeds_problem(const struct swarm *swarm, enum swarm_s
         return (struct swarm_problem){.text = NULL};
     struct swarm_problem problem = {.text = cause->text,
                                     .advice = cause->advice,
-
                                     .cause = SWARM_CAUSE_SEEDS,
                                     .seeds = seed->text};
     if (state != SEED_SILENT && state != SEED_REFUSES)

@@ -394,7 +394,8 @@ static void look_at_node(struct node_work *work)
     assert(is_synced || facts->not_synced != NULL);
     facts->is_sync_long =
         !is_synced && (swarm_lacks_many_links(work->swarm) || begins_with_nothing(work));
-    facts->wrong_clock = clock_refuses_work(work->clock, work->block_template, plan_is_solo(facts));
+    facts->wrong_clock =
+        clock_refuses_work(work->clock, work->block_template, plan_is_alone(facts));
 }
 
 // The work of the plan that holds if jobs can be made; NULL if there is none. Only an attempt shows

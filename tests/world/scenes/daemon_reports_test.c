@@ -299,6 +299,23 @@ WORLD_TEST(warnings_of_a_daemon_are_shown_also_beside_a_worse_problem)
     lasting_end("daemon_warning", &lasting);
 }
 
+WORLD_TEST(spare_that_stays_down_does_not_hide_the_next_warning)
+{
+    struct inbox *hook = inbox_new(world, "hook");
+    struct scene scene = scene_prepare_cash(world);
+    struct coin_daemon *spare = coin_daemon_new(world, "spare", COIN_DAEMON_CASH);
+    coin_daemon_stop(spare);
+    shoal_configure(scene.node, "notify = http://hook/\ndaemon = %s\ndaemon = %s",
+                    coin_daemon_url(scene.daemon), coin_daemon_url(spare));
+    scene_start(&scene);
+    coin_daemon_set_warning(scene.daemon, "Disk space is low!");
+    world_advance(world, 5 * MINUTE);
+    coin_daemon_set_warning(scene.daemon, NULL);
+    world_until(world, inbox_count(hook, "\"event\":\"solved\"") == 1, 70 * MINUTE);
+    coin_daemon_set_warning(scene.daemon, "Unknown new rules activated");
+    world_until(world, inbox_count(hook, "Unknown new rules") == 1, 20 * MINUTE);
+}
+
 WORLD_TEST(template_that_is_too_large_is_reported_across_blocks_until_one_fits)
 {
     struct inbox *hook = inbox_new(world, "hook");

@@ -69,6 +69,7 @@ WORLD_TEST(home_device_that_repeats_each_share_mines_on_and_its_owner_is_told)
     struct json_value told = inbox_messages(home.hook, "worker_rejects");
     assert_string_equal(text_at(told, "0.body.workers.0"), "echo");
     assert_int_equal(inbox_count(home.hook, BANNED), 0);
+    assert_float_equal(number_at(status_of(&home), "efficiency.useful_part"), 1, 1e-6);
 }
 
 WORLD_TEST(same_device_at_a_public_address_is_banned_and_the_alert_omits_its_name)
@@ -105,6 +106,35 @@ WORLD_TEST(ban_of_a_home_device_is_told_with_its_reason_and_the_worker)
     }
     assert_contains(text_at(inbox_messages(home.hook, "worker_away"), "0.body.text"), "banned");
     assert_int_equal(inbox_count(home.hook, "power"), 0);
+    assert_string_equal(text_at(status_of(&home), "verdict.code"), "workers_stopped");
+    assert_contains(text_at(status_of(&home), "verdict.text"), "invalid shares");
+}
+
+WORLD_TEST_V1(late_message_on_an_absent_worker_still_names_its_ban, "one protocol is enough")
+{
+    struct home home = begin(world, "attic");
+    shoal_configure(home.scene.node, "notify-away = 30");
+    shoal_run(home.scene.node, "reload");
+    provoke_ban(home.device, SHARE_TOO_EASY);
+    for (int i = 0; i < 40; i++) {
+        rig_submit(home.scene.rig, SHARE_PLAIN);
+        world_advance(world, MINUTE);
+    }
+    assert_contains(text_at(inbox_messages(home.hook, "worker_away"), "0.body.text"), "banned");
+}
+
+WORLD_TEST_V1(ban_of_a_stranger_does_not_hide_that_of_a_home_device, "one protocol is enough")
+{
+    struct home home = begin(world, "far");
+    provoke_ban(home.device, SHARE_TOO_EASY);
+    world_until(world, inbox_count(home.hook, BANNED) == 1, 15 * MINUTE);
+    struct rig *own =
+        rig_new(home.scene.node, &(struct rig_options){.name = "ben.second", .host = "attic"});
+    assert_true(rig_connect(own));
+    world_until(world, rig_has_job(own), SECOND);
+    provoke_ban(own, SHARE_TOO_EASY);
+    world_until(world, inbox_count(home.hook, BANNED) == 2, 10 * MINUTE);
+    assert_contains(text_at(inbox_messages(home.hook, BANNED), "1.body.text"), "second");
 }
 
 WORLD_TEST(alert_ends_when_the_operator_lifts_the_ban)

@@ -3,6 +3,7 @@
 #include "tests/world/actors/inbox.h"
 #include "tests/world/actors/scene.h"
 #include "tests/world/client.h"
+#include "tests/world/scenes/cluster.h"
 #include "tests/world/scenes/lasting.h"
 
 #define YEAR (365 * DAY)
@@ -156,11 +157,16 @@ WORLD_TEST(node_that_was_off_for_years_deletes_old_records_once_a_block_confirms
     assert_int_equal(workers_in_statement(&site, "since=2028-01-01&until=2028-01-01"), 1);
 }
 
+static void mine(void *daemon)
+{
+    coin_daemon_mine(daemon, 1);
+}
+
 WORLD_TEST(only_the_right_time_solves_a_wrong_clock)
 {
     struct site site = begin(world);
     struct shoal *node = site.scene.node;
-    const struct lasting lasting = {node, site.hook, .span_ms = 7 * MINUTE};
+    struct lasting lasting = {node, site.hook, .span_ms = 7 * MINUTE};
     shoal_stop(node);
     world_advance(world, 4 * HOUR); // the pool's start must not be the evidence
     coin_daemon_mine(site.scene.daemon, 11);
@@ -171,5 +177,29 @@ WORLD_TEST(only_the_right_time_solves_a_wrong_clock)
     lasting_keep("clock", &lasting);
     host_set_clock(shoal_host(node), 0);
     coin_daemon_start(site.scene.daemon);
+    lasting.step = mine;
+    lasting.context = site.scene.daemon;
+    lasting.step_ms = 5 * MINUTE;
+    lasting_end("clock", &lasting);
+}
+
+WORLD_TEST(clock_that_three_peers_have_shown_wrong_stays_so_when_fewer_remain)
+{
+    struct inbox *hook = inbox_new(world, "hook");
+    struct cluster cluster = cluster_begin(world, 3);
+    struct shoal *node = scene_add_node(&cluster.scene, "late");
+    shoal_seed(node, cluster.nodes[0]);
+    shoal_configure(node, "notify = http://hook/");
+    host_set_clock(shoal_host(node), 30 * MINUTE);
+    shoal_start(node);
+    world_until(world, inbox_count(hook, "\"clock\"") > 0, 15 * MINUTE);
+    const struct lasting lasting = {node, hook, .span_ms = 7 * MINUTE};
+    shoal_stop(cluster.nodes[2]);
+    lasting_keep("clock", &lasting);
+    shoal_stop(cluster.nodes[1]);
+    shoal_stop(cluster.nodes[0]);
+    lasting_keep("clock", &lasting);
+    host_set_clock(shoal_host(node), 0);
+    shoal_start(cluster.nodes[0]);
     lasting_end("clock", &lasting);
 }

@@ -110,8 +110,10 @@ double view_network_difficulty(const struct view *view)
     return 1e14;
 }
 
-struct findings view_each_problem(const struct view *view, view_problem_visit *visit, void *context)
+struct findings view_each_problem(const struct view *view, bool is_private,
+                                  view_problem_visit *visit, void *context)
 {
+    (void)is_private;
     struct findings findings;
     for (enum problem_kind kind = 0; kind < PROBLEM_KINDS_COUNT; kind++)
         findings.of[kind][COIN_OWN] = findings.of[kind][COIN_AUX] = FINDING_ABSENT;

@@ -49,7 +49,7 @@ static void see(void *context, const struct view_problem *problem)
 static struct seen find(const struct node_fixture *fixture, enum problem_kind kind, enum coin coin)
 {
     struct seen seen = {.kind = kind, .coin = coin};
-    view_each_problem(fixture->node.view, see, &seen);
+    view_each_problem(fixture->node.view, false, see, &seen);
     return seen;
 }
 

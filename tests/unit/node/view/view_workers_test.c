@@ -88,7 +88,7 @@ static void more_miners_than_the_book_holds_are_a_problem(void **state)
 {
     struct idle_node *node = &((struct node_fixture *)*state)->node;
     bool is_full = false;
-    view_each_problem(node->view, note_full_book, &is_full);
+    view_each_problem(node->view, false, note_full_book, &is_full);
     assert_false(is_full);
     for (uint32_t i = 1; miner_book_count(node->books.miner_book) == i - 1; i++) {
         const struct script payout = maker_script(i);
@@ -99,7 +99,7 @@ static void more_miners_than_the_book_holds_are_a_problem(void **state)
         miner_book_connected(node->books.miner_book, &session, net_loop_now(node->loop));
         miner_book_checked(node->books.miner_book, &share, net_loop_now(node->loop));
     }
-    view_each_problem(node->view, note_full_book, &is_full);
+    view_each_problem(node->view, false, note_full_book, &is_full);
     assert_true(is_full);
 }
 
