@@ -144,7 +144,7 @@ function* auxFields({ aux_name: name, aux_beginnings: beginnings }) {
         return;
     yield makeWideField({ name: 'aux_address', label: `Your ${name} address` },
                         `It begins with ${beginnings}. The same work earns both coins. ` +
-                        'Use your own wallet.');
+                        'Do not use an exchange.');
     yield make('label', { class: 'option' }, make('input', { type: 'checkbox', name: 'no_aux' }),
                `Mine without a ${name} address, and give up these coins`);
 }
