@@ -114,7 +114,7 @@ WORLD_TEST_V1(late_message_on_an_absent_worker_still_names_its_ban, "one protoco
 {
     struct home home = begin(world, "attic");
     shoal_configure(home.scene.node, "notify-away = 30");
-    shoal_run(home.scene.node, "reload");
+    shoal_reload(home.scene.node);
     provoke_ban(home.device, SHARE_TOO_EASY);
     for (int i = 0; i < 40; i++) {
         rig_submit(home.scene.rig, SHARE_PLAIN);
@@ -142,7 +142,7 @@ WORLD_TEST(alert_ends_when_the_operator_lifts_the_ban)
     struct home home = begin(world, "attic");
     provoke_ban(home.device, SHARE_TOO_EASY);
     const char *address = text_at(shoal_ask(home.scene.node, "miners"), "bans.0.address");
-    shoal_run(home.scene.node, world_text(world, "unban --miners %s", address));
+    shoal_run(home.scene.node, "unban --miners %s", address);
     assert_int_equal(count_at(status_of(&home), "alerts"), 0);
 }
 
