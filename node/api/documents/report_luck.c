@@ -1,6 +1,7 @@
 // The document "luck": the blocks that the pool found, compared with those its work finds on
 // average.
 #include <math.h>
+#include <stdlib.h>
 #include "node/api/documents/report_parts.h"
 #include "node/books/standings/standings.h"
 
@@ -8,6 +9,8 @@
 #define LUCK_LINKS 32
 // Where each block has its own difficulty, it differs from its parent's by less than this part.
 #define WORK_TOLERANCE 0.01
+// The times of a block and of the link that credits it differ by less than this.
+#define SAME_BLOCK_S 7200
 
 struct luck_span {
     const char *name;
@@ -138,9 +141,10 @@ static const struct column round_columns[] = {
            "Time of the pool's last block in the chain; null: this node knows of none.",
            .null = IF_ZERO),
     COLUMN("expected", luck_round, expected, ESTIMATE,
-           "Blocks that the work credited since then finds on average."),
-    COLUMN("is_complete", luck_round, is_complete, BOOL,
-           "False if the node no longer has the links since that block, so that work is missing."),
+           "Blocks that the work credited since then finds on average: the current effort."),
+    COLUMN(
+        "is_complete", luck_round, is_complete, BOOL,
+        "False if the node has not counted all links since that block, so that work is missing."),
     COLUMN("is_unconfirmed", luck_round, is_unconfirmed, BOOL,
            "True if no daemon of this node has confirmed that block."),
 };
@@ -159,34 +163,43 @@ static int64_t last_block_time(const struct report_sources *sources, bool *is_un
     return 0;
 }
 
-// The part of all work that was done for slow blocks. That of pruned links is divided by time.
+// The part of this work that was done for slow blocks. That of pruned links is divided by time.
 static double slow_work(const struct report_sources *sources, const struct link_view *tip,
-                        double all)
+                        const struct standings_round *round)
 {
     const struct ledger *ledger = sources->books->ledger;
-    double older = fmax(all - ledger_fast_work(ledger, tip), 0);
-    struct standings_view counted;
+    double older = fmax(u256_to_double(&round->work) - ledger_fast_work(ledger, tip), 0);
     struct link_view root;
     if (!sharechain_link_at(sources->sharechain, sharechain_root_height(sources->sharechain),
                             &root) ||
         !pace_is_fast(ledger_pace(ledger, COIN_OWN), root.tip_height + 1))
         return older;
-    standings_view(sources->books->standings, &counted);
-    double slow_s = fmax((double)sources->pool->chain->fast_time - counted.since_time, 0);
-    double pruned_s = (double)root.time - counted.since_time;
+    double slow_s = fmax((double)sources->pool->chain->fast_time - round->since, 0);
+    double pruned_s = (double)root.time - round->since;
     return pruned_s > slow_s ? older * slow_s / pruned_s : older;
 }
 
-// The standings keep the sum of all work, which the pruned share-chain lacks.
-static double expected_ever(const struct report_sources *sources)
+// The standings keep sums of work that the pruned share-chain lacks. Returns the longest one that
+// has no work from before the pool's last block.
+static struct standings_round counted_round(const struct standings *standings, int64_t last)
+{
+    struct standings_view counted;
+    standings_view(standings, &counted);
+    if (last <= counted.since_time)
+        return (struct standings_round){counted.since_time,
+                                        standings_work(standings, STANDINGS_ALL)};
+    return last - SAME_BLOCK_S < counted.round.since ? counted.round
+                                                     : (struct standings_round){.since = 0};
+}
+
+static double expected_in(const struct report_sources *sources, const struct standings_round *round)
 {
     struct link_view tip;
     sharechain_tip(sources->sharechain, &tip);
-    struct u256 sum = standings_work(sources->books->standings, STANDINGS_ALL);
-    double all = u256_to_double(&sum);
+    double all = u256_to_double(&round->work);
     // A hash had a tenth of today's chance before blocks became fast.
     if (pace_is_fast(ledger_pace(sources->books->ledger, COIN_OWN), tip.tip_height + 1))
-        all -= slow_work(sources, &tip, all) * (1 - 1.0 / FAST_BLOCKS_PER_LEVEL);
+        all -= slow_work(sources, &tip, round) * (1 - 1.0 / FAST_BLOCKS_PER_LEVEL);
     double work = block_work_at(sources, &tip);
     return work > 0 ? all / work : 0;
 }
@@ -199,11 +212,13 @@ static void put_round(struct sink *sink, const void *parent)
     int64_t last = last_block_time(sources, &is_unconfirmed), known = known_since(sources);
     struct luck_span span = {.since = last < known ? known : last + 1};
     add_expected(sources, &span, 1);
+    struct standings_round counted = counted_round(sources->books->standings, last);
     struct luck_round row = {
         .last_block_at = last,
         .is_unconfirmed = is_unconfirmed,
-        .expected = last == 0 ? fmax(span.expected, expected_ever(sources)) : span.expected,
-        .is_complete = last == 0 || last >= known,
+        .expected =
+            last < known ? fmax(span.expected, expected_in(sources, &counted)) : span.expected,
+        .is_complete = last == 0 || last >= known || llabs(last - counted.since) < SAME_BLOCK_S,
     };
     SINK_PUT(sink, &row);
 }

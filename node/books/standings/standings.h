@@ -45,6 +45,12 @@ enum standings_period { STANDINGS_DAY, STANDINGS_WEEK, STANDINGS_ALL };
 enum standings_subject { STANDINGS_ADDRESSES, STANDINGS_TEAMS, STANDINGS_MEMBERS };
 #define STANDINGS_SUBJECTS_COUNT 3
 
+// The work of the links after the last one that has a block.
+struct standings_round {
+    uint32_t since; // time of that link; 0: unknown
+    struct u256 work;
+};
+
 // The range of links counted.
 struct standings_view {
     bool is_known;       // false: nothing was counted yet; the other fields are unset
@@ -53,6 +59,7 @@ struct standings_view {
     uint32_t time;       // time of this link, where every period ends
     uint32_t since;      // the first link counted
     uint32_t since_time; // time of the link before it
+    struct standings_round round;
 };
 void standings_view(const struct standings *standings, struct standings_view *view);
 // The start of the period, and the seconds of it that were counted (at least 1).

@@ -267,6 +267,18 @@ static void share_count(struct standings_state *state, const struct counted_link
     team_add(state, link->time, &work, share, share);
 }
 
+static void round_count(struct standings_round *round, const struct counted_link *link)
+{
+    for (size_t i = 0; i < link->shares_count; i++) {
+        if (link->shares[i].is_block) {
+            *round = (struct standings_round){.since = link->time};
+            return;
+        }
+        if (link->shares[i].is_credited)
+            round->work = u256_add(&round->work, &link->shares[i].weight);
+    }
+}
+
 void state_count(struct standings_state *state, const struct counted_link *link)
 {
     struct u256 fees = u256_from_u64(0);
@@ -283,6 +295,7 @@ void state_count(struct standings_state *state, const struct counted_link *link)
                 NULL);
         team_add(state, link->time, &fees, own, NULL);
     }
+    round_count(&state->at.round, link);
     state->at.height = link->height;
     state->at.id = link->id;
     state->at.time = link->time;

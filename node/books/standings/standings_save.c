@@ -1,5 +1,5 @@
 // Encodes a state for this node's store: version, position, rows without expired periods,
-// milestones, and the SHA-256 of all these bytes.
+// milestones, the round, and the SHA-256 of all these bytes.
 #include <string.h>
 #include "node/base/codec.h"
 #include "node/coin/pow/sha256.h"
@@ -105,12 +105,21 @@ static void before_milestones_fields(struct codec *codec, struct state_summary *
     codec_require(codec, summary->milestones_count <= 2 * STANDINGS_MILESTONES_MAX);
 }
 
+static void round_fields(struct codec *codec, struct standings_round *round)
+{
+    if (!codec_has_more(codec)) // before format version 4
+        return;
+    codec_u32(codec, "round_since", &round->since);
+    codec_u256(codec, "round_work", &round->work);
+}
+
 bool state_encode_next(const struct standings_state *state, struct state_encoder *encoder,
                        struct buffer *out)
 {
     size_t part = encoder->parts_done++, before = out->size;
     size_t first_milestone = state->rows_count + 2;
-    if (part == first_milestone + state->milestones_count) {
+    size_t round = first_milestone + state->milestones_count;
+    if (part > round) {
         struct hash256 sum;
         sha256_final(&encoder->sum, &sum);
         write_bytes(out, sum.bytes, sizeof(sum.bytes));
@@ -130,8 +139,10 @@ bool state_encode_next(const struct standings_state *state, struct state_encoder
         row_fields(&codec, state->rows[part - 1], state->at.time);
     } else if (part < first_milestone) {
         before_milestones_fields(&codec, &summary);
-    } else {
+    } else if (part < round) {
         milestone_fields(&codec, &state->milestones[part - first_milestone]);
+    } else {
+        round_fields(&codec, &summary.at.round);
     }
     sha256_update(&encoder->sum, out->data + before, out->size - before);
     return true;
@@ -169,6 +180,7 @@ static bool read_state(struct codec *codec, struct standings_state *state)
     for (uint32_t i = 0; i < summary.milestones_count && codec_is_ok(codec); i++)
         read_milestone(codec, state);
     state->milestones_made = summary.milestones_made;
+    round_fields(codec, &state->at.round);
     return codec_is_done(codec);
 }
 

@@ -78,3 +78,52 @@ WORLD_TEST(miner_learns_its_place_and_how_much_more_often_the_pool_pays)
     assert_true(times > 1);
     assert_true(fabs(number_at(earnings, "solo_wait_s") / pool_s / times - 1) < 0.02);
 }
+
+static double effort(struct shoal *node)
+{
+    world_advance(shoal_world(node), 5 * SECOND);
+    struct json_value luck = shoal_ask(node, "luck");
+    assert_true(truth_at(luck, "round.is_complete"));
+    return number_at(luck, "round.expected");
+}
+
+static void add_links(const struct scene *scene, int count)
+{
+    for (int i = 0; i < count; i++) {
+        rig_submit(scene->rig, SHARE_LINK);
+        coin_daemon_mine(scene->daemon, 1);
+        world_advance(scene->world, MINUTE);
+    }
+}
+
+static bool has_pruned_its_last_block(struct shoal *node)
+{
+    struct json_value luck = shoal_ask(node, "luck");
+    return integer_at(luck, "spans.2.since") > integer_at(luck, "round.last_block_at") + 600;
+}
+
+// A small pool prunes the links of its last block long before it finds the next one.
+WORLD_TEST(current_effort_outlasts_pruning_and_a_restart)
+{
+    struct scene scene = scene_prepare(world);
+    struct pool_error error;
+    scene.pool.horizon = 2;
+    scene.pool.window_blocks = 8;
+    assert_true(pool_finish(&scene.pool, &error));
+    scene.node = scene_add_node(&scene, "forgetful");
+    scene_start(&scene);
+    add_links(&scene, 20);
+    double before = effort(scene.node);
+    add_links(&scene, 1);
+    double per_link = effort(scene.node) - before;
+    rig_submit(scene.rig, SHARE_BLOCK);
+    assert_true(effort(scene.node) < 2 * per_link);
+    int links = 0;
+    for (; !has_pruned_its_last_block(scene.node); links += 10) {
+        assert_in_range(links, 0, 1000);
+        add_links(&scene, 10);
+    }
+    shoal_stop(scene.node);
+    shoal_start(scene.node);
+    assert_true(fabs(effort(scene.node) / per_link - links) < 2);
+}

@@ -161,6 +161,31 @@ static void state_comes_back_as_it_was(void **state)
     test_close(&other);
 }
 
+// Up to format version 3, the sum followed the milestones.
+static void state_without_a_round_is_read(void **state)
+{
+    (void)state;
+    struct test one, other;
+    struct buffer bytes;
+    struct hash256 sum;
+    test_open(&one, 3);
+    test_open(&other, 4);
+    count_link(&one, 0);
+    one.state.at.round = (struct standings_round){7, u256_from_u64(9)};
+    encode(&one, &bytes);
+    assert_true(state_decode(&other.state, bytes.data, bytes.size));
+    assert_true(other.state.at.round.since == 7 && u256_to_double(&other.state.at.round.work) == 9);
+    bytes.size -= sizeof(uint32_t) + sizeof(struct u256) + sizeof(sum.bytes);
+    sha256_once(bytes.data, bytes.size, &sum);
+    write_bytes(&bytes, sum.bytes, sizeof(sum.bytes));
+    assert_true(state_decode(&other.state, bytes.data, bytes.size));
+    assert_int_equal(other.state.rows_count, one.state.rows_count);
+    assert_int_equal(other.state.at.round.since, 0);
+    buffer_clear(&bytes);
+    test_close(&one);
+    test_close(&other);
+}
+
 static void cut_or_spoiled_state_is_not_believed(void **state)
 {
     (void)state;
@@ -233,6 +258,7 @@ int main(void)
         cmocka_unit_test(addresses_and_teams_stay_bounded_and_the_largest_stay),
         cmocka_unit_test(who_was_forgotten_begins_anew),
         cmocka_unit_test(state_comes_back_as_it_was),
+        cmocka_unit_test(state_without_a_round_is_read),
         cmocka_unit_test(cut_or_spoiled_state_is_not_believed),
         cmocka_unit_test(state_that_breaks_its_form_is_not_read),
         cmocka_unit_test(only_the_newest_milestones_are_kept),
