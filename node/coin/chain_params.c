@@ -51,6 +51,7 @@ static const struct chain_params chains[] = {
         BITCOIN_CORE,
         .daemon_prune_mib = 10000,
         .daemon_disk_gb = 35,
+        .daemon_download_gb = 850,
         .daemon_has_cookie_perms = true,
         .daemon_rpc_option = "server=1",
         .rpc_port = 8332,
@@ -134,6 +135,7 @@ static const struct chain_params chains[] = {
         LITECOIN_CORE,
         .daemon_prune_mib = 5000,
         .daemon_disk_gb = 20,
+        .daemon_download_gb = 250,
         .daemon_rpc_option = "server=1",
         // Release 0.21.5.7 adds the MWEB rule that is active from block 3,172,640. Before 0.21.5.8,
         // a copy with altered MWEB data can make the daemon refuse the true block.
@@ -245,6 +247,7 @@ static const struct chain_params chains[] = {
         BITCOIN_CASH_NODE,
         .daemon_prune_mib = 5000,
         .daemon_disk_gb = 20,
+        .daemon_download_gb = 250,
         .daemon_rpc_option = "server=1",
         // Release 28 expired with the upgrade of 2026-05-15.
         .daemon_version_min = 29000000,
@@ -423,6 +426,7 @@ static const struct aux_chain aux_chains[] = {
                 DOGECOIN_CORE,
                 .daemon_prune_mib = 5000,
                 .daemon_disk_gb = 40,
+                .daemon_download_gb = 300,
                 .daemon_has_one_prevblk = true,
                 .daemon_rpc_option = "server=1",
                 .rpc_port = 22555,

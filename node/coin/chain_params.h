@@ -105,6 +105,7 @@ struct chain_params {
     const char *daemon_site;       // the page with its downloads; NULL: it is a part of shoal
     uint16_t daemon_prune_mib;     // its option "prune" that keeps a week of blocks; 0: not needed
     uint16_t daemon_disk_gb;       // free disk to plan for with that option; 0 for test networks
+    uint16_t daemon_download_gb;   // of its first sync, even with that option
     const char *daemon_name;       // "bitcoind"; its data directory is then ~/.bitcoin
     const char *daemon_folder;     // of this chain in that directory: "testnet4"; NULL: none
     const char *daemon_rpc_option; // option that enables RPC: "server=1"; NULL: always enabled

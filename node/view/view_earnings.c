@@ -81,8 +81,32 @@ static double usual_hashrate(const struct chain_params *chain)
     return chain_is_toy(chain) ? 1e6 : chain->pow == POW_SCRYPT ? 1e9 : 1e12;
 }
 
+// A node without work for the coin has its difficulty from the share-chain, and assumes no fees.
+static struct view_block estimate_block(const struct view *view, enum coin coin)
+{
+    if (block_work(view, coin) > 0)
+        return (struct view_block){block_work(view, coin),
+                                   block_value(view->mining->work.mint, coin)};
+    if (coin == COIN_AUX)
+        return (struct view_block){ledger_block_work(aux_book_bits(view->books->aux_book)),
+                                   (double)view->pool->aux_chain->nominal_value};
+    const struct header_chain *headers = sharechain_headers(view->core->sharechain);
+    const struct header_node *best = header_chain_best(headers);
+    bool is_fast = pace_is_fast(best->pace, best->height + 1);
+    // The bits of the period may be those of a slow block, which has ten times the subsidy.
+    uint32_t bits = is_fast ? header_chain_required_bits(headers, best, best->time)
+                            : header_chain_plain_bits(headers, best);
+    // A new node has only the pool's anchor, which can be older than the fast blocks.
+    uint32_t fast_time = view->pool->chain->fast_time;
+    bool is_outdated = !is_fast && fast_time != 0 && wall_seconds(view_now(view).wall) >= fast_time;
+    double scale = is_outdated ? 1.0 / FAST_BLOCKS_PER_LEVEL : 1;
+    return (struct view_block){ledger_block_work(bits) * scale,
+                               (double)best->child_subsidy * scale};
+}
+
 struct view_income view_income(const struct view *view)
 {
+    struct view_block block = estimate_block(view, COIN_OWN);
     double hashrate = usual_hashrate(view->pool->chain), pool = view_forecast_hashrate(view);
     double pool_s = block_work(view, COIN_OWN) / pool;
     return (struct view_income){
@@ -93,6 +117,9 @@ struct view_income view_income(const struct view *view)
         .pool_hashrate = pool,
         .counts_after_s = counting_s(view),
         .first_payment_s = pool_s > 0 ? counting_s(view) + pool_s : NAN,
+        .block = block,
+        .payouts_max =
+            (size_t)fmin(view->pool->outputs, fmax(block.sats / (double)view->pool->min_payout, 1)),
     };
 }
 
@@ -235,10 +262,11 @@ static struct view_prospect make_prospect(const struct view *view, enum coin coi
     struct view_prospect prospect = {.sats = fmax(part, lot) * block_value(mint, coin),
                                      .work_part = part,
                                      .blocks_part = fmin(part / lot, 1)};
-    prospect.wait_s = (is_counted ? 0 : counting_s(view)) + work / pool / prospect.blocks_part;
+    prospect.interval_s = work / pool / prospect.blocks_part;
+    prospect.wait_s = (is_counted ? 0 : counting_s(view)) + prospect.interval_s;
     // Until shared payouts start, a block of its own miners can come first.
     if (is_unshared(mint, coin) && work / hashrate < prospect.wait_s) {
-        prospect.wait_s = work / hashrate;
+        prospect.wait_s = prospect.interval_s = work / hashrate;
         prospect.sats = block_value(mint, coin);
         prospect.blocks_part = part;
     }
@@ -272,22 +300,13 @@ static struct address_rates read_rates(const struct view *view, const struct min
     return rates;
 }
 
-// As view_sats_per_day. A node without work for the coin has its difficulty from the share-chain,
-// and assumes blocks without fees.
+// As view_sats_per_day, but also while the node has no work for the coin.
 static double address_sats_per_day(const struct view *view, enum coin coin, double hashrate)
 {
-    const struct aux_chain *aux = view->pool->aux_chain;
-    if (block_work(view, coin) > 0 || !(hashrate > 0) || (coin == COIN_AUX && aux == NULL))
+    if (!(hashrate > 0) || (coin == COIN_AUX && view->pool->aux_chain == NULL))
         return view_sats_per_day(view, coin, hashrate);
-    const struct header_chain *headers = sharechain_headers(view->core->sharechain);
-    const struct header_node *best = header_chain_best(headers);
-    // The bits of the period may be those of a slow block, which has ten times the subsidy.
-    uint32_t bits = pace_is_fast(best->pace, best->height + 1)
-                        ? header_chain_required_bits(headers, best, best->time)
-                        : header_chain_plain_bits(headers, best);
-    double work = ledger_block_work(coin == COIN_AUX ? aux_book_bits(view->books->aux_book) : bits);
-    double value = (double)(coin == COIN_AUX ? aux->nominal_value : best->child_subsidy);
-    return work > 0 ? value * hashrate * DAY_S / work : NAN;
+    struct view_block block = estimate_block(view, coin);
+    return block.work > 0 ? block.sats * hashrate * DAY_S / block.work : NAN;
 }
 
 struct view_prospect view_aux_prospect(const struct view *view, const struct miner_view *miner,

@@ -14,11 +14,18 @@ double view_sats_per_day(const struct view *view, enum coin coin, double hashrat
 // The part of an address's work that also earns the auxiliary coin.
 double view_aux_part(const struct view *view, const struct script *payout);
 
+// The average hashes that the next block needs, and its value.
+struct view_block {
+    double work, sats;
+};
+
 // What any miner earns with the hashrate of a small device.
 struct view_income {
     double hashrate, sats_per_day, aux_sats_per_day;
     bool has_aux;
     double pool_hashrate, counts_after_s, first_payment_s;
+    struct view_block block;
+    size_t payouts_max; // of that block
 };
 struct view_income view_income(const struct view *view);
 
@@ -46,7 +53,7 @@ struct view_outlook view_outlook(const struct view *view, const struct script *p
 struct view_prospect {
     bool is_expected;
     double wait_s; // infinite unless it is expected
-    double sats, work_part, blocks_part;
+    double interval_s, sats, work_part, blocks_part;
     double chance_month, chance_year;
 };
 // That of the auxiliary chain. part: of the miner's addresses in the window of that chain.

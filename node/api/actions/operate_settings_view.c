@@ -32,7 +32,7 @@ struct settings_daemon_row {
     const char *coin, *program, *url, *user, *cookie;
     const char *product, *product_url, *namesake, *problem;
     char configuration[2 * CONFIG_TEXT_SIZE], file[3 * LOCAL_WORD_SIZE];
-    uint16_t port, spare_port, disk_gb;
+    uint16_t port, spare_port, disk_gb, download_gb;
     bool has_password, is_sought;
     size_t count;
 };
@@ -60,6 +60,8 @@ static const struct column daemon_columns[] = {
            .null = IF_ZERO),
     COLUMN("disk_gb", settings_daemon_row, disk_gb, COUNT,
            "Free disk to plan for, pruned; 0 on test chains."),
+    COLUMN("download_gb", settings_daemon_row, download_gb, COUNT,
+           "Size of its first download, even if pruned; 0 on test chains."),
     COLUMN("configuration", settings_daemon_row, configuration, TEXT,
            "For a new full node on the node's machine. It has a hash of the node's password.",
            .null = IF_ZERO),
@@ -95,6 +97,7 @@ static void put_daemon(struct sink *sink, const struct settings_view *view,
                                       .product_url = chain->daemon_site,
                                       .namesake = local_namesake(chain),
                                       .disk_gb = chain->daemon_disk_gb,
+                                      .download_gb = chain->daemon_download_gb,
                                       .port = chain->rpc_port,
                                       .spare_port = trial_daemon_spare_port(chain),
                                       .url = login.url,

@@ -24,6 +24,11 @@ static const struct column income_columns[] = {
            "Average time from the start of a new miner to its first payment, in seconds; small "
            "miners can wait longer; null: unknown.",
            .null = IF_UNSET),
+    COLUMN("block_work", view_income, block.work, ESTIMATE,
+           "Average hashes for a block; by the newest known header while the node has no work."),
+    COLUMN("block_sats", view_income, block.sats, ESTIMATE,
+           "Value of a block; without fees while the node has no work."),
+    COLUMN("payouts_max", view_income, payouts_max, COUNT, "The most addresses that it can pay."),
 };
 const struct schema report_income_schema = SCHEMA(view_income, income_columns);
 
@@ -31,6 +36,8 @@ static const struct column prospect_columns[] = {
     COLUMN("wait_s", view_prospect, wait_s, ESTIMATE,
            "Average time until the payment, in seconds."),
     COLUMN("sats", view_prospect, sats, ESTIMATE, "Its size."),
+    COLUMN("interval_s", view_prospect, interval_s, ESTIMATE,
+           "Average time between such payments: `wait_s` without the time until new work counts."),
     COLUMN("work_part", view_prospect, work_part, ESTIMATE,
            "Part of the pool's work that it is for, from 0 to 1.", .unit = UNIT_PART),
     COLUMN("blocks_part", view_prospect, blocks_part, ESTIMATE,

@@ -1,5 +1,6 @@
 // An owner comes to Bitcoin Cash: joins or creates a pool, changes from Bitcoin and back, and keeps
 // the records of both coins apart.
+#include <math.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -98,6 +99,36 @@ WORLD_TEST(owner_changes_from_bitcoin_and_back)
     assert_true(number_at(shoal_ask(owner.scene.node, "status"), "prices.coin") == 60000);
     change(&owner, "bitcoincash", ""); // its daemon is remembered
     scene_await_work(owner.scene.node);
+}
+
+// The node has no full node, no peer and no work. blocks: of the coin in ten minutes.
+static void assert_odds_of_a_newcomer(struct world *world, double blocks)
+{
+    struct scene scene = {.world = world,
+                          .daemon = coin_daemon_new_main(world, "cash", MAIN_CASH, 0)};
+    assert_true(pool_built_in_find("bitcoincash", &scene.pool));
+    struct shoal *node = scene_add_node(&scene, "node");
+    shoal_configure(node, "first-node =\ndaemon =\npool = bitcoincash\nborrow-templates = 1\n"
+                          "rendezvous-node = 127.0.0.1:6881");
+    shoal_start(node);
+    struct json_value status = shoal_ask(node, "status");
+    assert_true(json_is_null(value_at(status, "job")));
+    assert_true(fabs(number_at(status, "income.block_work") / 1e12 / 31557600 * blocks - 65) < 1);
+    assert_true(fabs(number_at(status, "income.block_sats") / 1e8 * blocks - 3.125) < 1e-4);
+    assert_int_equal(integer_at(status, "income.payouts_max"), 60);
+    struct json_value settings = client_read(client_with_role(node, "admin"), "settings");
+    assert_int_equal(integer_at(settings, "daemons.0.download_gb"), 250);
+}
+
+WORLD_TEST(newcomer_learns_the_odds_and_the_size_of_the_download)
+{
+    assert_odds_of_a_newcomer(world, 1);
+}
+
+WORLD_TEST(newcomer_learns_the_odds_of_fast_blocks_from_an_older_anchor)
+{
+    world_set_start(world, (int64_t)chain_params_by_name("bitcoincash")->fast_time + 86400);
+    assert_odds_of_a_newcomer(world, 10);
 }
 
 // The blocks of both coins are the same up to 478558.

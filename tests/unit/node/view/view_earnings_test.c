@@ -1,5 +1,6 @@
 // The payout of the next block to an address, and its reason.
 #include "node/view/view_earnings.h"
+#include <math.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -77,6 +78,18 @@ static void large_parts_are_paid_exactly_and_listed_by_their_work(void **state)
     free(payees.items);
 }
 
+static void payments_at_their_interval_give_the_daily_income(void **state)
+{
+    struct node_fixture *fixture = *state;
+    node_fixture_grow(fixture, 30, 3);
+    node_fixture_mint(fixture);
+    const struct miner_view miner = {.payout = maker_script(9), .figures.hashrates[RATE_1H] = 1e-3};
+    struct view_earnings earnings = view_earnings(fixture->node.view, &miner, 0);
+    double per_day = earnings.payment.sats * 86400 / earnings.payment.interval_s;
+    assert_true(fabs(per_day / earnings.sats_per_day - 1) < 1e-6);
+    assert_true(earnings.payment.wait_s > earnings.payment.interval_s);
+}
+
 #define TEST(name)                                                                                 \
     cmocka_unit_test_setup_teardown(name, node_fixture_set_up, node_fixture_tear_down)
 
@@ -85,6 +98,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         TEST(parts_below_the_smallest_payout_are_drawn_by_lot),
         TEST(address_without_work_in_the_window_learns_the_cause),
+        TEST(payments_at_their_interval_give_the_daily_income),
         TEST(large_parts_are_paid_exactly_and_listed_by_their_work),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
