@@ -12,7 +12,7 @@ set(files index.html manual_pages.js markdown.js page_manual.js remedies.js chec
   settings_kinds_pool.js settings_values.js setup_step.js setup_links.js setup_state.js setup_kept.js
   settings_notifications.js setup.css setup.html setup.js table.js theme_choice.js units.js
   workers.js zone.js icon.svg icon.png manifest.webmanifest
-  address_choice.js next_payout.js activity.js good_news.js pool_life.js smoothing.js
+  address_choice.js next_payout.js odds.js activity.js good_news.js pool_life.js smoothing.js
   connect_devices.js connect_form.js copy.js field_notes.js setup_odds.js setup_running.js
   setup_screens.js setup_public_pools.js public_nodes.js settings_kinds_public.js settings_kinds_proxy.js
   settings_kinds_loans.js)

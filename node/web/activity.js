@@ -3,7 +3,7 @@ import { make, makeBar, makeTime, partOf, rebuild, setText } from './dom.js';
 import { makeHistory } from './history_chart.js';
 import { fillFigures, makeCard, makeFigures, setTitle } from './parts.js';
 import { count, counted, difficulty, hashrate, shortlyAgo } from './units.js';
-import { hashrateNow, stateOf, STATES, workerLink } from './workers.js';
+import { hashrateNow, rejectedWords, stateOf, STATES, workerLink } from './workers.js';
 
 const DAY_S = 86400;
 const SUMMED_FROM = 5; // workers; phones list only fewer
@@ -36,19 +36,26 @@ function rateFigures(activity, now) {
     ];
 }
 
+/** The hashrate has three places in the overview's first card, so that the earnings fit between. */
 export function makeRate() {
-    const parts = makeCard('history', '');
-    const figures = makeFigures('Hashrate and shares');
-    parts.card.classList.add('sea');
-    parts.body.append(figures);
-    const showHistory = makeHistory(parts.body, ['hour', 'day', 'week']);
-    /** @param {Activity} activity @param {number} now @param {string} title */
+    const parts = makeCard('rate', '');
+    const [main, others] = [makeFigures('Hashrate'), makeFigures('Average and shares', 'of-shares')];
+    const chart = make('div', { id: 'history' });
+    parts.card.className = 'of-rate';
+    parts.body.append(main);
+    const showHistory = makeHistory(chart, ['hour', 'day', 'week']);
+    /** @param {Activity | null} activity @param {number} now @param {string} title */
     const show = (activity, now, title) => {
+        parts.card.hidden = others.hidden = chart.hidden = activity === null;
+        if (activity === null)
+            return;
+        const [first, ...rest] = rateFigures(activity, now);
         setTitle(parts, title);
-        fillFigures(figures, rateFigures(activity, now));
+        fillFigures(main, [first]);
+        fillFigures(others, rest);
         showHistory(activity.history, activity.now, hasStopped(activity));
     };
-    return { card: parts.card, show };
+    return { main: parts.card, others, chart, show };
 }
 
 /** @param {Activity} activity @returns {{ state: Api['WorkerState'], total: number }[]} */
@@ -76,17 +83,18 @@ function tileOf({ worker, temperature_c: celsius }) {
     const { name, device } = worker;
     const { word: state, tone } = stateOf(worker);
     return { name, state, device, href: workerLink(worker.address ?? '', name),
-             rate: hashrate(hashrateNow(worker)), tone,
+             rate: hashrate(hashrateNow(worker)), tone, rejected: rejectedWords(worker),
              heat: celsius === null ? '' : `${Math.round(celsius)}\u00a0°C` };
 }
 
 /** @param {ReturnType<typeof tileOf>} tile */
-function makeTile({ name, state, device, href, rate, tone, heat }) {
+function makeTile({ name, state, device, href, rate, tone, heat, rejected }) {
     return make('li', { 'data-tone': tone }, make('span', { class: 'dot', 'data-tone': tone }),
         make('a', { href }, name || 'unnamed'), make('strong', {}, rate),
         make('span', { class: 'note' }, make('span', { class: 'worker-state', 'data-tone': tone },
                                              state), device === 'unknown' ? '' : ` · ${device}`),
-        make('span', { class: 'heat' }, heat));
+        make('span', { class: 'heat' }, heat),
+        ...(rejected === '' ? [] : [make('span', { class: 'worker-rejected' }, rejected)]));
 }
 
 /** @param {Activity} activity @returns {string} How to get the temperatures; may be empty. */

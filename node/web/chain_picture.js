@@ -24,7 +24,7 @@ const LEGEND = [
     ['paid', 'paid by the pool’s next block'],
     ['waiting', 'credited, counts for later blocks'],
     ['next', 'shares for the next link'],
-    ['found', 'also a block'],
+    ['found', 'block found here'],
 ];
 
 function makeLegend() {
@@ -129,7 +129,7 @@ function describeLink(link, now) {
     if (link.isNext)
         return `Next link, ${count(link.height)}: ${counted(sizeOf(link), 'share')} so far, after ` +
             `block ${count(link.tip_height)}`;
-    const block = link.is_found_block ? ', also a block' : '';
+    const block = link.is_found_block ? ', a block found here' : '';
     return `Link ${count(link.height)}: ${counted(sizeOf(link), 'share')}, found ` +
         `${ago(link.time ?? 0, now)}, after block ${count(link.tip_height)}${block}`;
 }

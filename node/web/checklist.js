@@ -1,11 +1,13 @@
 // The checklist of a new node. The node words its steps, and sends none once it is done.
+// A narrow window shows only the present step at first, which leaves room for the odds.
 import { ADD_FALL_BACK } from './banners.js';
 import { make, rebuild, setText, syncChildren } from './dom.js';
 import { factoryWarning } from './factory_users.js';
-import { makeFold } from './parts.js';
+import { makeCard } from './parts.js';
 
 /** @typedef {Api['ChecklistStep']} Step */
 
+const WIDE = matchMedia('(min-width: 1001px)'); // as in style.css: the steps stand side by side
 const STATE_WORDS = { done: 'Done: ', active: 'Now: ', waiting: 'Later: ' };
 
 /** @param {Step} step @param {Api['Status']} status @returns {Link | null} */
@@ -31,23 +33,31 @@ function* stepChildren({ state, title, text, percent }, link, warning) {
 }
 
 export function makeChecklist() {
-    const { card, body, note } = makeFold('checklist', 'Getting started');
+    const { card, body } = makeCard('checklist', 'Getting started');
     const list = make('ol', { class: 'checklist' });
-    body.append(list);
-    card.open = true;
+    const toggle = make('button', { class: 'action', type: 'button', id: 'all-steps' });
+    /** @param {boolean} showsAll */
+    const expand = (showsAll) => toggle.setAttribute('aria-expanded', String(showsAll));
+    toggle.onclick = () => expand(toggle.getAttribute('aria-expanded') !== 'true');
+    WIDE.onchange = () => expand(WIDE.matches);
+    expand(WIDE.matches);
+    body.append(toggle, list);
     card.hidden = true;
     /** @param {{ status: Api['Status'] }} documents */
     const show = ({ status }) => {
         const steps = status.checklist ?? []; // a node of an earlier release has none
         card.hidden = steps.length === 0;
-        setText(note, `${steps.filter(({ state }) => state === 'done').length} of ${steps.length}`);
+        const open = steps.filter(({ state }) => state !== 'done');
+        const present = open.find(({ state }) => state === 'active') ?? open[0] ?? steps.at(-1);
+        setText(toggle, `${steps.length - open.length} of ${steps.length} done`);
         syncChildren(list, steps, {
             key: ({ code }) => code,
             create: ({ code }) => make('li', { 'data-step': code }),
             update(item, step) {
-                const link = actionOf(step, status);
+                const [link, warning] = [actionOf(step, status), factoryWarning(step.text)];
+                item.classList.toggle('is-minor', step !== present && link === null && warning === '');
                 item.dataset.state = step.state;
-                rebuild(item, [step, link], () => stepChildren(step, link, factoryWarning(step.text)));
+                rebuild(item, [step, link], () => stepChildren(step, link, warning));
             } });
     };
     return { card, show };

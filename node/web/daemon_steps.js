@@ -28,12 +28,13 @@ function makeCopied(id, content, words) {
 }
 
 /** @param {Daemon} daemon */
-function makeDownload({ product, product_url: href, disk_gb: disk }) {
+function makeDownload({ product, product_url: href, disk_gb: disk, download_gb: download }) {
     return make('li', {},
         make('p', {}, 'On the node’s machine, download the newest ',
              make('a', { href: href ?? '', target: '_blank', rel: 'noreferrer' }, product), '.'),
         hint('Take the file that ends in x86_64-linux-gnu.tar.gz, or on a Raspberry Pi in ' +
-             'aarch64-linux-gnu.tar.gz.', disk === 0 ? '' : ` It needs about ${disk} GB on an SSD.`));
+             'aarch64-linux-gnu.tar.gz.', disk === 0 ? '' :
+            ` Its first sync downloads about ${download} GB, and it needs about ${disk} GB on an SSD.`));
 }
 
 /** @param {Daemon} daemon @param {string} id */

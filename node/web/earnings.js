@@ -1,17 +1,21 @@
 // What mining for an address earns: the state of its workers, figures and odds, for the overview,
-// the address's page and Payments. The node computes all numbers (docs/reference/api-reference.md, Address).
+// the address's page and Payments.
 //
 // An average per day suggests daily payments. While a payment is more than RARE_S away, the figures
 // are its chance and its size instead.
-import { hashrateCell } from './parts.js';
+//
+// A payment follows the address's work in the PPLNS window, which lags behind its hashrate. All
+// figures are derived from that payment, so that they agree. A footnote tells where they are heading.
+import { hasEstimates, oddsFigures, oddsWords, waitWords } from './odds.js';
+import { hashrateCell, isPaid } from './parts.js';
 import { ago, AUX_MONEY, average, chance, count, counted, difficulty, hashrate, OWN_MONEY, percent,
-         roughly, worth } from './units.js';
+         roughly, shortlyAgo, worth } from './units.js';
 import { monthOf, zone } from './zone.js';
 
-const RARE_S = 3 * 86400;
-// No miner finds blocks faster. On a test chain, a block can be easier than a share, and estimates
-// from its difficulty are then far too high.
-const BLOCK_MIN_S = 0.01;
+const DAY_S = 86400;
+const RARE_S = 3 * DAY_S;
+const MEASURED_S = 600; // the node's hashrate by the share-chain is too low in a shorter time
+const TREND_MIN = 1.25; // luck explains a smaller ratio between the window and the hashrate
 const CERTAIN = 0.95; // chances above this are not worth a word
 const GAIN_MIN = 1.1; // less is within the noise of the hashrates
 const SHARES_ROUGH = 25; // with fewer, luck changes a hashrate by more than a fifth
@@ -54,25 +58,45 @@ function received(payees, now) {
     return { month: add(sums.filter(({ period }) => period === monthOf(now))), all: add(sums) };
 }
 
+/** @param {Api['Payments']} payments - Without a confirmed one. @returns {Figure} */
+function unpaidFigure({ unconfirmed, gaps }) {
+    const label = 'Paid so far';
+    if (unconfirmed.length > 0)
+        return { label, value: 'Unconfirmed', note: counted(unconfirmed.length, 'payment') };
+    return gaps.some(isUnusualGap) ? { label, value: 'None recorded', note: 'the records have a gap' } :
+        { label, value: 'Not paid yet', note: 'by this pool' };
+}
+
+/** Every new node lacks the time before its start. @param {{ cause: string }} gap */
+export function isUnusualGap({ cause }) {
+    return !['joined_later', 'no_daemon'].includes(cause);
+}
+
 /**
+ * @param {Api['Address']} miner
  * @param {Api['Payments'] | null} payments
  * @param {number} now
- * @returns {Figure[]} None before the first payment.
+ * @returns {Figure[]}
  */
-function paidFigures(payments, now) {
-    const coins = [{ money: OWN_MONEY, ...received(payments === null ? [] : [payments], now) },
-                   { money: AUX_MONEY, ...received(payments?.related ?? [], now) }];
+function paidFigures(miner, payments, now) {
+    if (payments === null)
+        return [];
+    const coins = [{ money: OWN_MONEY, ...received([payments], now) },
+                   { money: AUX_MONEY, ...received(payments.related, now) }];
     const inMonth = coins.filter(({ month }) => month > 0)
         .map(({ money, month }) => money.roughly(month));
     const inTotal = coins.filter(({ all }) => all > 0).map(({ money, all }) => money.roughly(all));
-    if (inTotal.length === 0)
-        return [];
+    const last = Math.max(0, ...[...miner.paid, ...miner.aux?.paid ?? []].filter(isPaid)
+        .map(({ found_at: at }) => at));
+    if (inTotal.length === 0) // the sums can arrive some seconds after the first payment
+        return last > 0 ? [] : [unpaidFigure(payments)];
     return [inMonth.length === 0 ?
         { label: 'Paid so far', value: inTotal[0], also: inTotal[1], note: 'nothing this month',
           worth: worth(coins[0].all, coins[1].all) } :
         { label: 'Paid this month', value: inMonth[0], also: inMonth[1],
           worth: worth(coins[0].month, coins[1].month),
-          note: String(inMonth) === String(inTotal) ? '' : `${inTotal.join(' and ')} in total` }];
+          note: String(inMonth) !== String(inTotal) ? `${inTotal.join(' and ')} in total` :
+              last > 0 ? `latest: ${shortlyAgo(last, now)}` : '' }];
 }
 
 /**
@@ -149,17 +173,34 @@ export function blocksWords({ blocks_part: part }) {
         `1 in ${count(Number((1 / part).toPrecision(2)))} blocks of the pool`;
 }
 
-/** @param {Prospect[]} prospects @returns {string} As "12 months (LTC), 4 months (DOGE)". */
-function waitWords(prospects) {
-    return prospects.map(({ wait_s: wait, money }) =>
-        `${average(wait)}${prospects.length > 1 ? ` (${money.name()})` : ''}`).join(' and ');
+/** @param {Prospect} prospect @returns {number} A node of an earlier release has only the wait. */
+function intervalOf({ interval_s: interval, wait_s: wait }) {
+    return interval ?? wait;
 }
 
-/** @param {Prospect[]} prospects @param {string} label @param {string} note @returns {Figure} */
-function sizeFigure(prospects, label, note) {
-    const [value, also] = prospects.map(({ money, sats }) => money.roughly(sats));
+/**
+ * @param {Prospect[]} prospects
+ * @param {Api['Status']} status
+ * @returns {string} As "average wait: 12 months (LTC), 4 months (DOGE)"; empty outside its range.
+ */
+function waitNote(prospects, status) {
+    const waits = prospects.map((each) => waitWords(status, intervalOf(each)));
+    return waits.includes('') ? '' : `average wait: ${waits.map((wait, i) =>
+        (waits.length > 1 ? `${wait} (${prospects[i].money.name()})` : wait)).join(', ')}`;
+}
+
+/** @typedef {Pick<Prospect, 'money' | 'sats'>} Amount */
+
+/** @param {Prospect} prospect @returns {Amount} */
+function dailyOf(prospect) {
+    return { money: prospect.money, sats: prospect.sats * DAY_S / intervalOf(prospect) };
+}
+
+/** @param {Amount[]} amounts @param {string} label @param {string} note @returns {Figure} */
+function moneyFigure(amounts, label, note) {
+    const [value, also] = amounts.map(({ money, sats }) => money.roughly(sats));
     const [own, aux] = [OWN_MONEY, AUX_MONEY].map((coin) =>
-        prospects.find(({ money }) => money === coin)?.sats ?? 0);
+        amounts.find(({ money }) => money === coin)?.sats ?? 0);
     return { label, value, also, note, worth: worth(own, aux) };
 }
 
@@ -170,13 +211,27 @@ function chanceFigure({ chance_month: month, chance_year: year }) {
         { label, value: chance(year), note: `within a year; ${chance(month)} within a month` };
 }
 
-/** @param {Api['Address']} miner @returns {Figure[]} */
-function dayFigures({ earnings: { sats_per_day: sats, aux_sats_per_day: auxSats = null },
-                      credited }) {
-    return !sats ? [] : [{ label: 'Per day', value: roughly(sats), worth: worth(sats, auxSats),
-                           also: auxSats ? AUX_MONEY.roughly(auxSats) : undefined,
-                           note: credited.is_elsewhere ? 'on average, at all nodes together' :
-                               'on average, at the last hour’s hashrate' }];
+/** @param {Api['Address']} miner @returns {boolean} Whether the node knows its whole hashrate. */
+function isMeasured({ credited: { is_elsewhere: isElsewhere, since }, now }) {
+    return !isElsewhere || now - (since ?? now) >= MEASURED_S;
+}
+
+/** @param {Api['Address']} miner @returns {boolean} Whether its payments fit its hashrate. */
+function isSteady({ earnings: { payment, sats_per_day: sats } }) {
+    const ratio = payment && sats ? dailyOf({ ...payment, money: OWN_MONEY }).sats / sats : 1;
+    return ratio < TREND_MIN && ratio > 1 / TREND_MIN;
+}
+
+/**
+ * A node without work expects no payment, but it can still value the hashrate at other nodes.
+ * @param {Api['Address']} miner
+ * @returns {Figure[]}
+ */
+function elsewhereFigures(miner) {
+    const { sats_per_day: sats, aux_sats_per_day: auxSats } = miner.earnings;
+    return !sats || !miner.credited.is_elsewhere || !isMeasured(miner) ? [] : [moneyFigure(
+        [{ money: OWN_MONEY, sats }, ...(auxSats ? [{ money: AUX_MONEY, sats: auxSats }] : [])],
+        'Per day', 'on average, at all nodes together')];
 }
 
 /** @param {NonNullable<Api['Address']['earnings']['solo']>} solo @returns {Figure[]} */
@@ -203,9 +258,11 @@ function bestFigures({ best_difficulty: best, earnings: { best_part: part } }, s
  * @param {Api['Address']} miner
  * @returns {Figure[]}
  */
-function creditedFigures({ credited: { hashrate: rate, shares, is_elsewhere: isElsewhere } }) {
+function creditedFigures(miner) {
+    const { hashrate: rate, shares, is_elsewhere: isElsewhere } = miner.credited;
     return !isElsewhere ? [] : [{
-        label: 'Hashrate at all nodes', value: rate > 0 ? hashrate(rate) : 'not measured yet',
+        label: 'Hashrate at all nodes',
+        value: rate > 0 && isMeasured(miner) ? hashrate(rate) : 'not measured yet',
         note: `${shares < SHARES_ROUGH ? 'a rough estimate ' : ''}from ` +
             counted(shares, 'recorded share') }];
 }
@@ -218,42 +275,62 @@ export function workFigures(miner, status) {
             ...bestFigures(miner, status)];
 }
 
-/** @param {Api['Address']['earnings']} earnings @returns {Figure[]} What the pool gains. */
-function gainFigures({ times_solo: times, solo_wait_s: wait }) {
-    if (times === null || wait === null || times < GAIN_MIN)
-        return [];
+/** @param {Prospect} prospect @param {Api['Status']} status @returns {Figure[]} The pool's gain. */
+function gainFigures(prospect, status) {
+    const times = prospect.blocks_part / prospect.work_part;
+    const wait = waitWords(status, intervalOf(prospect) * times);
     const rounded = Number(times.toPrecision(2));
-    return [{ label: 'The pool pays you',
-              value: `${rounded < 10 ? rounded : count(rounded)} times as often`,
-              note: `as solo (every ${average(wait)})` }];
+    return times < GAIN_MIN || wait === '' ? [] : [{
+        label: 'The pool pays you', value: `${rounded < 10 ? rounded : count(rounded)} times as often`,
+        note: `as solo (every ${wait})` }];
 }
 
 /**
  * @param {Api['Address']} miner
- * @param {Known['payments']} payments
- * @param {number} now - The node's clock, in seconds.
- * @returns {Figure[]} The most important first; none without a value.
+ * @param {Api['Status']} status
+ * @returns {number} Its hashrate while it is alone or at the fall-back pool, if that has odds; or 0.
  */
-export function earningFigures(miner, payments, now) {
+function rateApart(miner, status) {
+    const { hashrate: shared, split_hashrate: there, solo } = miner.earnings;
+    const isAlone = miner.workers_mining > 0 && status.job?.is_alone && solo === null;
+    const rate = isAtFallBack(miner) ? there : isAlone ? shared : 0;
+    return oddsFigures(status, rate).length > 0 ? rate : 0;
+}
+
+/** @param {Api['Address']} miner @param {Api['Status']} status @returns {Figure[]} */
+function expectedFigures(miner, status) {
     const { earnings } = miner;
-    const paid = paidFigures(payments, now);
-    if (miner.workers_mining > 0 && earnings.solo !== null && !(earnings.hashrate > 0))
-        return [...soloFigures(earnings.solo), ...paid];
     const prospects = prospectsOf(miner);
+    if (rateApart(miner, status) > 0)
+        return oddsFigures(status, rateApart(miner, status));
+    if (miner.workers_mining > 0 && earnings.solo !== null && !(earnings.hashrate > 0))
+        return soloFigures(earnings.solo);
     if (prospects.length === 0)
-        return [...(miner.credited.is_elsewhere ? dayFigures(miner) : []), ...paid];
+        return hasEstimates(status) ? elsewhereFigures(miner) : [];
     const blocks = prospects[0].work_part > 0.995 ? 'the whole block' :
         `from ${blocksWords(prospects[0])}`;
     if (!isMining(miner))
-        return [sizeFigure(prospects, 'Size of a payment', `${blocks}, while its recent work counts`),
-                ...paid];
+        return [moneyFigure(prospects, 'Size of a payment', `${blocks}, while its recent work counts`)];
+    const note = waitNote(prospects, status) || blocks;
+    if (!hasEstimates(status))
+        return [moneyFigure(prospects, 'Next payment', note)];
+    const gain = isSteady(miner) ? gainFigures(prospects[0], status) : [];
     if (soonest(prospects).wait_s > RARE_S)
-        return [chanceFigure(soonest(prospects)), sizeFigure(prospects, 'Size of a payment', blocks),
-                ...gainFigures(earnings), ...paid];
-    if ((earnings.solo_wait_s ?? Infinity) < BLOCK_MIN_S)
-        return [sizeFigure(prospects, 'Next payment', blocks), ...paid];
-    return [sizeFigure(prospects, 'Next payment', `average wait: ${waitWords(prospects)}`),
-            ...dayFigures(miner), ...paid, ...gainFigures(earnings)];
+        return [moneyFigure(prospects, 'Size of a payment', note), chanceFigure(soonest(prospects)),
+                ...gain];
+    return [moneyFigure(prospects, 'Next payment', note),
+            moneyFigure(prospects.map(dailyOf), 'Per day', 'on average'), ...gain];
+}
+
+/**
+ * @param {Api['Address']} miner
+ * @param {{ status: Api['Status'], payments: Known['payments'] }} documents
+ * @param {number} now - The node's clock, in seconds.
+ * @returns {Figure[]} The most important first; none without a value.
+ */
+export function earningFigures(miner, { status, payments }, now) {
+    const expected = expectedFigures(miner, status);
+    return [...expected.slice(0, 2), ...paidFigures(miner, payments, now), ...expected.slice(2)];
 }
 
 /** @param {number} sats @param {number | null} [auxSats] */
@@ -261,15 +338,26 @@ function bothCoins(sats, auxSats) {
     return `${roughly(sats)}${auxSats ? ` and ${AUX_MONEY.roughly(auxSats)}` : ''}`;
 }
 
-/** @param {Api['Address']} miner @returns {string} What the figures of a rare payment mean. */
-function rareWords(miner) {
-    const { sats_per_day: sats, aux_sats_per_day: auxSats } = miner.earnings;
-    const prospects = prospectsOf(miner);
-    if (prospects.length === 0 || !sats || soonest(prospects).wait_s <= RARE_S)
+/** @param {Prospect[]} prospects @returns {string} What the figures of a rare payment mean. */
+function rareWords(prospects) {
+    if (soonest(prospects).wait_s <= RARE_S)
         return '';
-    const value = worth(sats, auxSats);
-    return `On average, a payment comes every ${waitWords(prospects)}: that is ` +
-        `${bothCoins(sats, auxSats)}${value === '' ? '' : ` (${value})`} a day.`;
+    const { value, also, worth: money } = moneyFigure(prospects.map(dailyOf), '', '');
+    return `You are paid from ${blocksWords(prospects[0])}. In the long run, that is ` +
+        `${value}${also ? ` and ${also}` : ''}${money ? ` (${money})` : ''} a day.`;
+}
+
+/** @param {Prospect} prospect @returns {string} Empty unless the first wait is clearly longer. */
+function firstWords(prospect) {
+    return prospect.wait_s < TREND_MIN * intervalOf(prospect) ? '' :
+        `New work counts after a delay, so its first payment takes about ${average(prospect.wait_s)}.`;
+}
+
+/** @param {Api['Address']} miner @returns {string} Empty while its payments fit its hashrate. */
+function trendWords(miner) {
+    const { sats_per_day: sats, aux_sats_per_day: auxSats } = miner.earnings;
+    return !sats || isSteady(miner) || !isMeasured(miner) ? '' : 'Payments follow your recent work ' +
+        `(PPLNS). At the last hour’s hashrate, they will settle at ${bothCoins(sats, auxSats)} a day.`;
 }
 
 /** @param {Api['Address']['earnings']} earnings @returns {string} For a mix of solo and pool. */
@@ -279,21 +367,31 @@ function soloWords({ solo, hashrate: shared }) {
         `within a year: ${chance(solo.block_chance_year ?? 0)}.`;
 }
 
-/** @param {Api['Address']} miner @returns {string} The part of another pool; may be empty. */
-export function splitWords(miner) {
+/** @param {Api['Address']} miner @param {Api['Status']} status @returns {string} May be empty. */
+function splitWords(miner, status) {
     const { split_hashrate: there, split_sats_per_day: sats, hashrate: shared, solo } = miner.earnings;
     if (isAtFallBack(miner))
         return 'Your fall-back pool gets all your work now, and pays for it itself.';
     const here = hashrate(shared + (solo?.hashrate ?? 0));
     return !isMining(miner) || !(there > 0) ? '' : `Income and odds count only the ${here} mined ` +
         `here. Your fall-back pool pays for the other ${hashrate(there)}` +
-        `${sats ? `: ${roughly(sats)} a day on this coin, before fees` : ''}.`;
+        `${sats && hasEstimates(status) ? `: ${roughly(sats)} a day on this coin, before fees` : ''}.`;
 }
 
-/** @param {Api['Address']} miner @returns {string} The footnote to its figures; may be empty. */
-export function oddsWords(miner) {
-    return !isMining(miner) ? '' :
-        [rareWords(miner), soloWords(miner.earnings), splitWords(miner)].filter(Boolean).join(' ');
+/**
+ * @param {Api['Address']} miner
+ * @param {Api['Status']} status
+ * @returns {string} The footnote to its figures; may be empty.
+ */
+export function earningWords(miner, status) {
+    if (!isMining(miner))
+        return '';
+    if (rateApart(miner, status) > 0)
+        return `${oddsWords(status, rateApart(miner, status))} ${splitWords(miner, status)}`.trim();
+    const prospects = miner.earnings.hashrate > 0 && hasEstimates(status) ? prospectsOf(miner) : [];
+    const estimates = prospects.length === 0 ? [] :
+        [rareWords(prospects), firstWords(soonest(prospects)), trendWords(miner)];
+    return [...estimates, soloWords(miner.earnings), splitWords(miner, status)].filter(Boolean).join(' ');
 }
 
 /** @param {Api['Address']} miner @returns {string} The chance of its own workers; may be empty. */
@@ -304,9 +402,10 @@ export function findingWords({ workers_mining: mining, earnings }) {
 }
 
 /** @param {Api['Status']} status @returns {string} What a new miner can expect; may be empty. */
-export function newcomerWords({ income, job }) {
+export function newcomerWords(status) {
+    const { income, job } = status;
     const { first_payment_s: wait, sats_per_day: sats } = income;
-    if (job && sats && Number(job.value_sats) / sats * 86400 < BLOCK_MIN_S)
+    if (!hasEstimates(status))
         return '';
     // The blocks of a node that is alone pay a newcomer nothing.
     const first = wait === null || job?.is_alone ? ', paid only when a block is found.' :

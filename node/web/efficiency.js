@@ -4,6 +4,8 @@ import { make, setText } from './dom.js';
 import { fillFacts, makeFacts, makeFold } from './parts.js';
 import { AUX_MONEY, counted, OWN_MONEY, percent } from './units.js';
 
+const USEFUL_MIN = 0.97; // a healthy miner loses up to 2 % while it changes jobs
+
 /** @typedef {{ chain: string, day: Api['Efficiency'] }} CoinDay */
 
 /** @param {Api['Status']} status @returns {CoinDay[]} The coins that have had work. */
@@ -44,10 +46,20 @@ function creditRows({ credit }) {
     ];
 }
 
+/** @param {Api['Status']} status @returns {number} 1 while no loss is known to continue. */
+function creditedPart({ credit }) {
+    return credit?.is_resting ? 1 : credit?.credited_part ?? 1 - (credit?.strike_lost_part ?? 0);
+}
+
 /** @param {Api['Status']} status @returns {string[]} For the folded card. */
-function creditWords({ credit }) {
-    const part = credit?.credited_part ?? 1 - (credit?.strike_lost_part ?? 0);
-    return part < 1 && !credit?.is_resting ? [`${percent(1 - part)} not credited`] : [];
+function creditWords(status) {
+    return creditedPart(status) < 1 ? [`${percent(1 - creditedPart(status))} not credited`] : [];
+}
+
+/** @param {Api['Status']} status @returns {boolean} Whether more work is lost than usual. */
+export function losesWork(status) {
+    return [creditedPart(status), ...coinsOf(status).map(({ day }) => day.useful_part ?? 1)]
+        .some((part) => part < USEFUL_MIN);
 }
 
 export function makeEfficiency() {

@@ -1,6 +1,6 @@
 // The card of the Payments tab that tells what an address can expect next, and why.
 import { make, setText } from './dom.js';
-import { blocksWords, earningFigures, isAtFallBack, oddsWords } from './earnings.js';
+import { blocksWords, earningFigures, earningWords, isAtFallBack } from './earnings.js';
 import { fillFigures, isPaid, makeCard, makeFigures } from './parts.js';
 import { setMessage } from './remedies.js';
 import { epochWords, percent, roughly, sentence } from './units.js';
@@ -27,7 +27,7 @@ function reasonWords(miner, { job }) {
     if (job?.is_solo === false && Number(pending.credited) + pending.loose_count > 0)
         return `Your work is recorded, and counts for payouts after ${epochWords()}.`;
     if (isAtFallBack(miner))
-        return ''; // oddsWords says who pays
+        return ''; // earningWords names the pool that pays
     if (job?.is_solo !== false || earnings.solo !== null)
         return payoutWords(miner);
     if (paid.some(isPaid))
@@ -47,9 +47,10 @@ export function makeNextPayout() {
         card.hidden = miner === null;
         if (miner === null)
             return;
-        fillFigures(figures, earningFigures(miner, null, now)); // the sums have their own card
+        // The sums have their own card.
+        fillFigures(figures, earningFigures(miner, { status, payments: null }, now));
         setText(reason, reasonWords(miner, status));
-        setMessage(odds, `${oddsWords(miner)} ${miner.aux?.advice ?? ''}`.trim());
+        setMessage(odds, `${earningWords(miner, status)} ${miner.aux?.advice ?? ''}`.trim());
     };
     return { card, show };
 }

@@ -1,12 +1,13 @@
 // Blocks: luck, the block being mined, blocks found here, blocks of the whole pool, lost blocks.
 import { setText } from './dom.js';
+import { hasEstimates, waitWords } from './odds.js';
 import { fillPager, makePager, pathAt } from './pager.js';
 import { blockColumns, blockColumnsOf, blockLink, fateOf, fillFacts, fillFigures, lossWords,
          makeCard, makeFacts, makeFigures, makeFold, payeeCell, setLead, setTitle,
          showProblem } from './parts.js';
 import { fillPlace, makeTablePlace } from './table.js';
-import { ago, amount, AUX_MONEY, average, blocksIn, bytes, count, counted, difficulty, OWN_MONEY,
-         percent, since } from './units.js';
+import { ago, amount, AUX_MONEY, blocksIn, bytes, count, counted, difficulty, OWN_MONEY, percent,
+         since } from './units.js';
 
 /**
  * Both chains are in one document.
@@ -75,9 +76,9 @@ function templateRows(template, { borrowing, network_difficulty: networkDifficul
 }
 
 /** @param {Api['Status']} status */
-function noBlockWords({ job }) {
-    return job?.expected_s ?
-        `None yet. The pool finds one every ${average(job.expected_s)}, on average.` : 'None yet.';
+function noBlockWords(status) {
+    const wait = waitWords(status, status.job?.expected_s);
+    return `None yet.${wait && ` The pool finds one every ${wait}, on average.`}`;
 }
 
 const HISTORY = 'payouts/history?limit=12';
@@ -213,8 +214,10 @@ function makeAux(root) {
     };
 }
 
-function maturityWords() {
-    return `Spendable after ${count(blocksIn(100))} confirmations. Luck above 100 % is good.`;
+/** @param {boolean} hasLuck */
+function maturityWords(hasLuck) {
+    return `Spendable after ${count(blocksIn(100))} confirmations.` +
+        (hasLuck ? ' Luck above 100 % is good.' : '');
 }
 
 /** @type {Page} */
@@ -248,7 +251,9 @@ export const blocks = {
                                          poolColumnsOf(OWN_MONEY).concat(luckColumn));
         const poolPager = makePager(pool.body, 'pool', 'Pages of blocks of the whole pool');
         return (documents) => {
-            setLead(pool, documents.history?.blocks.length ? maturityWords() : '');
+            const hasLuck = hasEstimates(documents.status);
+            root.classList.toggle('lacks-luck', !hasLuck);
+            setLead(pool, documents.history?.blocks.length ? maturityWords(hasLuck) : '');
             const now = context.now();
             showAux(documents, context);
             showAuxPool(documents, context);
@@ -259,7 +264,7 @@ export const blocks = {
             setTitle(list, `${OWN_MONEY.chain()} blocks found here`);
             if (documents.luck !== null)
                 fillFigures(figures, luckFigures(documents.luck));
-            figures.hidden = !documents.luck?.spans.some(({ found }) => found > 0);
+            figures.hidden = !hasLuck || !documents.luck?.spans.some(({ found }) => found > 0);
             showProblem(next, context.problem('template'));
             const template = documents.template?.template ?? null;
             setText(next.note, template === null ? 'none' : count(template.height));

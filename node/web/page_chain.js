@@ -36,7 +36,7 @@ const linkColumns = [
         main: ago(link.time, link.now), time: link.time }) },
     { label: 'Shares', kind: 'number', cell: (link) => ({ main: count(sharesOf(link)) }) },
     { label: 'After block', kind: 'number', isMinor: true, cell: (link) => ({
-        main: count(link.tip_height), note: link.is_found_block ? 'also a block' : '' }) },
+        main: count(link.tip_height), note: link.is_found_block ? 'block found here' : '' }) },
     { label: 'Found by', kind: 'wide', isMinor: true, cell: (link) => payeeCell(link) },
 ];
 

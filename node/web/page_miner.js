@@ -1,7 +1,7 @@
 // The page of one payout address: its workers, its payouts so far and what it can expect.
 import { activityPathOf, hasStopped, makeBest } from './activity.js';
 import { make, rebuild, setText } from './dom.js';
-import { earningFigures, findingWords, pathOf, paymentsPathOf, powerPathOf, splitWords, stateOf,
+import { earningFigures, earningWords, findingWords, pathOf, paymentsPathOf, powerPathOf, stateOf,
          workFigures } from './earnings.js';
 import { followActions, makeOutcome } from './forms.js';
 import { makeHistory } from './history_chart.js';
@@ -229,10 +229,10 @@ export const miner = {
             showPower(documents.power);
             showWorkers(documents, last, { now, mayAct: hasRole(context.role(), 'operator') });
             rebuild(subscription, last.notifications_url, subscriptionWords);
-            fillFigures(parts.figures, [...earningFigures(last, documents.payments, now),
+            fillFigures(parts.figures, [...earningFigures(last, documents, now),
                                         ...workFigures(last, documents.status),
                                         ...shareFigures(last)]);
-            setText(parts.odds, `${splitWords(last)} ${findingWords(last)}`.trim());
+            setText(parts.odds, `${earningWords(last, documents.status)} ${findingWords(last)}`.trim());
             if (documents.activity !== null) {
                 showHistory(documents.activity.history, documents.activity.now,
                             hasStopped(documents.activity));

@@ -1,15 +1,17 @@
-// The overview, for the owner of a miner: does it mine, when does it pay, and what has happened.
+// The overview, for the owner of a miner: is it working, what will it earn and when, and was it paid?
+// The verdict and the first card answer all three on the first screen of a phone.
 import { activityPathOf, makeBest, makeFleet, makeRate } from './activity.js';
 import { verdictOf } from './banners.js';
 import { makeChecklist } from './checklist.js';
 import { fillConnect, makeConnect } from './connect.js';
 import { make } from './dom.js';
-import { ADDRESSES_PATH, earningFigures, newcomerWords, oddsWords, pathOf, paymentsPathOf,
+import { ADDRESSES_PATH, earningFigures, earningWords, newcomerWords, pathOf, paymentsPathOf,
          stateOf } from './earnings.js';
-import { makeEfficiency } from './efficiency.js';
+import { losesWork, makeEfficiency } from './efficiency.js';
 import { factoryWarning } from './factory_users.js';
 import { makeHealth } from './health.js';
 import { fillNotified, makeNotified } from './notified.js';
+import { oddsFigures, oddsWords } from './odds.js';
 import { fillFigures, fillVerdict, makeCard, makeFigures, makeLookup, makeVerdict, minerLink,
          onlyAddress, ownerAddress, paymentsLink, setLead, troubleOf } from './parts.js';
 import { makePool, poolDocuments } from './pool_life.js';
@@ -66,16 +68,28 @@ function makeMining() {
     const show = (documents, now) => {
         const { activity = null, addresses, status } = documents;
         const address = minedAddress(documents);
-        rate.card.hidden = activity === null || !addresses?.total;
+        rate.show(addresses?.total ? activity : null, now,
+                  address === null ? 'Hashrate of this node' : 'Your hashrate');
         if (activity === null) {
             fleet.card.hidden = best.card.hidden = true;
             return;
         }
-        rate.show(activity, now, address === null ? 'Hashrate of this node' : 'Your hashrate');
         fleet.show(activity, address);
         best.show(activity, status, now);
     };
-    return { rate: rate.card, fleet: fleet.card, best: best.card, show };
+    return { rate, fleet: fleet.card, best: best.card, show };
+}
+
+/**
+ * Until the page knows the owner's miner, it describes those of the node, or else a small device.
+ * @param {Api['Status']} status
+ * @returns {{ shown: Figure[], footnote: string }}
+ */
+function generalEarnings(status) {
+    const rate = status.stratum.hashrate_10m || status.income.hashrate;
+    return status.job === null || status.job.is_alone ?
+        { shown: oddsFigures(status, rate), footnote: oddsWords(status, rate) } :
+        { shown: [], footnote: newcomerWords(status) };
 }
 
 function makeOwn() {
@@ -85,18 +99,22 @@ function makeOwn() {
     const link = make('a', {}, 'Payments and tax file');
     const details = make('a', {}, 'Details');
     const more = make('p', { class: 'after links' }, link, details);
-    body.append(verdict, figures, lookup, words, more);
+    card.className = 'of-money';
+    body.append(figures, verdict, lookup, words, more);
     /** @param {Shown} documents @param {number} now */
     const show = (documents, now) => {
         const { own: miner = null, ownPayments: payments = null, status } = documents;
-        const shown = miner === null ? [] : earningFigures(miner, payments, now);
-        const isKnown = shown.length > 0 || (miner?.is_known_here ?? false);
-        figures.hidden = more.hidden = !isKnown;
-        // Before the first miner, the form above asks for the address.
+        const isKnown = miner !== null &&
+            (miner.is_known_here || miner.credited.last_share_at !== null || Boolean(payments?.total));
+        const { shown, footnote } = !isKnown ? generalEarnings(status) : {
+            shown: earningFigures(miner, { status, payments }, now),
+            footnote: `${earningWords(miner, status)} ${miner.aux?.advice ?? ''}`.trim() };
+        fillFigures(figures, shown);
+        setMessage(words, footnote);
+        figures.hidden = shown.length === 0;
+        more.hidden = !isKnown;
+        // Before the first miner, the card "Connect your miner" asks for the address.
         lookup.hidden = isKnown || documents.addresses?.total === 0;
-        const odds = miner === null ? '' : oddsWords(miner);
-        setMessage(words, shown.length === 0 ? odds || newcomerWords(status) :
-            `${odds} ${miner?.aux?.advice ?? ''}`.trim());
         card.hidden = figures.hidden && lookup.hidden && words.textContent === '';
         // The headline is about the only address already.
         verdict.hidden = miner === null || miner.address === onlyAddress(documents);
@@ -106,7 +124,6 @@ function makeOwn() {
         // The miners of a node with a problem do not count as working.
         fillVerdict(verdict, { tone: tone === 'ok' && troubleOf(documents) !== null ? 'warn' : tone,
                                text: text + advice, link: workers });
-        fillFigures(figures, shown);
         link.setAttribute('href', paymentsLink(miner.address ?? ''));
         details.setAttribute('href', minerLink(miner.address) ?? '#/miners');
     };
@@ -140,10 +157,11 @@ export const overview = {
         const [factory, connect] = [makeFactoryNote(), makeConnect()];
         const [own, pool, health, history] = [makeOwn(), makePool(), makeHealth(), makeHistory()];
         const [checklist, mining, efficiency] = [makeChecklist(), makeMining(), makeEfficiency()];
-        const left = make('div', { class: 'stack' }, mining.fleet, own.card);
-        root.append(verdict, factory.card, checklist.card, mining.rate, connect.card, efficiency.card,
-                    make('div', { class: 'split' }, left, mining.best), pool.card, history.card,
-                    health.card);
+        const { rate } = mining;
+        const summary = make('div', { class: 'card sea', id: 'summary' },
+                             rate.main, own.card, rate.others, rate.chart);
+        root.append(verdict, factory.card, checklist.card, summary, connect.card, mining.fleet,
+                    pool.card, mining.best, history.card, efficiency.card, health.card);
         return (documents) => {
             const now = context.now();
             fillVerdict(verdict, headlineOf(documents));
@@ -151,6 +169,10 @@ export const overview = {
             fillConnect(connect, stratum, !stratum.is_paused && stratum.sessions_authorized === 0);
             for (const { show } of [factory, checklist, mining, efficiency, own, pool, health, history])
                 show(documents, now);
+            summary.hidden = rate.main.hidden && own.card.hidden;
+            const next = losesWork(documents.status) ? mining.fleet : health.card;
+            if (efficiency.card.nextElementSibling !== next) // a move takes the focus away
+                next.before(efficiency.card);
         };
     },
 };

@@ -3,7 +3,7 @@
 // page address it is about the owner's, or asks for one.
 import { choicePathOf, makeAddressChoice } from './address_choice.js';
 import { make, partOf, rebuild, setText, setTone } from './dom.js';
-import { ADDRESSES_PATH, pathOf as minerPathOf } from './earnings.js';
+import { ADDRESSES_PATH, isUnusualGap, pathOf as minerPathOf } from './earnings.js';
 import { makeField, makeOutcome } from './forms.js';
 import { makeNextPayout } from './next_payout.js';
 import { fillPager, makePager, pathAt } from './pager.js';
@@ -409,7 +409,7 @@ function isPayoutAddress({ is_aux: isAux, is_earlier_coin: isEarlier }) {
 function showsGaps(last, miner) {
     const hasEarned = totalOf(last) + last.unconfirmed.length > 0 || !isPayoutAddress(last) ||
         (miner !== null && miner.credited.last_share_at !== null);
-    return last.gaps.some(({ cause }) => hasEarned || !['joined_later', 'no_daemon'].includes(cause));
+    return last.gaps.some((gap) => hasEarned || isUnusualGap(gap));
 }
 
 /** @param {Context} context */

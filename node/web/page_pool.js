@@ -2,12 +2,13 @@
 // nodes.
 import { fillChart, makeChart } from './chart.js';
 import { make } from './dom.js';
+import { waitWords } from './odds.js';
 import { fillFigures, makeCard, makeChoice, makeFigures, markChoice, minerLink, nameOf,
          namesByAddress, payeeCell, setLead, setTitle } from './parts.js';
 import { makePublicNodes } from './public_nodes.js';
 import { smoothed } from './smoothing.js';
 import { fillPlace, makeTablePlace } from './table.js';
-import { AUX_MONEY, average, counted, epochWords, hashrate, OWN_MONEY, percent, sentence }
+import { AUX_MONEY, counted, epochWords, hashrate, OWN_MONEY, percent, sentence }
     from './units.js';
 
 const PAYEES_SHOWN = 10;
@@ -23,12 +24,15 @@ const PAYEES_SHOWN = 10;
 /**
  * @param {Money} money - Of the coin.
  * @param {{ expected_s: number | null, value_sats: string, is_solo: boolean, outputs: number }} job
+ * @param {Api['Status']} status
  * @returns {Figure[]}
  */
-function blockFigures(money, { expected_s: wait, value_sats: sats, is_solo: isSolo, outputs }) {
+function blockFigures(money, job, status) {
+    const { value_sats: sats, is_solo: isSolo, outputs } = job;
+    const wait = waitWords(status, job.expected_s);
     return [
-        ...(wait === null ? [] : [{ label: `Finds a ${money.chain()} block every`,
-                                    value: average(wait), note: 'on average' }]),
+        ...(wait === '' ? [] :
+            [{ label: `Finds a ${money.chain()} block every`, value: wait, note: 'on average' }]),
         { label: `The next ${money.chain()} block pays`, value: money.roughly(Number(sats)),
           worth: money.worth(sats),
           note: isSolo ? 'all to its finder' : `to ${counted(outputs, 'address', 'addresses')}` },
@@ -36,13 +40,14 @@ function blockFigures(money, { expected_s: wait, value_sats: sats, is_solo: isSo
 }
 
 /** @param {Api['Status']} status @returns {Figure[]} */
-function figuresOf({ job, income: { pool_hashrate: rate } }) {
+function figuresOf(status) {
+    const { job, income: { pool_hashrate: rate } } = status;
     const aux = job?.aux ?? null;
     const isBehind = aux === null || aux.height === null || aux.is_stale;
     return [{ label: 'Pool hashrate', value: rate > 0 ? hashrate(rate) : 'not measured yet',
               note: job?.is_alone ? 'without this node, which mines solo' : 'all nodes together' },
-            ...(job === null ? [] : blockFigures(OWN_MONEY, job)),
-            ...(isBehind ? [] : blockFigures(AUX_MONEY, aux))];
+            ...(job === null ? [] : blockFigures(OWN_MONEY, job, status)),
+            ...(isBehind ? [] : blockFigures(AUX_MONEY, aux, status))];
 }
 
 // The pool's hashrate; the page address stores the time span: "#/pool?span=week".

@@ -1,8 +1,8 @@
 // The overview's card of the pool: its miners and nodes, the owner's place, and its latest work.
 import { make, partOf, setText, syncChildren } from './dom.js';
+import { hasEstimates, waitWords } from './odds.js';
 import { fillFigures, linkLink, makeCard, makeFigures, sharesOf } from './parts.js';
-import { ago, AUX_MONEY, average, count, hashrate, OWN_MONEY, percent, shortlyAgo }
-    from './units.js';
+import { ago, AUX_MONEY, count, hashrate, OWN_MONEY, percent, shortlyAgo } from './units.js';
 
 const LINKS_SHOWN = 9;
 const EXACT_NODES_MAX = 20; // the node knows all nodes of a small pool, and estimates larger ones
@@ -13,14 +13,23 @@ export function poolDocuments(address) {
         (address === null ? '' : `&address=${encodeURIComponent(address)}`) };
 }
 
+/** @param {Shown} documents @returns {Figure[]} The work since the pool's last block. */
+function effortFigures({ status, luck }) {
+    return !luck || !hasEstimates(status) ? [] : [{
+        label: 'Current effort', value: percent(luck.round.expected),
+        note: `${luck.round.is_complete ? '' : 'or more '}of an average block’s work` }];
+}
+
 /** @param {Shown} documents @returns {Figure[]} None for a pool without recorded work. */
-function figuresOf({ status: { income, network }, standings }) {
+function figuresOf(documents) {
+    const { status: { income, network }, standings } = documents;
     if (!standings?.count)
         return [];
     const { own } = standings;
     const nodes = network?.nodes ?? 1;
     const isEstimate = nodes > EXACT_NODES_MAX;
     return [
+        ...effortFigures(documents),
         { label: 'Miners', value: count(standings.count), note: 'in the last 24 hours' },
         { label: 'Nodes', value: count(isEstimate ? Number(nodes.toPrecision(2)) : nodes),
           note: nodes === 1 ? 'this one' :
@@ -37,15 +46,16 @@ function figuresOf({ status: { income, network }, standings }) {
  * @param {number} now
  * @returns {string} Empty before the pool's first work.
  */
-function paceWords({ status: { job }, luck }, now) {
+function paceWords({ status, luck }, now) {
+    const { job } = status;
     if (!job?.expected_s)
         return '';
     const block = `${OWN_MONEY.chain()} block`;
-    const aux = job.aux?.expected_s ?
-        ` and a ${AUX_MONEY.chain()} block every ${average(job.aux.expected_s)}` : '';
+    const [wait, auxWait] = [job, job.aux].map((each) => waitWords(status, each?.expected_s));
+    const aux = auxWait && ` and a ${AUX_MONEY.chain()} block every ${auxWait}`;
     const last = luck?.round.last_block_at ?? null;
-    return `The pool finds a ${block} every ${average(job.expected_s)}${aux}, on average. ` +
-        (last === null ? 'None so far.' : `It found its last ${block} ${ago(last, now)}` +
+    return (wait === '' ? 'The pool' : `The pool finds a ${block} every ${wait}${aux}, on average. It`) +
+        (last === null ? ` has found no ${block} so far.` : ` found its last ${block} ${ago(last, now)}` +
             `${luck?.round.is_unconfirmed ? ' (unconfirmed)' : ''}.`);
 }
 

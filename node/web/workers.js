@@ -1,6 +1,6 @@
 // The list of workers: one line each, those with a problem first. A tap on a line shows details.
 import { make, rebuild, setText, syncChildren } from './dom.js';
-import { ago, count, difficulty, duration, exactTime, hashrate } from './units.js';
+import { ago, count, difficulty, duration, exactTime, hashrate, percent } from './units.js';
 
 /** @typedef {Api['Worker']} Worker */
 
@@ -76,6 +76,18 @@ export function hashrateNow({ is_online: isOnline, hashrate_10m: now }) {
     return isOnline ? now : 0;
 }
 
+/** @param {Worker} worker */
+function rejectedOf({ shares }) {
+    return Object.values(shares).reduce((sum, number) => sum + number, 0) - (shares.accepted ?? 0);
+}
+
+/** @param {Worker} worker @returns {string} As "3 rejected (0.12 %)"; empty without any. */
+export function rejectedWords(worker) {
+    const rejected = rejectedOf(worker);
+    return rejected === 0 ? '' :
+        `${count(rejected)} rejected (${percent(rejected / (rejected + (worker.shares.accepted ?? 0)))})`;
+}
+
 /**
  * In one unit, as the columns are narrow.
  * @param {number | null} seconds
@@ -92,14 +104,12 @@ function shortAge(seconds, now) {
  */
 export function detailsOf(worker, now) {
     const { shares, state, hashrate_usual: usual } = worker;
-    const rejected = Object.values(shares).reduce((sum, number) => sum + number, 0) -
-        (shares.accepted ?? 0);
     return [
         ['State', `${stateOf(worker).word} for ${duration(now - worker.state_since)}`],
         ['Last share', worker.last_share_at === null ? 'none yet' : ago(worker.last_share_at, now)],
         ['24 h average', hashrate(worker.hashrate_24h)],
         ...(state === 'low' && usual !== null ? [['Usual hashrate', hashrate(usual)]] : []),
-        ['Shares', `${count(shares.accepted ?? 0)} accepted, ${count(rejected)} rejected`],
+        ['Shares', `${count(shares.accepted ?? 0)} accepted, ${count(rejectedOf(worker))} rejected`],
         ['Best share', worker.best_difficulty === null ? 'none yet' :
             `difficulty ${difficulty(worker.best_difficulty)}`],
         ['Device', worker.device],
@@ -129,13 +139,15 @@ export function removalDeed(onDone) {
 }
 
 /** @param {Record<string, string>} line */
-function* lineOf({ name, state, tone, since, device, rate, age, exact, ignored, namesakes }) {
+function* lineOf({ name, state, tone, since, device, rate, age, exact, rejected, ignored, namesakes }) {
     yield make('span', { class: 'worker-name' }, name || 'unnamed');
     yield make('span', { class: 'worker-state', 'data-tone': tone }, state,
                make('span', { class: 'worker-since' }, since));
     yield make('span', { class: 'worker-device' }, device);
     yield make('span', { class: 'worker-rate' }, rate);
     yield make('span', { class: 'worker-age', title: exact }, age);
+    if (rejected !== '')
+        yield make('span', { class: 'worker-rejected' }, rejected);
     for (const hint of [ignored, namesakes].filter(Boolean))
         yield make('span', { class: 'worker-ignored' }, hint);
 }
@@ -169,7 +181,7 @@ function fillLine(line, worker, { now, mayAct }) {
         device: [worker.device, modeWords(worker)].filter(Boolean).join(', '),
         rate: hashrate(hashrateNow(worker)), age: shortAge(last, now),
         exact: last === null ? '' : exactTime(last), ignored: ignoredWords(worker),
-        namesakes: namesakeWords(worker) }, lineOf);
+        rejected: rejectedWords(worker), namesakes: namesakeWords(worker) }, lineOf);
     if (details.open)
         rebuild(body, { rows: detailsOf(worker, now), advice, address: worker.address ?? '', name,
                         canRemove: mayAct && !worker.is_online }, bodyOf);

@@ -744,6 +744,7 @@ async function judgeBorrower(browser, lender) {
     await judgeScreen(watched, 'trust');
     await startNode(watched);
     await page.click('#dashboard');
+    await page.click('#all-steps');
     await watched.waitForText('#checklist', 'This node borrows its litecoin-regtest templates');
     await checkReached('the lender counts it', WAIT_S, async () =>
         (await lender.report('status')).lending.borrowers === 1);

@@ -60,7 +60,7 @@ async function judgeRealNode(watched) {
     checkEqual('ten best shares are listed', await watched.page.locator('.best li').count(), 10);
     checkEqual('they have no marks while all are new',
                await watched.page.locator('#best .is-new:visible').count(), 0);
-    const figures = await watched.text('#history');
+    const figures = await watched.text('#summary');
     check('a young node claims no average of 24 hours', !figures.includes('24 hours'), figures);
     check('the chart tells the time of its average', /Average over \d+\s\w+: /.test(figures),
           figures);
@@ -120,7 +120,7 @@ async function judgeStopped(address, watched) {
         await watched.goTo('');
         const label = await watched.page.getAttribute('#history .chart-plot', 'aria-label');
         check('a miner that has left is at zero in the figure and in the chart',
-              /Now\s+0\s/.test(await watched.text('#history')) && /now 0\s/.test(label), label);
+              /Now\s+0\s/.test(await watched.text('#rate')) && /now 0\s/.test(label), label);
         check('a visitor is not told to change settings',
               !(await watched.text('#workers')).includes('Turn on'));
         check('marked shares have a legend', (await watched.text('#best')).includes('24 hours'));
@@ -140,7 +140,8 @@ async function judgeClub(address, watched) {
     };
     await watched.whileChanged(change, async () => {
         await watched.goTo('');
-        for (const words of ['58 °C', 'Miners 200', 'Nodes 64', '#143', '48 times', '≈ 5 364 EUR'])
+        for (const words of ['58 °C', 'Miners 200', 'Nodes 64', '#143', '48 times', '≈ 5 364 EUR',
+                             'Current effort 0.036 %'])
             await watched.checkText(`the overview has “${words}”`, 'main',
                                     (text) => text.replace(/\s+/g, ' ').includes(words));
         const news = watched.page.locator('#news');
@@ -161,6 +162,7 @@ async function judgeClub(address, watched) {
 }
 
 async function judgeAlone(address, watched) {
+    await watched.resize(1280); // with all steps of the checklist
     await watched.whileChanged(asOwner(OWNERS.alone, address), async () => {
         await watched.goTo('');
         await watched.waitForText('#checklist', 'You are first');

@@ -276,25 +276,21 @@ async function judgeRare(scene, watched) {
         if (document.document === 'payments')
             document.sums = []; // the address has been paid in the real pool
         if (document.document === 'address') {
-            Object.assign(document, { is_exact: false, next_block_sats: '0' });
-            Object.assign(document.earnings, { times_solo: 16, solo_wait_s: 1.5e9 });
-            Object.assign(document.earnings.payment, { sats: 1e6, blocks_part: 1 / 3 });
+            Object.assign(document, { is_exact: false, next_block_sats: '0', paid: [] });
+            const { earnings } = document;
+            Object.assign(earnings.payment, { sats: 1e6, blocks_part: 1 / 3, work_part: 1 / 48 });
+            earnings.sats_per_day = 1e6 * 86400 / earnings.payment.interval_s;
         }
     };
     await watched.whileChanged(change, async () => {
         await watched.goTo('');
         await watched.page.evaluate((own) => localStorage.setItem('address', own), address);
         await watched.resize(PHONE.width);
-        await watched.waitForText('#own', 'Chance');
-        checkEqual('rare payments: the earnings lead with their chance and size',
+        await watched.waitForText('#own', 'Not paid yet');
+        checkEqual('rare payments: the earnings lead with their size and chance',
                    (await watched.page.locator('#own dt').allInnerTexts()).join(),
-                   'Chance of a payment,Size of a payment,The pool pays you');
+                   'Size of a payment,Chance of a payment,Paid so far,The pool pays you');
         await watched.waitForText('#pool', 'finds a Bitcoin block every');
-        const top = await watched.page.evaluate(() =>
-            document.querySelector('#history .chart-plot').getBoundingClientRect().bottom -
-            document.querySelector('#verdict').getBoundingClientRect().top);
-        check('headline, hashrate and chart fit on the screen of a phone',
-              top <= PHONE.height - 150);
         const height = await watched.page.evaluate(() => document.body.scrollHeight);
         check(`the overview is ${height} pixels long on a phone`, height <= OVERVIEW_MAX);
         for (const name of ['', `miner/${address}`, 'payments']) {

@@ -262,8 +262,8 @@ export class WatchedPage {
     }
 
     // Resizes the window, and waits until the charts are drawn again.
-    async resize(width) {
-        await this.page.setViewportSize({ width, height: 800 });
+    async resize(width, height = 800) {
+        await this.page.setViewportSize({ width, height });
         await this.page.evaluate(() => new Promise((done) => {
             requestAnimationFrame(() => requestAnimationFrame(done));
         }));

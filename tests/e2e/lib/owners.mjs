@@ -24,21 +24,35 @@ const LITECOIN = {
     coins: [{ sats: 6.26 * COIN, work: 95e6 * 2 ** 32, height: 3221870 },
             { sats: 10004 * COIN, work: 42e6 * 2 ** 32, height: 6472115 }] };
 
-const BITAXE = [{ name: 'desk', device: 'bitaxe', rate: 1.2e12, celsius: 58, state: 'mining' }];
-const HALLS = Array.from({ length: 120 }, (_, i) => ({
-    name: `hall${1 + Math.floor(i / 60)}-${String(1 + i % 60).padStart(2, '0')}`,
+const BITAXE = [{ name: 'desk', device: 'bitaxe', rate: 1e12, celsius: 58, state: 'mining' }];
+const HALLS = Array.from({ length: 200 }, (_, i) => ({
+    name: `hall${1 + Math.floor(i / 50)}-${String(1 + i % 50).padStart(2, '0')}`,
     device: 'antminer', rate: 16e9 * (0.97 + i * 7 % 6 / 100), celsius: 64 + i * 5 % 9,
     state: 'mining',
     ...(i === 16 ? { state: 'away', rate: 0, celsius: null } :
         i === 101 ? { state: 'low', rate: 5.4e9, celsius: 83 } : {}) }));
 
+const SMALL_POOL = { miners: 40, nodes: 24, peers: 12, rate: 59e12, place: 14 };
+
+const ALONE = [
+    ['miner', 'done', 'Your miner works solo', 'A block found here pays only its finder.'],
+    ['install', 'done', 'Bitcoin Core is installed'],
+    ['sync', 'done', 'Your full node is synced'],
+    ['peers', 'active', 'You are first in this pool', 'The next node will find yours.'],
+    ['pool', 'waiting', 'Mine in this pool']];
+const AT_OLD_POOL = [
+    ['miner', 'done', 'Your miner works at your old pool', 'pool.example:3333 pays for this work.'],
+    ['install', 'active', 'Install Bitcoin Cash Node', 'This full node builds your blocks.'],
+    ['sync', 'waiting', 'Let it sync'], ...ALONE.slice(3)];
+
 // age_s: since the owner began. paid_s: the ages of the pool's blocks, for each coin.
 export const OWNERS = {
-    alone: { ...BITCOIN, workers: BITAXE, age_s: 240, prices: null },
+    alone: { ...BITCOIN, workers: BITAXE, age_s: 240, prices: null, steps: ALONE },
+    newcomer: { ...CASH, workers: BITAXE, age_s: 240, prices: null, steps: AT_OLD_POOL },
     club: { ...BITCOIN, workers: BITAXE, age_s: 41 * DAY_S,
             others: { miners: 200, nodes: 64, peers: 12, rate: 2.4e15, place: 143 } },
-    cash: { ...CASH, workers: BITAXE, age_s: 41 * DAY_S,
-            others: { miners: 40, nodes: 24, peers: 12, rate: 58.8e12, place: 14 } },
+    cash: { ...CASH, workers: BITAXE, age_s: 41 * DAY_S, others: SMALL_POOL },
+    paid: { ...CASH, workers: BITAXE, age_s: 41 * DAY_S, others: SMALL_POOL, paid_s: [[420]] },
     farm: { ...LITECOIN, workers: HALLS, age_s: 19 * DAY_S, paid_s: [[31000], [1500]],
             others: { miners: 57, nodes: 18, peers: 11, rate: 7.1e12, place: 2 } },
 };
@@ -101,7 +115,7 @@ class Owner {
         const blocks = Math.min(1, this.part / this.lot);
         const wait = work / this.poolRate / blocks;
         return { wait_s: wait, sats: Math.max(this.part, this.lot) * sats, work_part: this.part,
-                 blocks_part: blocks, chance_month: chanceIn(YEAR_S / 12, wait),
+                 interval_s: wait, blocks_part: blocks, chance_month: chanceIn(YEAR_S / 12, wait),
                  chance_year: chanceIn(YEAR_S, wait) };
     }
 
@@ -127,7 +141,9 @@ class Owner {
         Object.assign(status.network, { is_first: false, sync: this.others ? 'done' : 'alone',
                                         peers: this.others?.peers ?? 0,
                                         nodes: this.others?.nodes ?? 1 });
-        status.income.pool_hashrate = this.poolRate;
+        Object.assign(status.income, { pool_hashrate: this.poolRate, block_work: own.work,
+                                       block_sats: own.sats,
+                                       payouts_max: Math.round(1 / this.lot) });
         status.stratum.sessions_authorized = this.counts.workers_mining;
         const stopped = this.counts.workers_away + this.counts.workers_silent;
         const are = (count) => (count === 1 ? '1 worker is' : `${count} workers are`);
@@ -138,13 +154,10 @@ class Owner {
         if (this.others)
             return;
         status.network.problem = 'no other node found';
-        status.checklist = [
-            ['miner', 'done', 'Your miner works solo'],
-            ['install', 'done', 'Bitcoin Core is installed'],
-            ['sync', 'done', 'Your full node is synced'],
-            ['peers', 'active', 'You are first in this pool'],
-            ['pool', 'waiting', 'Mine in this pool'],
-        ].map(([code, state, title]) => ({ code, state, title, text: '', percent: null }));
+        status.checklist = this.steps.map(([code, state, title, text = '']) =>
+            ({ code, state, title, text, percent: null }));
+        if (this.steps === AT_OLD_POOL)
+            Object.assign(status, { job: null, network_difficulty: null });
     }
 
     miner(miner) {
@@ -154,6 +167,9 @@ class Owner {
             hashrate: this.rate, sats_per_day: this.perDay(own), payment: this.prospect(own),
             solo_wait_s: own.work / this.rate,
             times_solo: Math.min(1 / this.part, 1 / this.lot) });
+        if (this.steps === AT_OLD_POOL)
+            Object.assign(miner.earnings, { hashrate: 0, sats_per_day: 0, payment: null,
+                                            split_hashrate: this.rate });
         if (aux === undefined)
             return;
         miner.earnings.aux_sats_per_day = this.perDay(aux);
@@ -162,9 +178,9 @@ class Owner {
 
     payments(payments) {
         const period = new Date(this.now * 1000).toISOString().slice(0, 7);
-        const [own, aux] = this.coins.map((coin) => (!this.paid_s ? [] : [{
-            period,
-            amount_sats: String(Math.round(this.perDay(coin) * this.age_s / DAY_S * 0.96)) }]));
+        const sumOf = ({ sats, wait_s: wait }) => Math.round(sats * Math.ceil(this.age_s / wait));
+        const [own, aux] = this.coins.map((coin) => (!this.paid_s ? [] :
+            [{ period, amount_sats: String(sumOf(this.prospect(coin))) }]));
         Object.assign(payments, { sums: own, related: aux ? [{ sums: aux }] : [] });
     }
 
@@ -187,7 +203,7 @@ class Owner {
             stepsOf(mining, step, length, now));
         const recent = averageOf(hour, now, 600);
         Object.assign(activity, this.counts, {
-            hashrate_10m: recent, hashrate_here: recent,
+            hashrate_10m: recent, hashrate_here: this.steps === AT_OLD_POOL ? 0 : recent,
             hashrate_24h: averageOf(this.others ? day : hour, now, DAY_S),
             last_share_at: now - 2, reads_devices: true, best_shares: this.bestShares(),
             shares: { accepted: !this.others ? hour.reduce((sum, step) => sum + step[2], 0) :
@@ -196,6 +212,7 @@ class Owner {
             workers: workers.map(({ name, device, rate, state, celsius }) => ({
                 temperature_c: celsius,
                 worker: { ...model, name, device, state, is_online: state !== 'away',
+                          shares: { accepted: 40310, stale: state === 'low' ? 1290 : 0 },
                           hashrate_10m: rate * recent / this.rate } })) });
     }
 
@@ -209,6 +226,13 @@ class Owner {
             address: random() < this.part ? this.address : hexOf(random) }));
     }
 
+    round() {
+        const last = this.paid(0)[0]?.found_at ?? null;
+        const seconds = last === null ? this.age_s : this.now - last;
+        return { last_block_at: last, is_complete: true,
+                 expected: seconds * this.poolRate / this.coins[0].work };
+    }
+
     change(document) {
         const { others, counts } = this;
         const changes = {
@@ -219,7 +243,7 @@ class Owner {
             workers: () => ({ ...counts, total: counts.workers_mining - counts.workers_low }),
             standings: () => ({ count: others?.miners ?? 0,
                                 own: others && { place: others.place, part: this.part } }),
-            luck: () => ({ round: { last_block_at: this.paid(0)[0]?.found_at ?? null } }),
+            luck: () => ({ round: this.round() }),
             blocks: () => ({ blocks: [], aux: undefined }),
             payouts_history: () => ({ blocks: this.paid(0) }), notified: () => ({ entries: [] }),
         };

@@ -19,9 +19,9 @@ function factorsOf(status, real) {
     const time = real.block_s / status.job.expected_s;
     const coins = real.coins / DEVCHAIN_COINS;
     return { rate, time, coins, byName: [
-        [/hashrate/, rate], [/^network_difficulty$/, rate * time], [/difficulty$/, rate],
-        [/^(best_part|expected)$/, 1 / time],
-        [/^(expected|(solo_)?wait|(next|first)_payment)_s$/, time],
+        [/hashrate/, rate], [/^(network_difficulty|block_work)$/, rate * time],
+        [/difficulty$/, rate], [/^(best_part|expected)$/, 1 / time],
+        [/^(expected|interval|(solo_)?wait|(next|first)_payment)_s$/, time],
         [/^aux_sats_per_day$/, 1 / time], [/^sats_per_day$/, coins / time]] };
 }
 

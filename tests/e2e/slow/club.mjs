@@ -95,6 +95,7 @@ async function mine({ watched, home }, daemon) {
         async () => (await daemon.rpc.call('getblock', reversed(id), 2)).tx[0].vout.some(
             ({ value, scriptPubKey }) => value > 0 && scriptPubKey.addresses[0] === address));
     await watched.page.click('#dashboard');
+    await watched.page.click('#all-steps');
     await watched.waitForText('#checklist', 'Mining in this pool');
     await judgeStep(watched, 'club-08-friend');
 }

@@ -100,7 +100,7 @@ async function readFigures({ page }) {
     const texts = await page.$$eval('.figure:visible', (all) =>
         all.map(({ children: [label, value] }) => [label.textContent, value.textContent]));
     return Object.fromEntries(texts.map(([label, text]) =>
-        [label, parseFloat(text.replace('just now', '0').replace(/[\s#]/g, '')) *
+        [label, parseFloat(text.replace(/just now|Not paid yet/, '0').replace(/[\s#]/g, '')) *
                 (text.includes('kH/s') ? 1000 : 1)]));
 }
 
@@ -131,7 +131,7 @@ async function judgeAtOldPool({ watched, miner, oldPool }, what, states) {
     await watched.checkReached(`${what}: the checklist is at ${states}`, async () => states ===
         await watched.page.$$eval('#checklist li', (all) =>
             all.map(({ dataset }) => dataset.state).join(' ')));
-    await judgeFigures(watched, what, async () => minerFigures(miner));
+    await judgeFigures(watched, what, async () => ({ ...minerFigures(miner), 'Paid so far': [0] }));
     await checkReached(`${what}: the old pool has every share`, WAIT_S, () =>
         oldPool.accepted().length === miner.shares.length);
     await watched.waitForText('#own', 'Your fall-back pool gets all your work');
@@ -231,6 +231,7 @@ await script('first_hour', async () => {
         const story = { watched, owner, oldPool, coin };
         story.miner = await setUp(story, code);
         await watched.page.click('#dashboard');
+        await watched.page.click('#all-steps');
         await watched.waitForText('#checklist', 'You are first in this pool');
         await judgeAtOldPool(story, 'hour-05-first', 'done active waiting active waiting');
         await installDaemon(story);

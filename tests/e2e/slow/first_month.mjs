@@ -115,6 +115,7 @@ async function connectDevices({ watched, devices }) {
         await copyValues(watched, device);
     await judgeLook(watched, 'month-2-devices');
     await watched.page.click('#dashboard');
+    await watched.page.click('#all-steps');
     await watched.checkText('the checklist says whom the old pool pays', '[data-step="miner"]',
                             (text) => text.includes(bitcoinAddress));
     await judgeLook(watched, 'month-3-checklist');

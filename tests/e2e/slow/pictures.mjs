@@ -1,9 +1,9 @@
-// The overview for three owners: one Bitaxe alone, one in a pool of 200, and a Litecoin farm. Then
+// The overview for the owners of lib/owners.mjs, from a newcomer's Bitaxe to a Litecoin farm. Then
 // every page for two pools: on Bitcoin with one block a year, and on Litecoin with Dogecoin with
 // one block a day. Checks the layout and runs axe, on a phone and in a wide window, light and dark.
 //
 // With PICTURES=FOLDER it saves a screenshot of each. With PICTURES_OF=overview it ends after the
-// three owners, and with PICTURES_OF=problems it shows only a new node's checklist and the five
+// owners, and with PICTURES_OF=problems it shows only a new node's checklist and the five
 // commonest problems.
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -208,7 +208,7 @@ await script('pictures', () => withBrowser(async (browser) => {
     if (process.env.PICTURES_OF === 'problems')
         return;
     await part('Bitaxe', async () =>
-        judgeOwners(browser, await Scene.begin('bitaxe'), ['alone', 'club']));
+        judgeOwners(browser, await Scene.begin('bitaxe'), ['newcomer', 'alone', 'club', 'paid']));
     await part('farm', async () => judgeOwners(browser, await MergedScene.begin('farm'), ['farm']));
     if (process.env.PICTURES_OF === 'overview')
         return;

@@ -6,7 +6,7 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { WatchedPage, withBrowser } from '../lib/browser.mjs';
-import { WAIT_S, check, script, skip, waitFor } from '../lib/checks.mjs';
+import { WAIT_S, check, checkEqual, script, skip, waitFor } from '../lib/checks.mjs';
 import { USUAL_DAY_S, setClock } from '../lib/clock.mjs';
 import { fillConnect, readSettings, waitForMiner } from '../lib/connect.mjs';
 import { Scene } from '../lib/devchain_scene.mjs';
@@ -51,8 +51,9 @@ function saveSample(path, name, lines) {
     const place = new RegExp(`(?<=<!-- sample ${name}: begin -->\n).*?(?=<!-- sample)`, 's');
     const page = readFileSync(path, 'utf8');
     check(`the manual has a place for the sample "${name}"`, place.test(page));
+    const short = lines.map((line) => line.replace(/(\w{6})\w{30,}/g, '$1...'));
     if (UPDATES_DOCS)
-        writeFileSync(path, page.replace(place, () => ['```text', ...lines, '```\n'].join('\n')));
+        writeFileSync(path, page.replace(place, () => ['```text', ...short, '```\n'].join('\n')));
 }
 
 /** Saves the strip of the page from one element to another.
@@ -99,6 +100,7 @@ async function setUp(watched, oldPool) {
 /** Steps 5 and 6. @param {WatchedPage} watched */
 async function installFullNode(watched) {
     await watched.page.click('text=Open the dashboard');
+    await watched.page.click('#all-steps');
     await watched.waitForText('#checklist', 'at your old pool');
     await savePicture(watched, 'checklist', 'header', '.card:has(.checklist)');
     await watched.page.click('text=Show me how');
@@ -115,8 +117,7 @@ async function seePayments(watched) {
         const lines = (await outputOf('payouts', '--csv', '--price', '500 EUR')).split(/\r?\n/);
         return lines.filter((line) => line.includes(ADDRESS)).length >= PAYMENTS && lines;
     });
-    saveSample(PAYMENTS_GUIDE, 'tax-file',
-               rows.slice(0, CSV_LINES).map((row) => row.replace(/(\w{6})\w{30,}/g, '$1...')));
+    saveSample(PAYMENTS_GUIDE, 'tax-file', rows.slice(0, CSV_LINES));
     await watched.goTo('payments');
     await watched.waitForText('main', 'payments, dated in');
     await savePicture(watched, 'payments', 'h1', '.card:has(#payments-file-fold)');
@@ -154,6 +155,7 @@ async function rehearse(browser) {
     const miner = startAsWritten('miner', 'rehearsal');
     await waitForMiner(watched, 'The first share is accepted');
     await watched.page.click('text=Open the dashboard');
+    await watched.page.click('#all-steps');
     await watched.waitForText('#checklist', 'Your miner works solo');
     await watched.goTo('payments');
     await watched.checkText('the rehearsal ends with a payment', 'main',
@@ -175,7 +177,11 @@ async function simulatePool(browser) {
     await watched.page.emulateMedia({ reducedMotion: 'reduce' });
     await watched.waitUntilAt('');
     await watched.page.getByRole('button', { name: 'Day' }).click();
-    await savePicture(watched, 'dashboard', 'header', '.card:has-text("Best shares")');
+    await savePicture(watched, 'dashboard', 'header', '#summary');
+    const texts = [await watched.text('#own'), readFileSync(join(TOP, 'README.md'), 'utf8')];
+    for (const figure of [/0\.\d{3}(?=\d*\sBCH)/, /\d+(?=\smonths)/, /\d+(?=\syears)/])
+        checkEqual('the README agrees with its picture',
+                   ...texts.map((text) => figure.exec(text)[0]));
     await watched.close();
     rig.connection.close();
 }

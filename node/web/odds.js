@@ -1,0 +1,61 @@
+// Estimates that follow from the difficulty alone: the odds of a hashrate that does not mine in a
+// pool yet, and the range in which any estimate holds.
+import { AUX_MONEY, average, hashrate, roughly } from './units.js';
+
+const BLOCK_WORK_MIN = 16; // hashes; a block on regtest needs two
+const WAIT_MIN_S = 1;      // faster blocks depend on how soon miners get their next job
+
+/**
+ * On regtest a block is easier than a share, so miners find far fewer blocks than their hashrate
+ * suggests. Pages then leave out all waits, daily incomes, luck and effort.
+ * @param {Api['Status']} status
+ */
+export function hasEstimates({ income }) {
+    return !(income.block_work < BLOCK_WORK_MIN); // a node of an earlier release does not tell
+}
+
+/**
+ * @param {Api['Status']} status
+ * @param {number | null | undefined} seconds - An average time between blocks or payments.
+ * @returns {string} As "13 months"; empty if it is unknown or outside its range.
+ */
+export function waitWords(status, seconds) {
+    return seconds && seconds >= WAIT_MIN_S && hasEstimates(status) ? average(seconds) : '';
+}
+
+/**
+ * The wait alone, and in the smallest pool that shortens it as far as a block's payouts allow.
+ * The wait leads, because a whole block in large digits would look like the better offer.
+ * @param {Api['Status']} status
+ * @param {number} rate - In hashes per second.
+ * @returns {Figure[]} None outside their range.
+ */
+export function oddsFigures(status, rate) {
+    const { block_work: work, block_sats: sats, payouts_max: payouts, counts_after_s: countsAfter } =
+        status.income;
+    if (!(rate > 0) || waitWords(status, work / rate) === '')
+        return [];
+    /** @param {string} label @param {number} times - The pool's hashrate divided by this one. */
+    const figureOf = (label, times) => ({ label, value: average(work / rate / times),
+                                          note: `average wait for ${roughly(sats / times)}` });
+    // A pool that found more than one block in six would raise the difficulty.
+    const canGrow = payouts > 1 && work / rate / payouts >= Math.max(countsAfter, WAIT_MIN_S);
+    return [figureOf('Alone', 1),
+            ...(canGrow ? [figureOf(`In a pool of ${hashrate(rate * payouts)}`, payouts)] : [])];
+}
+
+/** @param {Api['Status']} status @param {number} rate @returns {string} Empty with one coin. */
+function auxWords({ income: { aux_sats_per_day: sats, hashrate: example } }, rate) {
+    if (sats === undefined)
+        return '';
+    return sats === null ? ` With its full node, ${AUX_MONEY.chain()} comes on top.` :
+        ` ${AUX_MONEY.chain()} can add ${AUX_MONEY.roughly(sats * rate / example)} a day.`;
+}
+
+/** @param {Api['Status']} status @param {number} rate @returns {string} The footnote to the odds. */
+export function oddsWords(status, rate) {
+    const { block_work: work, block_sats: sats } = status.income;
+    return oddsFigures(status, rate).length === 0 ? '' :
+        `These are the odds of ${hashrate(rate)} with shoal. In the long run, that is ` +
+        `${roughly(sats * rate * 86400 / work)} a day.${auxWords(status, rate)}`;
+}
