@@ -1,23 +1,25 @@
 #include "stratum/login/miner_options.h"
 
-#include <float.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include "node/coin/address.h"
+
+#define DECIMALS_MAX 28 // 17 digits of the lowest difficulty that a miner may set
 
 static void write_key(const char *key, size_t begin, struct buffer *out)
 {
     write_format(out, "%s%s=", out->size > begin ? "," : "", key);
 }
 
-// Uses the fewest digits that read back as the same number.
+// Uses the fewest digits that read back as the same number, and no exponent: Miningcore would read
+// "d=5e-05" as 5.
 static void write_difficulty(const char *key, double difficulty, size_t begin, struct buffer *out)
 {
     char text[32];
     if (difficulty <= 0)
         return;
-    for (int digits = DBL_DIG; digits <= DBL_DECIMAL_DIG; digits++) {
-        snprintf(text, sizeof(text), "%.*g", digits, difficulty);
+    for (int decimals = 0; decimals <= DECIMALS_MAX; decimals++) {
+        snprintf(text, sizeof(text), "%.*f", decimals, difficulty);
         if (strtod(text, NULL) == difficulty)
             break;
     }

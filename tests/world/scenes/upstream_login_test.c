@@ -476,7 +476,8 @@ WORLD_TEST(pool_that_refuses_the_options_gets_fewer_but_always_solo)
     assert_contains(status_text(&stage, "upstream.warning"), "first:3333: pool refuses options");
 
     struct rig *solo = connect_rig(stage.node, (struct rig_options){.password = "solo,team=reef"});
-    assert_string_equal(assert_mines_for(world, solo, stage.second), "solo=100,team=reef,d=1e-09");
+    assert_string_equal(assert_mines_for(world, solo, stage.second),
+                        "solo=100,team=reef,d=0.000000001");
     world_advance(world, 10 * MINUTE);
     assert_int_equal(foreign_pool_counts(stage.first).connections, 4);
     assert_int_equal(shoal_logged(stage.node, "only without its second address and team"), 1);

@@ -171,6 +171,8 @@ static void options_mean_the_same_in_every_field(void **state)
         {"solo+team=reef", "rig|solo=100,team=reef|"},
         {"+0.001+solo=20", "rig|solo=20,d=0.001|"},
         {"x@Reef md=2,,sd=1e+06", "rig|team=reef,sd=1000000,md=2|"},
+        {"d=0.00005,sd=1e18,md=1.5e-12",
+         "rig|d=0.00005,sd=1000000000000000000,md=0.0000000000015|"},
         {"m=pplns", "rig|x|"},
         {"doge=" DOGECOIN "+solo", "rig|doge=" DOGECOIN ",solo=100|"},
         {DOGECOIN, "rig|doge=" DOGECOIN "|"},
