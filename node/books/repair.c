@@ -46,10 +46,11 @@ static bool has_lost(const struct repair *repair, enum store_table table)
 static bool renew_pools(const struct repair *repair)
 {
     stored_pool_save(repair->store, &repair->pool->id);
+    if (!pool_kept_save_rules(repair->store, repair->pool))
+        return false;
     if (!has_lost(repair, STORE_META))
         return earlier_gaps_renew(repair->store, EARLIER_COMPLETE);
-    return pool_kept_save_rules(repair->store, repair->pool) && intake_forget(repair->store) &&
-           earlier_gaps_renew(repair->store, GAP_DAMAGED);
+    return intake_forget(repair->store) && earlier_gaps_renew(repair->store, GAP_DAMAGED);
 }
 
 // False if a read is late.

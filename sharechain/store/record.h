@@ -55,6 +55,7 @@ enum record_kind {
     RECORD_FIRSTS,          // mining/firsts.c
     RECORD_HOME_ADDRESS,    // mining/miners/home_address.c
     RECORD_RULES,           // io/pool/pool_kept.c
+    RECORD_RULES_SPARE,     // the same
     RECORD_TAKEN,           // books/intake.c
     RECORD_MINED_HERE,      // books/miners/miners_merge.c
     RECORD_WORK_ADDED,      // the same

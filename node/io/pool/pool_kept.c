@@ -1,4 +1,5 @@
-// RECORD_RULES has no key. Its value is the pool file.
+// RECORD_RULES has no key. Its value is the pool file. RECORD_RULES_SPARE repeats it in another
+// table, because the payments and gaps of a store cannot be assigned to a coin without its pool.
 #include "node/io/pool/pool_kept.h"
 #include <dirent.h>
 #include <errno.h>
@@ -121,16 +122,22 @@ static enum found read_losses(struct pool_kept *kept)
         &(struct record_walk){.kind = RECORD_DAMAGE, .visitor = note_loss, .context = kept});
 }
 
-static enum found read_rules(struct store *store, struct pool *pool)
+static enum found read_copy(struct store *store, enum record_kind kind, struct pool *pool)
 {
     struct buffer text;
     struct pool_error error;
     buffer_init(&text, LIMIT_POOL_FILE_SIZE);
-    enum found found = record_get(store, RECORD_RULES, RECORD_NO_KEY, &text);
+    enum found found = record_get(store, kind, RECORD_NO_KEY, &text);
     if (found == FOUND_YES && !pool_parse((const char *)text.data, text.size, pool, &error))
         found = FOUND_NO;
     buffer_clear(&text);
     return found;
+}
+
+static enum found read_rules(struct store *store, struct pool *pool)
+{
+    enum found found = read_copy(store, RECORD_RULES, pool);
+    return found == FOUND_NO ? read_copy(store, RECORD_RULES_SPARE, pool) : found;
 }
 
 static bool has_id(const struct pool *pool, const struct hash256 *id)
@@ -177,16 +184,21 @@ void pool_kept_identify(struct store *store, const char *data, const struct hash
         *pool = (struct pool){.id = *id};
 }
 
-bool pool_kept_save_rules(struct store *store, const struct pool *pool)
+static bool save_copy(struct store *store, enum record_kind kind, const struct pool *pool)
 {
     struct pool saved;
     struct buffer text;
-    enum found found = read_rules(store, &saved);
+    enum found found = read_copy(store, kind, &saved);
     if (found != FOUND_NO)
         return found == FOUND_YES;
     buffer_init(&text, LIMIT_POOL_FILE_SIZE);
     pool_write_text(pool, &text);
-    record_put(store, RECORD_RULES, RECORD_NO_KEY, (struct bytes_view){text.data, text.size});
+    record_put(store, kind, RECORD_NO_KEY, (struct bytes_view){text.data, text.size});
     buffer_clear(&text);
     return true;
+}
+
+bool pool_kept_save_rules(struct store *store, const struct pool *pool)
+{
+    return save_copy(store, RECORD_RULES, pool) && save_copy(store, RECORD_RULES_SPARE, pool);
 }

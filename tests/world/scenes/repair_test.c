@@ -291,6 +291,18 @@ WORLD_TEST(damaged_store_of_an_earlier_pool_is_read_again_from_the_chain)
     assert_false(has_gap(&owner.scene, "\"damaged\""));
 }
 
+WORLD_TEST(store_that_loses_its_pool_file_at_a_change_of_pool_is_taken_in)
+{
+    struct owner owner = begin(world);
+    struct shoal *node = owner.scene.node;
+    change_pool(&owner, "second");
+    damage(node, "rules");
+    start(node);
+    assert_paid(&owner);
+    assert_false(has_gap(&owner.scene, "\"damaged\""));
+    assert_false(has_gap(&owner.scene, "\"not_taken\""));
+}
+
 WORLD_TEST(file_whose_request_meets_the_damage_states_a_gap)
 {
     struct owner owner = begin(world);
