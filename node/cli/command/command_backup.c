@@ -176,7 +176,7 @@ static bool open_files(struct backup_source *source, const struct config *config
     char chain[BACKUP_PATH_SIZE];
     backup_path(config->data, BACKUP_CHAIN, chain);
     backup_use_rights_of(config->data);
-    if (backup_has(config->data, BACKUP_STORE))
+    if (backup_has(config->data, BACKUP_STORE) || backup_has(chain, STORE_OLD_NAME))
         source->store = store_lmdb_open(&(struct store_lmdb_options){.path = chain}, error);
     else
         error_set(error,

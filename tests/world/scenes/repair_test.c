@@ -427,3 +427,18 @@ WORLD_TEST(store_that_is_moved_aside_gives_way_to_neither_a_new_nor_a_kept_one)
     assert_int_not_equal(access(world_text(world, "%s/" STORE_KEPT_NAME, chain), F_OK), 0);
     assert_paid(&owner);
 }
+
+WORLD_TEST(store_that_is_moved_aside_can_be_backed_up)
+{
+    struct owner owner = begin(world);
+    struct shoal *node = owner.scene.node;
+    const char *data = shoal_data(node);
+    shoal_stop(node);
+    assert_int_equal(rename(world_text(world, "%s/chain/store.mdb", data),
+                            world_text(world, "%s/chain/" STORE_OLD_NAME, data)),
+                     0);
+    shoal_run(node, "backup %s/saved --config %s.conf", world_folder(world), data);
+    shoal_run(node, "restore %s/saved --replace", world_folder(world));
+    start(node);
+    assert_paid(&owner);
+}
