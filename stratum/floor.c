@@ -67,12 +67,19 @@ static bool is_tiny(double wish)
     return wish > 0 && wish < TINY_WISH;
 }
 
+// 0: none.
+static double fixed_of(const struct channel *channel)
+{
+    return channel->wishes.fixed > 0 ? channel->wishes.fixed
+                                     : channel->session->engine->config.difficulty_fixed;
+}
+
 static uint16_t choose(const struct channel *channel)
 {
     const struct stratum_config *config = &channel->session->engine->config;
     const struct miner_kind *kind = channel->session->kind;
     const struct difficulty_wishes *wishes = &channel->wishes;
-    if (wishes->fixed > 0 || config->difficulty_fixed > 0 || kind->hardware == MINER_PROCESSOR)
+    if (kind->hardware == MINER_PROCESSOR)
         return 0;
     if (kind->hardware == MINER_ASIC)
         return kind->ticket_mask > ASIC_FLOOR ? kind->ticket_mask : ASIC_FLOOR;
@@ -89,14 +96,18 @@ static uint16_t choose(const struct channel *channel)
 bool floor_update(struct channel *channel)
 {
     uint16_t before = channel->floor.difficulty;
-    channel->floor.difficulty = choose(channel);
+    channel->floor.difficulty = fixed_of(channel) > 0 ? 0 : choose(channel);
     return channel->floor.difficulty != before;
 }
 
 uint16_t floor_of_chips(const struct channel *channel)
 {
     bool is_asic = channel->session->kind->hardware == MINER_ASIC || mines_as_asic(channel);
-    return is_asic ? channel->floor.difficulty : 0;
+    if (!is_asic)
+        return 0;
+    // Another pool may ignore a fixed difficulty, which shows only that the chips work that low.
+    double fixed = fixed_of(channel);
+    return fixed > 0 ? (uint16_t)fmin(choose(channel), fixed) : channel->floor.difficulty;
 }
 
 uint8_t floor_foreign_shift(const struct channel *channel, const struct u256 *target)

@@ -40,7 +40,7 @@ void floor_presume(struct channel *channel);
 void floor_note_share(struct channel *channel, double reached);
 // Applies the table above. Returns true if the floor has changed.
 bool floor_update(struct channel *channel);
-// The floor of a miner that is known to be an ASIC; else 0.
+// The floor at other pools of a miner that is known to be an ASIC; else 0.
 uint16_t floor_of_chips(const struct channel *channel);
 // How often the target of another pool must be halved so that an ASIC on a main chain gets
 // difficulty 1. Its chips report no easier share anyway, so the pool misses none.

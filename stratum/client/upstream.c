@@ -26,6 +26,7 @@
 //   caller as printable ASCII of a limited length.
 #include "stratum/client/upstream.h"
 
+#include <ctype.h>
 #include <math.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -109,6 +110,7 @@ struct upstream {
     struct upstream_extranonce extranonce;
     double difficulty; // 0: the pool has set none, which means 1
     bool has_asked;    // for difficulty_asked
+    double fixed;      // d= of the password, until the pool sets it; 0: none
 
     struct upstream_job job; // id 0: none. Its coinbase is in `coinbase`
     uint8_t *coinbase;
@@ -277,7 +279,8 @@ static void announce(struct upstream *upstream, const char *name)
     if (upstream->difficulty > 0 && job->difficulty < upstream->options.difficulty_asked &&
         !upstream->has_asked) {
         upstream->has_asked = true;
-        send_suggestion(upstream, upstream->options.difficulty_asked);
+        // The answer to d= may be under way, and a lower suggestion would undo it.
+        send_suggestion(upstream, fmax(upstream->options.difficulty_asked, upstream->fixed));
     }
 }
 
@@ -690,6 +693,7 @@ static void on_notify(struct upstream *upstream, struct json_value params)
 // A difficulty applies from the next job on. The first one also applies to a job that came before
 // it, because some pools send them in this order. So does a higher one while the first job waits
 // for the one asked for: pools answer a suggestion without a new job, and accept harder shares.
+// Miningcore answers d= in that way too, but after the login and the first job.
 static void on_set_difficulty(struct upstream *upstream, struct json_value params)
 {
     double difficulty;
@@ -701,6 +705,10 @@ static void on_set_difficulty(struct upstream *upstream, struct json_value param
     bool is_awaited =
         upstream->step != STEP_WORKING &&
         upstream->job.difficulty < fmin(difficulty, upstream->options.difficulty_asked);
+    if (difficulty == upstream->fixed) {
+        is_awaited = upstream->job.difficulty < difficulty;
+        upstream->fixed = 0;
+    }
     bool is_late = (upstream->difficulty == 0 || is_awaited) && upstream->job.id != 0;
     upstream->difficulty = difficulty;
     if (!is_late)
@@ -847,6 +855,16 @@ void upstream_receive(struct upstream *upstream, const void *bytes, size_t size,
     flush(upstream);
 }
 
+// The value of the option d=; 0 if there is no valid one.
+static double read_fixed(const char *password)
+{
+    const char *at = strstr(password, "d=");
+    while (at != NULL && at != password && isalnum((unsigned char)at[-1]))
+        at = strstr(at + 1, "d=");
+    double fixed = at != NULL ? strtod(at + strlen("d="), NULL) : 0;
+    return fixed > 0 && fixed <= DIFFICULTY_MAX ? fixed : 0;
+}
+
 struct upstream *upstream_new(const struct upstream_events *events,
                               const struct upstream_options *options, struct now now)
 {
@@ -856,6 +874,7 @@ struct upstream *upstream_new(const struct upstream_events *events,
     upstream->now = now;
     upstream->job_by = upstream->settle_by = MONO_NEVER;
     upstream->rolling = UPSTREAM_ROLLING_ASKED;
+    upstream->fixed = read_fixed(options->password);
     snprintf(upstream->user, sizeof(upstream->user), "%s", options->user);
     snprintf(upstream->password, sizeof(upstream->password), "%s", options->password);
     snprintf(upstream->agent, sizeof(upstream->agent), "%s", options->agent);

@@ -335,6 +335,13 @@ static bool write_coinbase2(struct foreign_session *session, const char *user)
     return true;
 }
 
+static void announce(struct foreign_session *session, double difficulty)
+{
+    session->announced = difficulty;
+    send_notice(session, "mining.set_difficulty",
+                world_text(session->pool->world, "[%.17g]", difficulty));
+}
+
 static void authorize(struct foreign_session *session, uint64_t id,
                       const struct foreign_params *login)
 {
@@ -358,12 +365,15 @@ static void authorize(struct foreign_session *session, uint64_t id,
     memcpy(session->password, login->texts[1], USER_SIZE);
     const char *fixed = strstr(session->password, "d=");
     session->is_fixed = settings->habits.heeds_password && fixed != NULL;
-    if (session->is_fixed)
+    bool is_late = session->is_fixed && settings->habits.suggestion == FOREIGN_RAISES;
+    if (session->is_fixed && !is_late)
         session->announced = strtod(fixed + 2, NULL);
     pool->counts.side_logins += session->is_side;
     if (settings->reconnect != NULL && !session->is_side)
         send_notice(session, "client.reconnect", settings->reconnect);
     send_job(session, true);
+    if (is_late)
+        announce(session, strtod(fixed + 2, NULL));
     if (settings->fault == FOREIGN_CLOSES)
         net_connection_close(session->connection);
 }
@@ -400,9 +410,8 @@ static void suggest(struct foreign_session *session, struct json_value difficult
         session->hidden = habit == FOREIGN_MISREADS && wished == floor(wished) ? first / 2 : wished;
     if (habit != FOREIGN_ANNOUNCES && !(habit == FOREIGN_RAISES && wished > first))
         return;
-    session->announced = wished;
     session->least = pool->settings.habits.judges_by_present ? 0 : wished; // as in ckpool
-    send_notice(session, "mining.set_difficulty", world_text(pool->world, "[%.17g]", wished));
+    announce(session, wished);
 }
 
 static void handle(struct foreign_session *session, struct json_value request)

@@ -43,7 +43,7 @@ struct foreign_habits {
     enum foreign_suggestion suggestion;
     // It judges and credits a share by the connection's present difficulty, not by that of the job.
     bool judges_by_present;
-    bool heeds_password; // d= fixes the difficulty
+    bool heeds_password; // d= fixes the difficulty; with FOREIGN_RAISES, after the first job
     bool bans;           // an IP address for ten minutes, if half of 51 shares are invalid
     // Unless this is 0, it retargets each minute and then sends a job. An idle connection falls to
     // its first difficulty divided by this.

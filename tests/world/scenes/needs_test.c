@@ -264,6 +264,22 @@ WORLD_TEST_V1(pool_that_has_ignored_the_floor_of_the_chips_is_asked_again_later,
     world_until(world, works_for(rig, stage.pool) && rig_difficulty(rig) > 2047, 5 * SECOND);
 }
 
+WORLD_TEST_V1(floor_of_the_chips_does_not_undo_the_difficulty_of_the_password, BY_KIND)
+{
+    struct stage stage = begin(world, SPLIT "\nupstream-password = {options},id=9999");
+    stage.settings->difficulty = 256;
+    stage.settings->habits.suggestion = FOREIGN_RAISES;
+    stage.settings->habits.heeds_password = true;
+    struct rig *rig =
+        add_miner(&stage, (struct rig_options){.agent = "NerdEKO/BM1370", .password = "d=4096"});
+    world_advance(world, 35 * SECOND);
+    assert_true(works_for(rig, stage.pool) && rig_difficulty(rig) > 4095);
+
+    stage.settings->habits.heeds_password = false;
+    add_miner(&stage, (struct rig_options){.agent = "NerdEKO/BM1370", .has_vardiff = true});
+    assert_true(foreign_pool_counts(stage.pool).suggested == 2048); // id= is another option
+}
+
 WORLD_TEST(turn_begins_on_a_new_connection_if_the_idle_one_has_lost_its_difficulty)
 {
     struct stage stage = begin(world, "upstream-share = 10");

@@ -208,6 +208,12 @@ ROW(password_at_yiimp,          YIIMP, .device = "NerdQAxe", .password = "d=768"
 ROW(password_in_a_split,        YIIMP, .device = "Avalon", .password = "d=1024", .split = 50)
 ROW(password_at_miningcore,     MININGCORE, .device = "S19", .count = 3, .password = "d=1024",
                                 .user = "ana", .split = 90)
+ROW(password_after_the_job,     MININGCORE, .device = "NerdQAxe", .count = 6, .password = "d=4096",
+                                .user = "ana")
+ROW(password_ignored_and_idle,  PUBLIC_POOL, .device = "NerdQAxe", .password = "d=1024",
+                                .split = 80)
+ROW(password_ignored_low_start, CKPOOL, .difficulty = 1024, .device = "NerdEKO", .terahash = 4,
+                                .suggested = 2048, .password = "d=2048", .split = 20)
 
 // Sizes of the coinbase
 ROW(longest_coinbase_of_datum,  DATUM, .coinbase = 758, .device = "S19")
