@@ -246,21 +246,22 @@ static void load_record(struct ledger *ledger, struct gaps_record *record)
     enum gap_cause cause = record->key[KEY_SIZE - 1];
     size_t count = record->gaps.count;
     // If the node has left the current pool and returned, the ledger has the newer state of these.
+    // But its store may be new, and then has no gaps of the time before the pool began.
     bool is_outdated = memcmp(record->key + 1, pool->id.bytes, POOL_KEPT_ID_SIZE) == 0 &&
                        (cause == GAP_LEFT_POOL || cause == GAP_NO_SOLO);
-    int64_t paid_until_s = record->as_of_s + earlier_gaps_window_s(pool);
+    struct gap paid = {.since_s = record->genesis_s, record->as_of_s + earlier_gaps_window_s(pool)};
     if (is_outdated && record->is_doubted) // the next change of pool replaces the record
-        forgotten_add(ledger->store, record->genesis_s, paid_until_s);
-    if (is_outdated || coin >= COINS_RECORDED_MAX || pool_coins_chain(pool, coin) == NULL)
+        forgotten_add(ledger->store, paid.since_s, paid.until_s);
+    if (coin >= COINS_RECORDED_MAX || pool_coins_chain(pool, coin) == NULL)
         return;
     if (record->is_doubted)
-        gaps_add(&ledger->earlier.forgotten,
-                 &(struct gap){.since_s = record->genesis_s, paid_until_s});
+        gaps_add(&ledger->earlier.forgotten, &paid);
     for (size_t i = count; i-- > 0;) {
-        if (is_for_ledger(record, &record->gaps.items[i])) {
+        if (is_for_ledger(record, &record->gaps.items[i]) &&
+            (!is_outdated || record->gaps.items[i].since_s < pool->genesis_time)) {
             ledger_add_gap(ledger, coin, &record->gaps.items[i]);
             gaps_remove(&record->gaps, i);
-        } else {
+        } else if (!is_outdated) {
             gaps_add(&ledger->earlier.gaps[coin], &record->gaps.items[i]);
         }
     }

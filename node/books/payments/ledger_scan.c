@@ -201,7 +201,11 @@ void ledger_scan_reopen(struct ledger *ledger, struct coin_book *book)
     if (is_open)
         add_by_times(ledger, book, &(struct gap){GAP_NO_BLOCKS, scan->until_s, 0});
     for (size_t i = count; i > 0; i--) {
-        if (gaps->items[i - 1].cause == GAP_JOINED_LATER)
+        // The blocks of an earlier pool may still be above the scan, and a range that the scan
+        // passes ends with the beginning of this pool.
+        bool is_earlier = gaps->items[i - 1].since_s < sharechain_pool(ledger->chain)->genesis_time;
+        if (gaps->items[i - 1].cause == GAP_JOINED_LATER ||
+            (is_earlier && ledger_scan_is_behind(ledger, book->coin)))
             continue;
         add_by_times(ledger, book, &gaps->items[i - 1]);
         gaps_remove(gaps, i - 1);
@@ -226,13 +230,6 @@ static uint32_t mark_of(const struct hash256 *id)
 {
     struct reader reader = reader_init(id->bytes, sizeof(id->bytes));
     return read_u32(&reader) | 1;
-}
-
-static uint32_t mark_of_block(struct bytes_view block)
-{
-    struct hash256 id;
-    header_id(block.data, &id);
-    return mark_of(&id);
 }
 
 // The marks are saved after each block, so fast blocks get no more of them than slow ones. They
@@ -267,14 +264,14 @@ static void read_next(struct ledger *ledger, struct coin_book *book, struct byte
     }
     if (!ledger_recognise(ledger, book, scan->height + 1, block))
         return;
-    scan->marks[++scan->height % SCAN_MARKS] = mark_of_block(block);
+    header_id(block.data, &id);
+    scan->marks[++scan->height % SCAN_MARKS] = mark_of(&id);
     if (unread_end(&book->unread, header.time))
         ledger_store_progress(ledger, book, PROGRESS_UNREAD);
     if (scan->has_skipped && header.time > scan->until_s)
         ledger_add_gap(ledger, book->coin, &(struct gap){scan->cause, scan->until_s, header.time});
     scan->has_skipped = false;
     // A block of the ledger may be on a dead tip, long after blocks that the daemon lacks.
-    header_id(block.data, &id);
     if (header.time > scan->until_s && ledger_find(ledger, book->coin, &id) == NULL)
         scan->until_s = header.time;
 }
@@ -286,6 +283,7 @@ bool ledger_scan_block(struct ledger *ledger, enum coin coin, const uint8_t *byt
         return pass(ledger, book, book->scan.height + 1, GAP_NO_BLOCKS);
     read_next(ledger, book, (struct bytes_view){bytes, size});
     ledger_store_progress(ledger, book, PROGRESS_SCAN);
+    ledger_scan_reopen(ledger, book);
     return false;
 }
 
@@ -332,7 +330,9 @@ static void read_unread(struct ledger *ledger, struct coin_book *book, struct un
     // it differs, it is the evidence of a reorganisation that the scan has yet to notice.
     uint32_t *place = &book->scan.marks[height % SCAN_MARKS];
     if (height > book->scan.height - SCAN_MARKS && height <= book->scan.height && *place == 0) {
-        *place = mark_of_block(block);
+        struct hash256 id;
+        header_id(block.data, &id);
+        *place = mark_of(&id);
         ledger_store_progress(ledger, book, PROGRESS_SCAN);
     }
     if (unread_take(&book->unread, range, header.time))

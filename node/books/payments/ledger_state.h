@@ -208,7 +208,7 @@ int64_t ledger_first_read_s(const struct ledger *ledger, const struct coin_book 
 // Turns the backlog into a gap, if the store is that of an earlier release.
 void ledger_plan_backlog(struct ledger *ledger, struct coin_book *book);
 // Turns the saved gaps that the daemon's blocks can close into unread ranges, once the scan has
-// begun.
+// begun. Those from before the pool wait until the scan has reached the tip.
 void ledger_scan_reopen(struct ledger *ledger, struct coin_book *book);
 
 // ledger_recognise.c

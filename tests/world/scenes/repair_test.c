@@ -303,6 +303,37 @@ WORLD_TEST(store_that_loses_its_pool_file_at_a_change_of_pool_is_taken_in)
     assert_false(has_gap(&owner.scene, "\"not_taken\""));
 }
 
+// The second pool's ledger takes over the gap of the first pool, and cannot close it. The third
+// pool does not mine that coin.
+WORLD_TEST(gap_outlasts_a_return_to_a_pool_whose_store_is_gone)
+{
+    struct owner owner = begin(world);
+    struct shoal *node = owner.scene.node;
+    struct coin_daemon *daemon = owner.scene.aux_daemon;
+    const char *first = change_pool(&owner, "second");
+    start(node);
+    assert_int_equal(unlink(first), 0);
+    coin_daemon_prune(daemon, coin_daemon_height(daemon) - 5);
+    shoal_stop(node);
+    damage(node, "paid");
+    damage(node, PAYMENT_KEY);
+    start(node);
+    owner.scene.pool.aux_chain = NULL;
+    const char *second = change_pool(&owner, "third");
+    shoal_configure(node, "aux-daemon =");
+    start(node);
+    assert_int_equal(unlink(second), 0);
+    stop_for_first_pool(node);
+    shoal_configure(node, "pool = %s/second.conf\naux-daemon = %s", world_folder(world),
+                    coin_daemon_url(daemon));
+    start(node);
+    assert_null(strstr(shoal_run(node, "payouts --csv"), owner.txids[1]));
+    assert_true(has_gap(&owner.scene, "\"damaged\""));
+    coin_daemon_prune(daemon, 0);
+    world_until(world, !has_gap(&owner.scene, "\"damaged\""), 10 * MINUTE);
+    assert_paid(&owner);
+}
+
 WORLD_TEST(file_whose_request_meets_the_damage_states_a_gap)
 {
     struct owner owner = begin(world);
