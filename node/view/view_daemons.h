@@ -7,7 +7,10 @@
 
 // False while the node has no daemon of the coin. Only a borrower can lack that of its own coin.
 bool view_has_daemon(const struct view *view, enum coin coin);
-// True if it has one, but none has sent a template since the node's start or since it failed.
+// True if it has had one, and looks for it on its machine. After a restart, that is the only trace
+// of a daemon without a URL that is down.
+bool view_misses_daemon(const struct view *view, enum coin coin);
+// True if it has or misses one, but none has sent a template since the start or its last failure.
 bool view_awaits_daemon(const struct view *view, enum coin coin);
 // The next two judge the program at the usual port, for a node without a URL.
 // True if it follows another coin, or has not shown its coin and is likely to follow another.

@@ -43,11 +43,14 @@ static void propose_borrowing(struct problem_search *search, enum coin coin)
                  borrowing.allows_empty_blocks ? "" : " from a lender that you trust");
 }
 
-// A daemon can pass its probe and still fail to send a template. One that syncs for a borrower has
+// A daemon can pass its probe and still fail to send a template. The first sync for a borrower is
 // no fault.
 static enum finding await_template(const struct problem_search *search, bool is_failing)
 {
-    return problem_absent_unless(!is_failing && view_awaits_daemon(search->view, search->coin));
+    bool has_worked = firsts_has(&search->mining->firsts,
+                                 search->coin == COIN_AUX ? FIRST_AUX_DAEMON : FIRST_DAEMON);
+    return problem_absent_unless((!is_failing || has_worked) &&
+                                 view_awaits_daemon(search->view, search->coin));
 }
 
 static enum finding find_own_daemons(struct problem_search *search)
@@ -66,9 +69,7 @@ static enum finding find_aux_daemons(struct problem_search *search)
 {
     const struct node_merged *merged = &search->mining->merged;
     struct backend_view daemons;
-    // After a restart, a daemon without a URL is only sought, even if it has worked before.
-    if (!search->has_begun || (search->mining->coins[COIN_AUX].daemons.sought != NULL &&
-                               firsts_has(&search->mining->firsts, FIRST_AUX_DAEMON)))
+    if (!search->has_begun)
         return FINDING_UNKNOWN;
     view_backend(search->view, COIN_AUX, search->mining->coins[COIN_AUX].daemons.backend, &daemons);
     bool is_late = daemons.daemons_count > 0 && !daemons.has_work && !merged_is_awaited(merged);
@@ -161,8 +162,9 @@ static enum finding find_report(struct problem_search *search)
     bool is_version = search->kind == PROBLEM_DAEMON_VERSION;
     const char *report = is_version ? daemons.warning : daemons.notice;
     if (report == NULL)
-        return problem_absent_unless(daemons.backend.lacks_report &&
-                                     problem_awaits_daemons(search));
+        return problem_absent_unless(
+            view_misses_daemon(search->view, COIN_OWN) ||
+            (daemons.backend.lacks_report && problem_awaits_daemons(search)));
     const char *text = is_version ? "A full node is too old." : "A full node reports a warning.";
     return problem_add_worded(search, (struct view_problem){.text = text, .advice = report});
 }

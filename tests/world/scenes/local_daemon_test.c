@@ -366,3 +366,56 @@ WORLD_TEST(test_of_a_local_daemon_names_the_setting_that_is_in_the_way)
     coin_daemon_break(daemon, FAULT_OFF, NULL);
     assert_contains(test_local_daemon(world, admin), "blocksonly");
 }
+
+// Its node is a borrower that has found its daemon without a URL.
+static struct lasting begin_with_found_daemon(struct world *world, struct coin_daemon *daemon)
+{
+    struct scene scene = {.world = world, .daemon = daemon, .pool = coin_daemon_pool(daemon)};
+    struct inbox *hook = inbox_new(world, "hook");
+    scene.node = scene_add_node(&scene, "node");
+    shoal_configure(scene.node, "daemon =\nborrow-templates = 1\nnotify = http://hook/");
+    scene_start(&scene);
+    world_advance(world, 3 * MINUTE);
+    return (struct lasting){.node = scene.node, .hook = hook, .span_ms = 3 * MINUTE};
+}
+
+WORLD_TEST(restart_of_a_borrower_does_not_solve_the_failure_of_a_daemon_without_a_url)
+{
+    struct coin_daemon *daemon = add_local_daemon(world, "devchain");
+    const struct lasting lasting = begin_with_found_daemon(world, daemon);
+    coin_daemon_stop(daemon);
+    lasting_keep("daemon", &lasting);
+    coin_daemon_start(daemon);
+    lasting_end("daemon", &lasting);
+}
+
+WORLD_TEST(failed_daemon_of_a_borrower_works_again_only_after_its_sync)
+{
+    struct coin_daemon *daemon = add_local_daemon(world, "devchain");
+    const struct lasting lasting = begin_with_found_daemon(world, daemon);
+    coin_daemon_stop(daemon);
+    world_advance(world, 15 * MINUTE);
+    coin_daemon_set_headers(daemon, HISTORY + 100);
+    coin_daemon_start(daemon);
+    lasting_keep("daemon", &lasting);
+    coin_daemon_set_headers(daemon, 0);
+    lasting_end("daemon", &lasting);
+}
+
+WORLD_TEST(daemon_without_a_url_keeps_its_problems_while_it_is_down)
+{
+    static const char *const codes[] = {"blocks_only", "work_refused"};
+    for (size_t i = 0; i < 2; i++) {
+        struct coin_daemon *daemon = add_local_daemon(world, "devchain");
+        coin_daemon_set_blocks_only(daemon, i == 0);
+        coin_daemon_break(daemon, i == 0 ? FAULT_OFF : FAULT_OVERPAY, NULL);
+        const struct lasting lasting = begin_with_found_daemon(world, daemon);
+        coin_daemon_stop(daemon);
+        lasting_keep(codes[i], &lasting);
+        coin_daemon_set_blocks_only(daemon, false);
+        coin_daemon_break(daemon, FAULT_OFF, NULL);
+        coin_daemon_start(daemon);
+        lasting_end(codes[i], &lasting);
+        world = world_begin_again(world);
+    }
+}
