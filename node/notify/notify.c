@@ -218,7 +218,7 @@ static void look_for_failures(struct notify *notify, const struct look *look)
 {
     struct notify_failure failure;
     for (size_t i = 0; i < notify->to_count; i++) {
-        if (!notify->to[i]->queue.has_answer)
+        if (!notify->to[i]->queue.has_delivered)
             watch_node_keep(&notify->failures, notify->to[i]->id);
         if (!delivery_is_failing(notify->to[i]))
             continue;

@@ -397,7 +397,7 @@ void outbox_answered(struct outbox *outbox, struct outbox_queue *queue,
     bool is_done = result == OUTBOX_DELIVERED || result == OUTBOX_REFUSED;
     uint64_t number = queue->sending;
     queue->sending = 0;
-    queue->has_answer = true;
+    queue->has_delivered = result == OUTBOX_DELIVERED;
     queue->answer = *answer;
     queue->answer.result = result;
     queue->state = result == OUTBOX_GONE ? OUTBOX_STOPPED : OUTBOX_READY;

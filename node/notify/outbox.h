@@ -99,7 +99,7 @@ struct outbox_queue {
     unsigned failures;                // in a row
     bool has_only_guests;             // since the last attempt began
     struct mono_time next_at;
-    bool has_answer; // in this process
+    bool has_delivered; // with the last attempt of this process
     struct outbox_answer answer;
     struct {
         enum outbox_dispute state;

@@ -377,6 +377,17 @@ WORLD_TEST(only_a_delivery_solves_the_failure_of_a_receiver)
     lasting_end("notify", &lasting);
 }
 
+WORLD_TEST(first_deferral_after_a_start_does_not_solve_the_failure_of_a_receiver)
+{
+    struct inbox *hook = inbox_new(world, "hook"), *busy = inbox_new(world, "busy");
+    inbox_refuse(busy, (struct inbox_refusal){.status = 429, .text = "{\"retry_after\":50}"});
+    struct scene scene = begin_with(world, "http://hook/, http://busy/");
+    const struct lasting lasting = {scene.node, hook, .span_ms = 3 * MINUTE};
+    lasting_keep("notify", &lasting);
+    inbox_set(busy, INBOX_ACCEPTS);
+    lasting_end("notify", &lasting);
+}
+
 WORLD_TEST(only_a_commit_solves_a_full_disk)
 {
     struct inbox *hook = inbox_new(world, "hook");
