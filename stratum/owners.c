@@ -91,6 +91,16 @@ void owners_note_ban(const struct channel *channel, enum stratum_close reason)
         return;
     entry->ban_reason = reason;
     entry->banned_at = channel->session->engine->now.wall;
+    entry->has_mined = false;
+}
+
+// The entry of a ban stays, because a faulty miner often mines between two bans.
+void owners_note_first_share(const struct channel *channel)
+{
+    struct rebuffed *list = list_of(channel->session, REBUFF_BAN);
+    for (struct rebuffed *entry = list; entry < list + OWNERS_REBUFFED_MAX; entry++)
+        entry->has_mined |= is_entry_of(entry, channel, REBUFF_BAN);
+    owners_settle(channel, REBUFF_INVALID_SHARE);
 }
 
 void owners_settle(const struct channel *channel, enum rebuff rebuff)
@@ -154,18 +164,22 @@ static const char *ban_text(const struct rebuffed *entry)
 static void add_bans(struct stratum_rebuffs *counts, const struct stratum *stratum,
                      const struct rebuffed *list, struct now now)
 {
-    const struct rebuffed *newest = NULL;
+    const struct rebuffed *standing = NULL, *ended = NULL;
     for (const struct rebuffed *entry = list; entry < list + OWNERS_REBUFFED_MAX; entry++) {
         if (mono_is_due(entry->until, now))
             continue;
+        bool stands = ban_is_banned(stratum->entrance.bans, &entry->ip, now.mono);
         counts->recent_bans++;
-        counts->banned += ban_is_banned(stratum->entrance.bans, &entry->ip, now.mono);
-        if (newest == NULL || entry->until.ms > newest->until.ms)
-            newest = entry;
+        counts->banned += stands;
+        if (stands && (standing == NULL || entry->until.ms > standing->until.ms))
+            standing = entry;
+        if (!stands && !entry->has_mined)
+            ended = entry;
     }
-    if (newest != NULL) {
-        counts->banned_worker = newest->user.text + newest->user.worker_at;
-        counts->ban_text = ban_text(newest);
+    const struct rebuffed *named = standing != NULL ? standing : ended;
+    if (named != NULL) {
+        counts->banned_worker = named->user.text + named->user.worker_at;
+        counts->ban_text = ban_text(named);
     }
 }
 

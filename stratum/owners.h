@@ -28,6 +28,7 @@ struct rebuffed {
     struct script payout;
     enum stratum_close ban_reason; // of the last ban
     struct wall_time banned_at;
+    bool has_mined; // since then
 };
 
 struct owners {
@@ -43,5 +44,7 @@ void owners_note_rebuff(const struct channel *channel, enum rebuff rebuff);
 void owners_settle(const struct channel *channel, enum rebuff rebuff);
 // The engine has banned the miner's address for its offence.
 void owners_note_ban(const struct channel *channel, enum stratum_close reason);
+// The engine has accepted the first share of this channel.
+void owners_note_first_share(const struct channel *channel);
 
 #endif

@@ -668,7 +668,7 @@ struct stratum_rebuffs {
     const char *invalid_worker; // the name of one of these, until the next call of the engine
     size_t banned;              // by the engine, and the ban still stands
     size_t recent_bans;         // within STRATUM_BANNED_MS
-    const char *banned_worker;  // of the newest recent ban, like invalid_worker
+    const char *banned_worker;  // one that is banned, else one that has not returned, else NULL
     const char *ban_text;       // a sentence with the reason for that ban; static
 };
 struct stratum_turned_away {

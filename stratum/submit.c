@@ -332,7 +332,7 @@ static void accept_work(struct stratum *stratum, struct channel *channel,
         return;
     rate_add(&channel->rate, hashes, stratum->now.mono);
     if (channel->work_accepted <= 0)
-        owners_settle(channel, REBUFF_INVALID_SHARE);
+        owners_note_first_share(channel);
     channel->work_accepted += hashes;
     channel->share_at = stratum->now.wall;
     channel->rejects_since = MONO_NEVER;

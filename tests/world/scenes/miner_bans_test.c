@@ -146,6 +146,36 @@ WORLD_TEST(alert_ends_when_the_operator_lifts_the_ban)
     assert_int_equal(count_at(status_of(&home), "alerts"), 0);
 }
 
+WORLD_TEST_V1(alert_names_the_worker_whose_ban_still_stands, "one protocol is enough")
+{
+    struct home home = begin(world, "attic");
+    const char *cellar = host_ip(world_home_host(world, "cellar"));
+    struct rig *second =
+        rig_new(home.scene.node, &(struct rig_options){.name = "ben.second", .host = "cellar"});
+    provoke_ban(home.device, SHARE_TOO_EASY);
+    assert_true(rig_connect(second));
+    world_advance(world, SECOND);
+    provoke_ban(second, SHARE_TOO_EASY);
+    shoal_run(home.scene.node, "unban --miners %s", cellar);
+    assert_contains(text_at(status_of(&home), "alerts.0.text"), "\"echo\"");
+}
+
+WORLD_TEST(past_ban_of_a_worker_that_mines_again_does_not_explain_another_that_stops)
+{
+    struct home home = begin(world, "attic");
+    rig_submit(home.scene.rig, SHARE_PLAIN);
+    provoke_ban(home.device, SHARE_TOO_EASY);
+    rig_disconnect(home.scene.rig);
+    world_advance(world, 11 * MINUTE);
+    assert_true(rig_connect(home.device));
+    world_until(world, rig_has_job(home.device), SECOND);
+    rig_submit(home.device, SHARE_PLAIN);
+    world_advance(world, 20 * SECOND);
+    struct json_value status = status_of(&home);
+    assert_string_equal(text_at(status, "verdict.code"), "workers_stopped");
+    assert_null(strstr(text_at(status, "verdict.text"), "echo"));
+}
+
 static void offend(void *rig)
 {
     if (!rig_is_connected(rig))
