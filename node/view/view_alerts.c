@@ -5,7 +5,6 @@
 #include "node/view/view_borrowing.h"
 #include "node/view/view_choice.h"
 #include "node/view/view_daemons.h"
-#include "node/view/view_network.h"
 #include "node/view/view_problems_search.h"
 #include "node/view/view_proxy.h"
 #include "node/view/view_upstream.h"
@@ -19,7 +18,7 @@ struct alert {
     enum problem_kind kind;
     enum coin coin;
     enum severity severity;
-    bool names_upstream, is_about_seeds, is_about_spare, has_failed_daemon;
+    bool names_upstream, is_about_seeds, has_failed_daemon;
     struct buffer title, text, advice;
 };
 
@@ -44,18 +43,6 @@ static enum own_daemon daemon_of(const struct view *view, enum coin coin)
     struct view_borrowing borrowing;
     view_borrowing(view, coin, &borrowing);
     return borrowing.own;
-}
-
-static bool has_had_daemon(const struct view *view, enum coin coin)
-{
-    return firsts_has(&view->mining->firsts, coin == COIN_AUX ? FIRST_AUX_DAEMON : FIRST_DAEMON);
-}
-
-static bool has_peers(const struct view *view)
-{
-    struct view_network network;
-    view_network(view, &network);
-    return network.peers > 0;
 }
 
 // Miners of this coin work for a fall-back pool, or are about to.
@@ -91,7 +78,7 @@ static const char *title_of(const struct view *view, const struct view_problem *
         return swarm_problem(view->mining->swarm).text;
     if (problem->kind == PROBLEM_PROXY)
         return view_proxy(view).problem;
-    if (problem->kind == PROBLEM_NETWORK && has_peers(view))
+    if (problem->kind == PROBLEM_NETWORK && swarm_has_peers(view->mining->swarm))
         return "Catching up with the pool";
     return view_problem_row(problem->kind)->title;
 }
@@ -99,9 +86,10 @@ static const char *title_of(const struct view *view, const struct view_problem *
 static void add(struct alerts *alerts, const struct view_problem *problem, const char *title)
 {
     const struct view *view = alerts->view;
-    bool is_calm = problem->kind == PROBLEM_BORROWING || problem->kind == PROBLEM_UPDATE_REMINDER ||
-                   (problem->kind == PROBLEM_NO_DAEMON && !has_had_daemon(view, problem->coin) &&
-                    daemon_of(view, problem->coin) == OWN_DAEMON_SYNCING);
+    bool is_calm =
+        problem->kind == PROBLEM_BORROWING || problem->kind == PROBLEM_UPDATE_REMINDER ||
+        (problem->kind == PROBLEM_NO_DAEMON && !view_has_had_daemon(view, problem->coin) &&
+         daemon_of(view, problem->coin) == OWN_DAEMON_SYNCING);
     if (alerts->count == ALERTS_MAX)
         return;
     struct alert *alert = &alerts->items[alerts->count++];
@@ -154,7 +142,7 @@ static struct alert *find_cause(struct alerts *alerts, const struct view_problem
     // The pool's alert comes and goes with the miner's attempts, so only a new node joins the two.
     if (problem->kind == PROBLEM_MINER_UNSERVED && pool != NULL &&
         pool->severity == SEVERITY_LOSS && !firsts_has(&alerts->view->mining->firsts, FIRST_POOL) &&
-        !has_had_daemon(alerts->view, COIN_OWN))
+        !view_has_had_daemon(alerts->view, COIN_OWN))
         return pool;
     if (subject == SUBJECT_OWN || view_problem_row(problem->kind)->is_about_block)
         return NULL;
@@ -174,7 +162,8 @@ static struct alert *find_cause(struct alerts *alerts, const struct view_problem
     struct alert *own = find(alerts, SUBJECT_SOURCE, COIN_OWN);
     if (own != NULL && own->kind == PROBLEM_NO_LENDER)
         return own;
-    return has_peers(alerts->view) ? NULL : find(alerts, SUBJECT_PEERS, COIN_OWN);
+    return swarm_has_peers(alerts->view->mining->swarm) ? NULL
+                                                        : find(alerts, SUBJECT_PEERS, COIN_OWN);
 }
 
 static void add_effect(const struct view *view, struct alert *cause,
@@ -206,7 +195,7 @@ static bool is_usual_at_start(const struct view *view, const struct view_problem
     if (problem->kind == PROBLEM_NO_DAEMON) // after a reboot, it loads its blocks
         return daemon_of(view, problem->coin) >= OWN_DAEMON_SYNCING;
     if (problem->kind == PROBLEM_BORROWING)
-        return has_had_daemon(view, problem->coin);
+        return view_has_had_daemon(view, problem->coin);
     return problem->kind == PROBLEM_NETWORK || problem->kind == PROBLEM_NO_LENDER ||
            problem->kind == PROBLEM_HEADERS ||
            view_problem_subject(problem->kind) == SUBJECT_EFFECT;
@@ -217,7 +206,7 @@ static void see(void *context, const struct view_problem *found)
     struct alerts *alerts = context;
     const struct view *view = alerts->view;
     struct view_problem problem = *found;
-    bool had_daemon = has_had_daemon(view, problem.coin);
+    bool had_daemon = view_has_had_daemon(view, problem.coin);
     // The checklist explains a loan of the pool's own coin.
     if (problem.is_step ||
         (problem.kind == PROBLEM_BORROWING && problem.coin == COIN_OWN && !had_daemon))
@@ -251,7 +240,6 @@ static void find_failed_spare(struct alerts *alerts, enum coin coin)
                                              .text = "Another full node supplies the work.",
                                              .advice = daemon->error.text};
         add(alerts, &problem, "One full node is not working");
-        alerts->items[alerts->count - 1].is_about_spare = true;
         return;
     }
 }
@@ -276,7 +264,6 @@ static void visit_and_clear(const struct view *view, struct alert *alert, view_a
     visit(context, &(struct view_alert){.code = view_problem_code(alert->kind, alert->coin),
                                         .severity = severities[alert->severity],
                                         .is_about_seeds = alert->is_about_seeds,
-                                        .is_about_spare = alert->is_about_spare,
                                         .is_loss = alert->severity == SEVERITY_LOSS,
                                         .has_failed_daemon = alert->has_failed_daemon,
                                         .action = action_of(view, alert),

@@ -17,7 +17,6 @@ struct view_alert {
     const struct problem_action *action; // may be NULL
     bool is_loss, is_about_seeds;
     bool has_failed_daemon; // as its cause or among its effects
-    bool is_about_spare;    // another daemon of the owner supplies the work
 };
 typedef void view_alert_visit(void *context, const struct view_alert *alert);
 

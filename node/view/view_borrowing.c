@@ -6,7 +6,6 @@
 #include "node/io/pool/pool_coins.h"
 #include "node/mining/loans/lender.h"
 #include "node/view/view_daemons.h"
-#include "node/view/view_network.h"
 #include "node/view/view_state.h"
 
 // A daemon that is behind or has just failed stays in use while the peers offer nothing better.
@@ -68,7 +67,7 @@ static void advise(const struct view *view, struct view_borrowing *borrowing, en
     struct error *advice = &borrowing->advice;
     switch (borrowing->own) {
     case OWN_DAEMON_NONE:
-        if (firsts_has(&view->mining->firsts, coin == COIN_AUX ? FIRST_AUX_DAEMON : FIRST_DAEMON)) {
+        if (view_has_had_daemon(view, coin)) {
             error_append(advice, "This node has had a full node before. Check that it still runs.");
             break;
         }
@@ -140,13 +139,6 @@ static void explain_bar(const struct borrow_status *status, int64_t left_ms, str
                  status->has_spoiled_block ? "spoiled a block" : "sent an invalid template", left);
 }
 
-static bool has_peers(const struct view *view)
-{
-    struct view_network network;
-    view_network(view, &network);
-    return network.peers > 0;
-}
-
 // The way to a lender's templates.
 static void advise_loan(const struct view *view, const struct borrow_status *status,
                         struct error *advice)
@@ -166,7 +158,7 @@ static void advise_loan(const struct view *view, const struct borrow_status *sta
     else if (status->state == BORROW_ACTIVE && config->secret[0] == '\0')
         error_append(advice,
                      " To earn the fees until then, name a lender that you trust (set lender).");
-    else if (has_peers(view)) // the first node of a pool has no member to ask
+    else if (swarm_has_peers(view->mining->swarm)) // the first node of a pool has no member to ask
         error_append(advice, " To borrow, ask a member with a full node to turn on lending there "
                              "(lend-templates = 1).");
 }

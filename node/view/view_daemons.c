@@ -15,7 +15,7 @@ static bool has_begun_sync(const struct view *view, enum coin coin)
     return firsts_has(&view->mining->firsts, coin == COIN_AUX ? FIRST_AUX_SYNC : FIRST_SYNC);
 }
 
-static bool has_worked(const struct view *view, enum coin coin)
+bool view_has_had_daemon(const struct view *view, enum coin coin)
 {
     return firsts_has(&view->mining->firsts, coin == COIN_AUX ? FIRST_AUX_DAEMON : FIRST_DAEMON);
 }
@@ -23,7 +23,7 @@ static bool has_worked(const struct view *view, enum coin coin)
 bool view_daemon_is_foreign(const struct view *view, enum coin coin,
                             const struct daemon_view *daemon)
 {
-    if (daemon->is_found || has_begun_sync(view, coin) || has_worked(view, coin))
+    if (daemon->is_found || has_begun_sync(view, coin) || view_has_had_daemon(view, coin))
         return false;
     bool is_locked = daemon->error.code == ERROR_LOGIN || daemon->error.code == ERROR_DENIED;
     return daemon->state == DAEMON_WRONG_CHAIN ||
@@ -33,10 +33,11 @@ bool view_daemon_is_foreign(const struct view *view, enum coin coin,
 bool view_daemon_has_appeared(const struct view *view, enum coin coin,
                               const struct daemon_view *daemon)
 {
-    if (daemon->is_found || (has_begun_sync(view, coin) && !has_worked(view, coin)))
+    if (daemon->is_found || (has_begun_sync(view, coin) && !view_has_had_daemon(view, coin)))
         return true;
-    if (!has_worked(view, coin) && (daemon->is_absent || daemon->state == DAEMON_WRONG_CHAIN ||
-                                    local_namesake(pool_coins_chain(view->pool, coin)) != NULL))
+    if (!view_has_had_daemon(view, coin) &&
+        (daemon->is_absent || daemon->state == DAEMON_WRONG_CHAIN ||
+         local_namesake(pool_coins_chain(view->pool, coin)) != NULL))
         return false;
     return daemon->answered_ms_ago >= 0 || daemon->error.code == ERROR_LOGIN;
 }
@@ -49,7 +50,7 @@ void view_backend(const struct view *view, enum coin coin, struct backend *backe
     if (seen->daemons_count == 0 || has_url(view, coin))
         return;
     const struct chain_params *chain = pool_coins_chain(view->pool, coin);
-    if (local->is_absent && (has_begun_sync(view, coin) || has_worked(view, coin)))
+    if (local->is_absent && (has_begun_sync(view, coin) || view_has_had_daemon(view, coin)))
         error_set(&local->error,
                   "%s no longer runs at %s: start it again, as a service that starts with the "
                   "machine; if it has moved, enter its URL in Settings",
@@ -85,7 +86,7 @@ bool view_has_daemon(const struct view *view, enum coin coin)
 bool view_misses_daemon(const struct view *view, enum coin coin)
 {
     const struct node_daemons *daemons = &view->mining->coins[coin].daemons;
-    return !view_has_daemon(view, coin) && has_worked(view, coin) &&
+    return !view_has_daemon(view, coin) && view_has_had_daemon(view, coin) &&
            (daemons->backend != NULL || daemons->sought != NULL);
 }
 

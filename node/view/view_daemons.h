@@ -7,6 +7,8 @@
 
 // False while the node has no daemon of the coin. Only a borrower can lack that of its own coin.
 bool view_has_daemon(const struct view *view, enum coin coin);
+// True if one has ever worked.
+bool view_has_had_daemon(const struct view *view, enum coin coin);
 // True if it has had one, and looks for it on its machine. After a restart, that is the only trace
 // of a daemon without a URL that is down.
 bool view_misses_daemon(const struct view *view, enum coin coin);

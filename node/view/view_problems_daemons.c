@@ -1,7 +1,6 @@
 // The problems of daemons that fail, are slow, or report trouble.
 #include "node/view/view_borrowing.h"
 #include "node/view/view_daemons.h"
-#include "node/view/view_network.h"
 #include "node/view/view_problems_search.h"
 #include "node/view/view_upstream.h"
 #include "node/base/text/units.h"
@@ -31,10 +30,8 @@ static bool is_awaited(const struct problem_search *search, enum coin coin)
 static void propose_borrowing(struct problem_search *search, enum coin coin)
 {
     struct view_borrowing borrowing;
-    struct view_network network;
     view_borrowing(search->view, coin, &borrowing);
-    view_network(search->view, &network);
-    if (borrowing.own != OWN_DAEMON_SYNCING || network.peers == 0 ||
+    if (borrowing.own != OWN_DAEMON_SYNCING || !swarm_has_peers(search->mining->swarm) ||
         search->view->config->borrow_templates)
         return;
     problem_end_sentence(&search->advice);
@@ -47,8 +44,7 @@ static void propose_borrowing(struct problem_search *search, enum coin coin)
 // no fault.
 static enum finding await_template(const struct problem_search *search, bool is_failing)
 {
-    bool has_worked = firsts_has(&search->mining->firsts,
-                                 search->coin == COIN_AUX ? FIRST_AUX_DAEMON : FIRST_DAEMON);
+    bool has_worked = view_has_had_daemon(search->view, search->coin);
     return problem_absent_unless((!is_failing || has_worked) &&
                                  view_awaits_daemon(search->view, search->coin));
 }

@@ -1,7 +1,6 @@
 // The finders for templates that arrive, but give blocks of little worth (view_problems_search.h).
 #include "node/base/text/units.h"
 #include "node/view/view_daemons.h"
-#include "node/view/view_network.h"
 #include "node/view/view_problems_search.h"
 
 // Slow blocks may be dated two hours ahead. Jobs also have a right time if the clock of the
@@ -17,9 +16,7 @@ static bool are_blocks_at_risk(const struct view *view, const struct block_templ
 // Other nodes ignore the links of a fast clock at first, which costs auxiliary credit.
 static bool is_credit_at_risk(const struct view *view)
 {
-    struct view_network network;
-    view_network(view, &network);
-    return network.peers > 0 && view->mining->work.plan.coins[COIN_AUX].is_mined;
+    return swarm_has_peers(view->mining->swarm) && view->mining->work.plan.coins[COIN_AUX].is_mined;
 }
 
 static enum finding find_old_tips(struct problem_search *search)
