@@ -101,7 +101,7 @@ static void codes_of_problems_stay(void **state)
                    "daemon_late aux_daemon_late "
                    "work_wasted aux_work_wasted miner_unserved old_tips "
                    "blocks_only aux_blocks_only not_credited guests_not_credited "
-                   "update_reminder notify ";
+                   "update_reminder notify store_repaired upstream_unsuited ";
     enum coin coin;
     char *rest = codes;
     for (const char *code; (code = strtok_r(rest, " ", &rest)) != NULL;) {
