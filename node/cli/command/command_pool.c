@@ -95,6 +95,9 @@ static int show_command(const struct command_line *line)
     int status = command_print_table(table, NULL);
     hash_to_hex(&pool.id, id);
     printf("\npool_id %s\n", id);
+    char hashrate[UNITS_TEXT_SIZE];
+    units_hashrate(pool_expected_hashrate(&pool), hashrate);
+    advise("The value of easiest_bits stands for an expected hashrate of %s.", hashrate);
     advise_on_invitation(line->arguments[0]);
     if (!pool_anchor_check(&pool, &error))
         advise("Nodes refuse this pool, because %s.", error.text);

@@ -245,6 +245,26 @@ static void easiest_bits_fit_a_tenth_of_the_hashrate(void **state)
     assert_true(target_bits_are_canonical(pool_easiest_bits(1e23, 3600)));
 }
 
+static void show_names_the_hashrate_for_which_the_pool_was_made(void **state)
+{
+    (void)state;
+    static const char *const cases[][3] = {
+        {"500G", "30", " 500 GH/s"}, {"1P", "7", " 1.00 PH/s"}, {"12.5T", "1", " 12.5 TH/s"}};
+    const struct test_folder folder = test_folder_new();
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        char path[TEST_PATH_SIZE];
+        struct said said;
+        test_folder_file(&folder, cases[i][0], path);
+        struct run new = {"pool",
+                          ARGV("new", path, "--chain=regtest", "--name=reef", "--anchor-header",
+                               ANCHOR, "--hashrate", cases[i][0], "--link-spacing", cases[i][1])};
+        assert_int_equal(run(&new, &said), EXIT_OK);
+        assert_int_equal(run(&(struct run){"pool", ARGV("show", path)}, &said), EXIT_OK);
+        assert_non_null(strstr(said.error, cases[i][2]));
+    }
+    test_folder_remove(&folder);
+}
+
 static void pool_on_a_test_chain_fits_one_core(void **state)
 {
     (void)state;
@@ -348,6 +368,7 @@ int main(void)
         cmocka_unit_test(pool_check_names_file_line_and_key),
         cmocka_unit_test(secret_is_new_each_time_and_taken_by_the_configuration),
         cmocka_unit_test(easiest_bits_fit_a_tenth_of_the_hashrate),
+        cmocka_unit_test(show_names_the_hashrate_for_which_the_pool_was_made),
         cmocka_unit_test(pool_on_a_test_chain_fits_one_core),
         cmocka_unit_test(pool_with_a_late_anchor_is_shown_but_not_made_or_started),
     };
