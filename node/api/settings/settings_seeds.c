@@ -160,8 +160,9 @@ static bool replace_secret(struct settings_change *change)
                              "member to replace the secret.");
     if (before->is_invited[row])
         return settings_refuse(change, 409, "new_secret",
-                               "The invitation in the setting pool fixes this node's secret. Ask "
-                               "the founder to replace it, or first put the pool file there.");
+                               "The invitation in the setting pool fixes this node's secret. Put "
+                               "the path of the pool file there, and try again without a restart. "
+                               "\"shoal backup DIR\" saves that file as DIR/pool.");
     if (settings_is_locked(before, NULL, "secret", &lock))
         return settings_refuse(
             change, 409, "new_secret", "%s %s", lock.text,

@@ -1,4 +1,4 @@
-// Three operators, each with a Litecoin Core of its own (regtest, with MWEB), run the commands of
+// Three operators, each with a Litecoin Core of its own (regtest, with MWEB), follow
 // docs/farms/federation.md. The script stands in for systemd. On regtest, each share is a block.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,21 +10,30 @@ import { Litecoind, activateMweb } from '../lib/daemons.mjs';
 import { BIN, TOP, adopt, folder, freePort, isAlive, runCommand } from '../lib/processes.mjs';
 import { heldShares } from '../lib/referee.mjs';
 import { FOR_RESTING_RIGS, Rig } from '../lib/rig.mjs';
-import { signIn } from '../lib/settings_steps.mjs';
+import { signIn, submitCard } from '../lib/settings_steps.mjs';
 import { Node, readPoolFile } from '../lib/shoal.mjs';
 
 const CHAIN = 'litecoin-regtest';
+const HASHRATE = '500 GH/s';
 const OUTPUTS = 48;
 const SMALL_MINERS = 54;
 const CHECKED_BLOCKS = 3;
-const PASSWORD = 'the password of the founder';
+const PASSWORD = 'the password of an operator';
 // The rules of steadyPool, and a window that holds more than a few of regtest's blocks.
 const RULES = `--chain ${CHAIN} --easiest-bits 200fffff --link-spacing 1 --half-life 60 ` +
     '--grains-per-link 7 --window-multiple 10000000';
 
-// The blocks of code that the script has not used yet, in the order of the page.
-const guide = [...readFileSync(join(TOP, 'docs/farms/federation.md'), 'utf8')
-    .matchAll(/^```\w+\n(.*?)^```/gms)].map(([, text]) => text.replaceAll('\\\n', ''));
+// The blocks of code that the script has not used yet, by their headings.
+const guide = new Map(readFileSync(join(TOP, 'docs/farms/federation.md'), 'utf8').split(/^#+ /m)
+    .map((section) => [section.split('\n')[0], [...section.matchAll(/^```\w+\n(.*?)^```/gms)]
+        .map(([, text]) => text.replaceAll('\\\n', ''))]));
+
+function takeBlocks(heading, count) {
+    return guide.get(heading).splice(0, count);
+}
+
+const [INVITE, SHOW, LIST_PEERS] = takeBlocks('Invite the members', 3);
+const [REPLACE_SECRET] = takeBlocks('Remove a member', 1);
 
 class Operator {
     static async make(name) {
@@ -37,8 +46,40 @@ class Operator {
             'http-listen': `127.0.0.1:${httpPort}` });
         delete node.flags.pool;
         delete node.flags.found;
-        return Object.assign(new Operator(), { name, daemon, home, node, httpPort, shares: [] },
-                             addressOf(CHAIN, 'p2wpkh', name));
+        return Object.assign(new Operator(), addressOf(CHAIN, 'p2wpkh', name),
+                             { name, daemon, home, node, httpPort, shares: [] });
+    }
+
+    /** The tutorial leaves a node in the public pool. A seed stands in for the search. */
+    async prepare(browser, seed) {
+        this.browser = browser;
+        this.configure('');
+        this.writeSettings(`pool = ${CHAIN}\nseed = ${seed.node.flags['peer-listen']}\n`);
+        await this.node.start();
+        shoalWithInput(`${PASSWORD}\n`, 'account', 'add', this.name, '--role', 'admin',
+            '--data', this.node.data);
+    }
+
+    writeSettings(text) {
+        writeFileSync(join(this.node.data, 'setup.conf'), text, { mode: 0o600 });
+    }
+
+    async openCard(card) {
+        const watched = await WatchedPage.open(this.browser, `http://127.0.0.1:${this.httpPort}/`);
+        await watched.goTo(`settings/${card}`);
+        await signIn(watched, this.name, PASSWORD);
+        return watched;
+    }
+
+    /** Saves a card of Settings, and waits for the restart. */
+    async save(card, values) {
+        const started = async () => (await this.node.ask('status')).started_at;
+        const before = await started(), watched = await this.openCard(card);
+        const result = await submitCard(watched, card, values, 'Save');
+        await watched.page.close();
+        await waitFor(`${this.name} to restart after "${result}"`, WAIT_S, async () =>
+            await started() !== before);
+        await this.waitForJob();
     }
 
     adapt(text) {
@@ -46,10 +87,9 @@ class Operator {
         return Object.entries({
             'sudo ': '', '/etc/shoal': this.home, '/var/backups': this.home,
             '--chain litecoin --hashrate 500G': RULES, 'http://127.0.0.1:9332': url,
-            '~/.litecoin/.cookie': cookie, 'reef.example.org': '127.0.0.1',
-            '-u shoal-litecoin /opt/shoal-litecoin/bin/': '',
-            ' -datadir=/var/lib/shoal-litecoin': '',
-            'litecoin-cli': `litecoin-cli -regtest -datadir=${data} -rpcport=${port}`,
+            '/var/lib/shoal-litecoin/.cookie': cookie, '/var/lib/shoal/': `${this.node.data}/`,
+            'reef.example.org': '127.0.0.1', '-u shoal-litecoin /opt/shoal-litecoin/bin/': '',
+            '-datadir=/var/lib/shoal-litecoin': `-regtest -datadir=${data} -rpcport=${port}`,
         }).reduce((adapted, [from, to]) => adapted.replaceAll(from, to), text);
     }
 
@@ -67,18 +107,21 @@ class Operator {
     async run(commands) {
         const env = { PATH: `${BIN}:${process.env.PATH}`, HOME: this.home,
                       SHOAL_DATA: this.node.data };
+        const shell = (line) =>
+            runCommand('sh', ['-c', line], { env, cwd: folder(`${this.name}-files`) });
         let result = { out: '' };
         for (const line of this.adapt(commands).trim().split('\n')) {
             if (line === 'systemctl restart shoal') {
-                if (this.node.process !== null)
-                    await this.stop();
+                await this.stop();
                 await this.node.start();
                 continue;
             }
-            result =
-                await runCommand('sh', ['-c', line], { env, cwd: folder(`${this.name}-files`) });
+            const [, variable, value] = line.match(/^(\w+)=(.*)/) ?? [];
+            result = await shell(variable ? `printf %s ${value}` : line);
             if (result.code !== 0)
                 throw new Error(`${this.name}: ${line}: ${result.out}${result.error}`);
+            if (variable)
+                env[variable] = result.out;
             if (line === 'shoal upgrade')
                 adopt((await this.node.ask('status')).upgrade.process);
         }
@@ -97,7 +140,7 @@ class Operator {
 }
 
 class Federation {
-    static async begin() {
+    static async begin(browser) {
         const all = await Promise.all(['ana', 'ben', 'cho'].map(Operator.make));
         const [{ daemon: { rpc, p2pPort } }, ...others] = all;
         await rpc.call('createwallet', '');
@@ -109,6 +152,8 @@ class Federation {
             await waitFor('the chain', WAIT_S, async () =>
                 await daemon.rpc.call('getbestblockhash') === tip);
         }
+        for (const [i, operator] of all.entries())
+            await operator.prepare(browser, all[(i + 1) % all.length]);
         return Object.assign(new Federation(), { all });
     }
 
@@ -132,21 +177,38 @@ class Federation {
     }
 }
 
-async function found(federation) {
-    const [founder, ...members] = federation.all;
-    const [create, founderFile, invite, show, memberFile, start] = guide.splice(0, 6);
-    await founder.run(create);
-    federation.pool = readPoolFile(join(founder.home, 'reef.pool'));
-    federation.memberFile = memberFile;
-    founder.configure(founderFile);
-    const invitation = await founder.run(invite);
+async function invite([founder, ...members], hashrate) {
+    const invitation = await founder.run(INVITE);
     for (const member of members) {
         writeFileSync(join(folder(`${member.name}-files`), 'invitation.txt'), invitation);
-        check(`${member.name} reads the rules`, (await member.run(show)).includes(CHAIN));
-        member.configure(memberFile.replace('INVITATION', invitation));
-        await member.run(start);
+        const rules = await member.run(`${SHOW.trim()} 2>&1`);
+        check(`${member.name} reads the rules`,
+            rules.includes(CHAIN) && rules.includes(hashrate), rules);
+        await member.save('pool', { choice: 'invitation', invitation });
+        await checkReached('and lists a peer', WAIT_S, async () =>
+            await member.peers() > 0 && (await member.run(LIST_PEERS)).includes('127.0.0.1'));
     }
-    founder.configure(founderFile.replace('first-node = 1\n', ''));
+}
+
+async function foundInBrowser({ all }) {
+    const [founder] = all;
+    await founder.save('pool', { choice: 'new', pool_name: 'lagoon', hashrate: HASHRATE });
+    await invite(all, HASHRATE);
+    await founder.save('seeds', { first_node: '0' });
+    check('the pool of the browser is private', (await founder.node.ask('dht')).is_private);
+}
+
+// The rest of the script needs rules that only a pool file can set.
+async function foundFromFile(federation) {
+    const [founder] = federation.all;
+    const [create, file, start] = takeBlocks('Create the pool from a file', 3);
+    await founder.run(create);
+    federation.pool = readPoolFile(join(founder.home, 'reef.pool'));
+    const [, id] = (await founder.run('shoal status')).match(/pool id\s+(\w{16})/);
+    founder.configure(file.replace('ID', id));
+    await founder.run(start);
+    await invite(federation.all, ' 16 H/s');
+    founder.configure(file.replace(/^(first-node|leave-pool).*\n/gm, ''));
     const { own, is_private: isPrivate } = await founder.node.ask('dht');
     check('the pool is private', isPrivate);
     check('a local address is reachable, but not from the internet', own.is_reachable &&
@@ -155,7 +217,7 @@ async function found(federation) {
 
 async function checkPayouts(federation) {
     const { all } = federation;
-    const [explain, verify] = guide.splice(0, 2);
+    const [explain, verify] = takeBlocks('Check a payout', 2);
     await federation.mine(all[0], all);
     for (let i = 0; i < SMALL_MINERS; i++)
         await federation.mine(all[i % 3], all,
@@ -180,27 +242,27 @@ async function checkPayouts(federation) {
 }
 
 async function upgrade({ all }) {
-    const commands = guide.splice(0, 2).join('');
-    for (const operator of all) {
+    const commands = takeBlocks('Upgrade together', 2).join('');
+    for (const operator of [...all, all[0]]) {
+        const second = Date();
+        await waitFor('another name for the backup', WAIT_S, () => Date() !== second);
         await operator.run(commands);
         await checkReached(`${operator.name} has upgraded, and has its peers again`, 2 * WAIT_S,
                            async () => await operator.peers() === 2);
     }
 }
 
-async function remove(federation) {
-    const [founder, member, removed] = federation.all;
-    const [replace, follow] = guide.splice(0, 2);
-    const stay = [founder, member], old = [member, removed];
-    const invitation = await founder.run(replace);
-    await founder.waitForJob();
-    await federation.mine(founder, [founder]);
+async function removeFounder(federation) {
+    const [removed, leader, member] = federation.all;
+    const stay = [leader, member], old = [member, removed];
+    const invitation = await leader.run(REPLACE_SECRET);
+    await leader.waitForJob();
+    await federation.mine(leader, [leader]);
     await federation.mine(member, old);
     await federation.mine(member, old, { kind: 'grain' });
-    await federation.mine(founder, [founder]);
-    checkEqual('the founder has mined without peers', await founder.peers(), 0);
-    member.configure(federation.memberFile.replace('INVITATION', invitation));
-    await member.run(follow);
+    await federation.mine(leader, [leader]);
+    checkEqual('no node follows a new secret by itself', await leader.peers(), 0);
+    await member.save('seeds', { seeds: invitation });
     await federation.agree(stay);
     let block;
     for (let i = 0; i < 8; i++)
@@ -211,7 +273,7 @@ async function remove(federation) {
             federation.all.flatMap(({ shares }) => shares).filter((id) => !credited.has(id));
         checkEqual(`${name}'s node credits every share of all three`, lost.join(), '');
     }
-    check('a new block pays the removed member', block.tx[0].vout.some(({ value, scriptPubKey }) =>
+    check('a new block pays the removed founder', block.tx[0].vout.some(({ value, scriptPubKey }) =>
         value > 0 && scriptPubKey.addresses[0] === removed.address));
     await removed.stop();
     removed.node.launch();
@@ -220,37 +282,55 @@ async function remove(federation) {
     checkEqual('and has no peer', await removed.peers(), 0);
 }
 
-async function replaceInBrowser(browser, founder) {
-    const { invitation: old } = await founder.node.ask('invitation');
-    shoalWithInput(`${PASSWORD}\n`, 'account', 'add', 'ana', '--role', 'admin',
-        '--data', founder.node.data);
-    const watched = await WatchedPage.open(browser, `http://127.0.0.1:${founder.httpPort}/`);
-    await watched.goTo('settings/seeds');
-    await signIn(watched, 'ana', PASSWORD);
+// The founder is gone, and the member's node has no other setting than the invitation.
+async function replaceWithPoolFile({ all: [founder, other, member] }) {
+    const [invited, restart] = takeBlocks('Join, or follow a new secret', 2);
+    const [getFile, file] = takeBlocks('Get the pool file', 2);
+    await founder.stop();
+    member.writeSettings('');
+    member.configure(invited.replace('INVITATION', await other.run(INVITE)));
+    await member.run(restart);
+    const refusal = await member.run(REPLACE_SECRET).catch(({ message }) => message);
+    check('the refusal names the way to the pool file', /shoal\s+backup/.test(refusal), refusal);
+    await member.run(getFile);
+    member.configure(file);
+    const invitation = await member.run(REPLACE_SECRET);
+    await member.waitForJob();
+    checkEqual('with that file, the member replaces the secret', await member.peers(), 0);
+    await other.save('seeds', { seeds: invitation });
+    await checkReached('and the other follows', WAIT_S, async () => await member.peers() === 1);
+    for (const operator of [member, other])
+        await operator.run('shoal status --check');
+}
+
+async function replaceInBrowser(member) {
+    const { invitation: old } = await member.node.ask('invitation');
+    const watched = await member.openCard('seeds');
     const card = watched.page.locator('#set-seeds');
     await card.getByLabel('Replace the secret').check();
     await card.getByRole('button', { name: 'Save' }).click();
     await watched.page.locator('dialog').getByRole('button', { name: 'Save' }).click();
     const invitation = await waitFor('a new invitation', WAIT_S, async () => {
-        const answer = await founder.node.ask('invitation');
+        const answer = await member.node.ask('invitation');
         return answer.invitation !== old && answer.invitation;
     });
-    await founder.waitForJob();
+    await member.waitForJob();
     await watched.page.reload();
-    await signIn(watched, 'ana', PASSWORD);
+    await signIn(watched, member.name, PASSWORD);
     await watched.unfold('invitation');
     await watched.waitForText('#invitation-text', invitation);
-    checkEqual('the browser replaces the secret, too', await founder.peers(), 0);
+    checkEqual('the browser replaces the secret, too', await member.peers(), 0);
 }
 
-await script('federation', async () => {
-    const federation = await Federation.begin();
-    await found(federation);
+await script('federation', () => withBrowser(async (browser) => {
+    const federation = await Federation.begin(browser);
+    await foundInBrowser(federation);
+    await foundFromFile(federation);
     await part('the payouts', () => checkPayouts(federation));
     await upgrade(federation);
-    await remove(federation);
-    checkEqual('all commands of the guide have run', guide.join(''), '');
-    await part('the browser', () =>
-        withBrowser((browser) => replaceInBrowser(browser, federation.all[0])));
-    await federation.all[0].stop();
-});
+    await removeFounder(federation);
+    await replaceWithPoolFile(federation);
+    checkEqual('all commands of the guide have run', [...guide.values()].flat().join(''), '');
+    await part('the browser', () => replaceInBrowser(federation.all[1]));
+    await federation.all[1].stop();
+}));
