@@ -59,7 +59,7 @@ def logs(cluster: Cluster, options: Namespace) -> None:
 def shoal(cluster: Cluster, options: Namespace) -> None:
     """run a command of shoal at a node"""
     node = find_node(cluster, options.node)
-    variables = processes.environment()
+    variables = processes.environment(cluster.folder)
     for key, value in node.settings().items():
         variables[f"SHOAL_{key.upper().replace('-', '_')}"] = value
     os.execve(node.program, [str(node.program), *options.words], variables)
@@ -116,7 +116,7 @@ def upgrade(cluster: Cluster, options: Namespace) -> None:
     """replace a node's process without disconnecting its miners"""
     node = find_running(cluster, options.node)
     with node.trying(options.program):
-        processes.output([processes.BIN / "shoal", "upgrade", "--data", node.data], options.timeout)
+        cluster.output([processes.BIN / "shoal", "upgrade", "--data", node.data])
     cluster.wait_for(node.name, node.check_begun)
     await_service(node)
 

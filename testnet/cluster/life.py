@@ -16,7 +16,7 @@ from .coins import COINS
 from .daemons import daemons_of
 from .errors import Failure, Misuse, NotYet
 from .nodes import nodes_of
-from .processes import BIN, SIGNALS, TOP, Process, output, stop
+from .processes import BIN, SIGNALS, TOP, Process, stop
 from .state import STATE, Cluster, State, holder_of, locked, read_state
 
 MAINLINE = TOP / "testnet/mainline.py"
@@ -111,7 +111,7 @@ def make_pool(cluster: Cluster) -> None:
     flags += [f"--{key}={value}" for key, value in daemons_of(cluster)[0].settings().items()]
     if cluster.coin.is_merged:
         flags.append("--aux-chain=devchain-aux")
-    output([BIN / "shoal", "pool", "new", *flags, cluster.folder / "pool"], cluster.timeout_s)
+    cluster.output([BIN / "shoal", "pool", "new", *flags, cluster.folder / "pool"])
 
 
 def start_mainline(cluster: Cluster) -> str:

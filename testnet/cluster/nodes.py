@@ -10,7 +10,7 @@ from typing import Any
 from . import ports
 from .daemons import daemons_of
 from .errors import NotYet
-from .processes import Process, output
+from .processes import Process
 from .state import Cluster
 
 SEEDS_MAX = 8
@@ -113,7 +113,7 @@ class Node:
 
     def create_token(self) -> None:
         words = "token create --role=admin --label=testnet --expires=never".split()
-        token = output([self.program, *words, "--data", self.data], self.cluster.timeout_s)
+        token = self.cluster.output([self.program, *words, "--data", self.data])
         self.token_file.touch(0o600)
         self.token_file.write_text(token)
 

@@ -22,20 +22,20 @@ IDLE = ["sleep", "infinity"]  # keeps a socket open
 Command = Sequence[str | Path]
 
 
-def environment() -> dict[str, str]:
+def environment(home: Path) -> dict[str, str]:
     """The settings of a real node on this machine must not reach the cluster."""
     return {
         key: text
         for key, text in os.environ.items()
         if not key.startswith("SHOAL_") and key != "NOTIFY_SOCKET"
-    }
+    } | {"HOME": str(home)}
 
 
-def output(command: Command, seconds: float) -> str:
+def output(command: Command, home: Path, seconds: float) -> str:
     name = Path(command[0]).name
     try:
         done = subprocess.run(
-            command, env=environment(), capture_output=True, text=True, timeout=seconds
+            command, env=environment(home), capture_output=True, text=True, timeout=seconds
         )
     except subprocess.TimeoutExpired:
         raise Failure(f"{name} did not finish in {seconds:g} s; see --timeout") from None
@@ -78,7 +78,7 @@ class Process:
             subprocess.Popen(
                 command,
                 cwd=self.folder,
-                env=environment() | {"HOME": str(self.folder)},  # Debian's litecoind writes there
+                env=environment(self.folder),
                 stdin=lock,
                 stdout=log,
                 stderr=log,

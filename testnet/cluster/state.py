@@ -12,7 +12,7 @@ from typing import TypeVar
 
 from .coins import COINS, Pace
 from .errors import Failure, NotRunning, NotYet
-from .processes import POLL_S, Process, try_lock
+from .processes import POLL_S, Command, Process, output, try_lock
 
 T = TypeVar("T")
 STATE = "state.json"
@@ -101,6 +101,9 @@ class Cluster:
 
     def save(self) -> None:
         write_json(self.folder / STATE, asdict(self.state))
+
+    def output(self, command: Command) -> str:
+        return output(command, self.folder, self.timeout_s)
 
     def wait_for(self, what: str, attempt: Callable[[], T]) -> T:
         """Also ends when the cluster is taken down."""

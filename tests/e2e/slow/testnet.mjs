@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { chmodSync, cpSync, existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync }
     from 'node:fs';
 import { createServer } from 'node:net';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { MissingProgram, WAIT_S, check, checkEqual, checkReached, part, script, skip, waitFor }
     from '../lib/checks.mjs';
 import { enterOwnNetwork } from '../lib/netns.mjs';
@@ -175,6 +175,25 @@ async function tryFilesOfTheUser() {
     check('so is a copy of a temporary directory', existsSync(join(HOME, 'tmp/copy/pool')));
 }
 
+// The full node of the user's real node is stopped, so its cookie file is gone.
+async function tryHomeOfTheUser() {
+    await output(`umask 077; mkdir -p tmp/home/.shoal
+                  printf '%s\\n' 'pool = bitcoincash' 'daemon = http://127.0.0.1:8332' \\
+                      'daemon-cookie = ${HOME}/tmp/home/.cookie' >tmp/home/.shoal/setup.conf`);
+    const program = join(HOME, 'noting-shoal');
+    writeFileSync(program, `#!/bin/sh
+        echo "$HOME" >>${HOME}/tmp/homes; exec ${HOME}/build/bin/shoal "$@"`);
+    chmodSync(program, 0o755);
+    for (const setting of [`export HOME=${HOME}/tmp/home`, 'unset HOME']) {
+        await output(`${setting}; testnet/run --detach --no-miners
+                      testnet/run add --program ${program}; testnet/run shoal 2 status`);
+        checkEqual(`after "${setting}", the programs' home is the cluster's directory`,
+                   (await output('sort -u tmp/homes')).trim(),
+                   dirname((await ask('status')).nodes[0].data));
+        await run('down');
+    }
+}
+
 // As the time limit of a CI job does it.
 async function tryKilledDemo() {
     await output(`setsid testnet/run ${AS_BUILT} --no-miners >tmp/demo.log 2>&1 &
@@ -229,7 +248,8 @@ await script('testnet', async () => {
     const before = processes().join();
     for (const [name, story] of Object.entries({
         recipes: tryRecipes, nodes: tryNodes, tie: tryTie, daemon: tryDaemon,
-        directories: tryDirectories, files: tryFilesOfTheUser, killed: tryKilledDemo,
+        directories: tryDirectories, files: tryFilesOfTheUser, home: tryHomeOfTheUser,
+        killed: tryKilledDemo,
         litecoind: () => tryFullNode('litecoind', findProgram('litecoind')),
         bitcoind: () => tryFullNode('bitcoind', process.env.SHOAL_BITCOIND),
         device: tryDevice })) {
