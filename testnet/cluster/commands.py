@@ -4,13 +4,16 @@ import json
 import os
 import signal
 from argparse import Namespace
+from contextlib import suppress
 
 from . import listing, miners, network, processes
-from .daemons import Daemon, daemons_of
+from .daemons import Daemon, FullNode, daemons_of
 from .errors import Failure, Misuse, NotRunning
 from .nodes import Node, nodes_of, running_nodes
 from .ports import NODES_MAX
 from .state import Cluster
+
+FLUSH_S = 10
 
 
 def find_node(cluster: Cluster, word: str) -> Node:
@@ -72,7 +75,12 @@ def stop(cluster: Cluster, options: Namespace) -> None:
 
 def kill(cluster: Cluster, options: Namespace) -> None:
     """end a node or daemon with SIGKILL"""
-    processes.stop([find_target(cluster, options.target).process], signal.SIGKILL)
+    target = find_target(cluster, options.target)
+    if isinstance(target, FullNode):
+        cluster.timeout_s = min(cluster.timeout_s, FLUSH_S)
+        with suppress(Failure):  # it may hang, or have ended
+            target.flush()
+    processes.stop([target.process], signal.SIGKILL)
 
 
 def start(cluster: Cluster, options: Namespace) -> None:

@@ -118,6 +118,10 @@ class FullNode(Daemon):
         rules = {"rules": ["segwit", "mweb"]}
         self.cluster.wait_for("a template", partial(self.call, "getblocktemplate", rules))
 
+    def flush(self) -> None:
+        """Writes the chain to disk. After a crash, no peer could send the lost blocks again."""
+        self.call("gettxoutsetinfo")
+
     def generate(self) -> None:
         # With a constant script, a block could equal one that a reorganisation has marked invalid.
         self.call("generatetodescriptor", 1, f"raw(6a08{secrets.token_hex(8)})")

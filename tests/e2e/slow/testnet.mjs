@@ -220,6 +220,9 @@ async function tryFullNode(name, program) {
     await run('reorg 2', 'stop daemon', 'start daemon', 'mine');
     checkEqual('it reorganises and restarts', (await ask('status')).daemon.height,
                daemon.height + 2);
+    await run('mine 2', 'kill daemon', 'kill daemon', 'start daemon', 'mine');
+    checkEqual('it keeps its chain when it is killed', (await ask('status')).daemon.height,
+               daemon.height + 5);
 }
 
 async function tryDevice() {
