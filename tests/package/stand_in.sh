@@ -18,6 +18,7 @@ done
 install_package() {
     [ "$1" != "${FAIL_AT-}" ] || { echo "half-configured 99" >"$root/packages/$1"; exit 100; }
     [ "$1" != "${INTERRUPT_AT-}" ] || kill -s INT -- "-$(cat "$root/group")"
+    echo "Setting up $1"
     echo "installed 99" >"$root/packages/$1"
     : >"$root/enabled/$1.service"
     policy=$root/usr/sbin/policy-rc.d

@@ -22,6 +22,7 @@ from steps import (ALL, DEFAULT, FIRST, FULL, LOGS, QUICK, RELEASE, ROOT, STEPS,
 SECONDS_MAX = 3600
 SECONDS_MAX_LONG = 8 * 3600  # for the steps of --release and --all
 CLEAN_UP_SECONDS = 20
+APT_LOG = str(LOGS.relative_to(ROOT) / "apt.log")
 
 
 def end_group(process: subprocess.Popen[bytes]) -> None:
@@ -235,7 +236,7 @@ def choose(arguments: argparse.Namespace) -> list[Step]:
 def installations(steps: list[Step]) -> list[Command]:
     lists = dict.fromkeys(name for step in steps for name in step.packages)
     folders = dict.fromkeys(folder for step in steps for folder in step.npm)
-    commands = [["node/packaging/install-packages", *lists]] if lists else []
+    commands = [["node/packaging/install-packages", "--log", APT_LOG, *lists]] if lists else []
     return commands + [["tests/support/npm_install", folder] for folder in folders]
 
 
@@ -257,13 +258,13 @@ def main() -> int:
                 print(f"{step.name:<18} {tier}")
         return 0
     steps = choose(arguments)
+    LOGS.mkdir(parents=True, exist_ok=True)
     # Ctrl-C also reaches the installer, which ends as soon as that is safe.
     signal.signal(signal.SIGINT, lambda *_: None)
     # Only here can sudo ask for a password: steps run in the background, without the terminal.
     if any(subprocess.call(command, cwd=ROOT) != 0 for command in installations(steps)):
         print("No test has run, because the installation failed.\n0 passed, 1 failed")
         return 1
-    LOGS.mkdir(parents=True, exist_ok=True)
     for number in (signal.SIGHUP, signal.SIGINT, signal.SIGTERM):
         signal.signal(number, lambda *_: sys.exit(1))
     print("running; a line follows for each step:", *(step.name for step in steps), flush=True)

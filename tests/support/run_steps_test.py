@@ -32,7 +32,8 @@ def chosen(*words: str) -> list[Step]:
 class Tiers(unittest.TestCase):
     def test_default_installs_no_server(self) -> None:
         self.assertEqual(installations(chosen()),
-                         [["node/packaging/install-packages", "build", "test"]])
+                         [["node/packaging/install-packages", "--log", "build/logs/apt.log",
+                           "build", "test"]])
 
     def test_one_step_gets_the_packages_of_those_that_it_needs(self) -> None:
         apt, npm = installations(chosen("--only", "e2e"))
