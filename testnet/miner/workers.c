@@ -84,6 +84,15 @@ static void wake_network(struct miner *miner, size_t client)
         return;
 }
 
+// A share that awaits its answer counts towards --shares. Call with the lock held.
+static bool can_submit(const struct miner *miner)
+{
+    const struct stats *stats = &miner->stats;
+    uint64_t shares = stats->submitted - stats->rejected - stats->unanswered;
+    return !miner_has_all_blocks(miner) &&
+           (miner->settings->shares == 0 || shares < miner->settings->shares);
+}
+
 // Hashes a whole task without holding the lock.
 static void work_on(struct miner *miner, struct scanner *scanner, size_t client,
                     const struct client_task *task)
@@ -96,7 +105,7 @@ static void work_on(struct miner *miner, struct scanner *scanner, size_t client,
         pthread_mutex_lock(&miner->lock);
         done += looked_at;
         miner->stats.hashes += looked_at;
-        for (size_t i = 0; i < hits.count && !miner_has_all_blocks(miner); i++)
+        for (size_t i = 0; i < hits.count && can_submit(miner); i++)
             miner_client_found(miner->clients[client], task, &hits.hits[i], clock_mono_ns() / 1000);
         if (hits.count > 0)
             wake_network(miner, client);
