@@ -9,26 +9,28 @@ from argparse import Namespace
 from contextlib import nullcontext, suppress
 
 from . import arguments, commands, life, listing
-from .errors import Failure
+from .errors import Failure, NotRunning
 from .processes import SIGNALS
 from .state import Cluster, check_up, holder_of, locked, read_state
 from .story import Story
+
+HINT = 'Try "testnet/run status", "testnet/run kill 1" or "testnet/run down". --help has more.'
 
 
 def print_start(cluster: Cluster) -> None:
     listing.print_urls(cluster)
     if cluster.folder != life.default_folder():
         print(f"Select this cluster: export TESTNET_DATA={shlex.quote(str(cluster.folder))}")
-    print('Try "testnet/run status", "testnet/run kill 1" or "testnet/run down". --help has more.')
 
 
 def run_demo(cluster: Cluster, options: Namespace) -> None:
     holder = holder_of(cluster.folder)
     try:
         story = Story(cluster)
-        with suppress(KeyboardInterrupt):
-            print_start(cluster)
-            story.introduce()
+        with suppress(KeyboardInterrupt, NotRunning):
+            with locked(cluster.folder, options.timeout):
+                print_start(cluster)
+                story.begin()
             story.follow(options.seconds)
         if holder.is_running():
             story.conclude()
@@ -67,6 +69,7 @@ def main() -> int:
             run_command(options)
         elif options.detach:
             print_start(life.up(options))
+            print(HINT)
         else:
             cluster = life.up(options)
             with life.guarded(cluster.folder):

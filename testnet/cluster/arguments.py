@@ -147,6 +147,7 @@ def parse() -> Namespace:
             raise Misuse(f"--{name.replace('_', '-')} is only for starting a cluster")
     options.chain = choose_chain(options)
     options.nodes = options.nodes or (3 if options.strangers else 1)
+    options.has_miners = not options.no_miners and not options.hashrate
     if options.strangers and options.nodes == 1:
         raise Misuse("--strangers needs at least 2 nodes")
     if options.detach and options.seconds:

@@ -1,6 +1,7 @@
 """Installs missing packages and builds the programs, with a log and one line of progress."""
 
 import fcntl
+import os
 import re
 import subprocess
 import sys
@@ -39,7 +40,8 @@ def prepare(package_lists: list[str], wants_build: bool) -> None:
     if not package_lists and not wants_build:
         return
     BUILD.mkdir(exist_ok=True)
-    print(f"Preparing the programs, about a minute the first time (log: {LOG})", file=sys.stderr)
+    path = os.path.relpath(LOG)
+    print(f"Preparing the programs, about a minute the first time (log: {path})", file=sys.stderr)
     with LOG.open("a", buffering=1) as log:
         fcntl.flock(log, fcntl.LOCK_EX)  # two clusters may start at once
         log.truncate(0)

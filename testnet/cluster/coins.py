@@ -33,11 +33,14 @@ class Coin:
     is_scrypt: bool = False
     is_merged: bool = False
     is_regtest: bool = False  # every share is a block
+    demo_hashrate: int | None = None  # if the warm-up would take too long at the default
 
 
 # A window on regtest is at most two million hashes long, so its miners are slow.
 COINS = {
-    "devchain": Coin("without --merged, --cash and --daemon", BITCOIN, 3_000_000),
+    "devchain": Coin(
+        "without --merged, --cash and --daemon", BITCOIN, 3_000_000, demo_hashrate=120_000
+    ),
     "devchain-scrypt": Coin(
         "with --merged", LITECOIN, 600, ("--scrypt",), is_scrypt=True, is_merged=True
     ),

@@ -33,6 +33,7 @@ class Daemon:
         self.cluster = cluster
         self.is_aux = is_aux
         self.name = "aux-daemon" if is_aux else "daemon"
+        self.block_noun = "aux block" if is_aux else "block"
         self.process = Process(cluster.folder, "aux-coin" if is_aux else "coin")
         self.data = cluster.folder / self.process.name
         self.port = (ports.AUX_RPC if is_aux else ports.RPC) + cluster.state.port_offset

@@ -77,7 +77,9 @@ def claim_kept(folder: Path) -> None:
 
 def plan(folder: Path, options: Namespace) -> State:
     """Refuses options that do not fit the chains in the directory."""
-    hashrate = options.hashrate or COINS[options.chain].hashrate
+    coin = COINS[options.chain]
+    warms_up = options.has_miners and not options.detach
+    hashrate = options.hashrate or (coin.demo_hashrate if warms_up else None) or coin.hashrate
     if (folder / "pool").exists():
         found = re.search(r"^chain = (\S+)", (folder / "pool").read_text(errors="replace"), re.M)
         if not found or found[1] not in COINS:
@@ -86,6 +88,8 @@ def plan(folder: Path, options: Namespace) -> State:
         if found[1] != options.chain:
             raise Failure(f"--data {folder}: its pool runs only {coin.chosen}")
         before = read_state(folder).hashrate if (folder / STATE).exists() else coin.hashrate
+        if not options.hashrate and before in (coin.hashrate, coin.demo_hashrate):
+            hashrate = before
         if before != hashrate:
             raise Failure(f"--data {folder}: its pool runs only with --hashrate {before}")
     return State(
@@ -95,6 +99,7 @@ def plan(folder: Path, options: Namespace) -> State:
         daemon_program=str(options.daemon) if options.daemon else None,
         home_addresses=options.home_addresses,
         is_verbose=options.verbose,
+        warms_up=warms_up,
     )
 
 
@@ -147,7 +152,7 @@ def start_all(cluster: Cluster, options: Namespace) -> None:
     for node in nodes:
         cluster.wait_for(node.name, node.serving_status)
     listing.publish(cluster)
-    if not options.no_miners and not options.hashrate:
+    if options.has_miners and not cluster.state.warms_up:
         miners.start(cluster)
 
 

@@ -71,10 +71,13 @@ def observe(cluster: Cluster) -> dict[str, Any]:
     return found | {"groups": cluster.state.groups, "is_mining": miners.are_running(cluster)}
 
 
-def print_table(rows: list[list[str]], indent: int = 2) -> None:
+def print_table(rows: list[list[str]], indent: int = 2, has_numbers: bool = False) -> None:
+    """Numbers stand in all columns but the first, and are aligned to the right."""
+    align = str.rjust if has_numbers else str.ljust
     widths = [max(map(len, column)) for column in zip(*rows)]
     for row in rows:
-        print(" " * indent + "  ".join(map(str.ljust, row, widths)).rstrip())
+        cells = [row[0].ljust(widths[0]), *map(align, row[1:], widths[1:])]
+        print(" " * indent + "  ".join(cells).rstrip())
 
 
 def print_status(cluster: Cluster) -> None:

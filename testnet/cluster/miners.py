@@ -48,8 +48,11 @@ def check_processor(cluster: Cluster) -> None:
 
 
 def processes_of(cluster: Cluster) -> list[Process]:
-    """At least one for each owner and for each node."""
-    count = max(len(OWNERS), cluster.state.nodes)
+    """One for each owner, and one for each further node.
+
+    The demo has no further ones, so that an owner's dashboard measures all of that owner's work.
+    """
+    count = len(OWNERS) if cluster.state.warms_up else max(len(OWNERS), cluster.state.nodes)
     return [Process(cluster.folder, f"miner-{i}") for i in range(count)]
 
 
@@ -68,31 +71,56 @@ def start(cluster: Cluster) -> None:
         process.start(command_of(owner, nodes[first:] + nodes[:first], hashrate))
 
 
-def mine_block(node: Node) -> None:
-    """The owners take turns. Returns when the node's group builds on the block."""
+def mine_one(node: Node, owner: Owner, unit: str) -> None:
+    """Runs a fast miner for one "share" or "block". Its shares are as hard as the easiest link."""
+    cluster = node.cluster
+    process = Process(cluster.folder, "miner-on-demand")
+
+    def check_found() -> None:
+        if process.is_running():
+            raise NotYet(f"the miner has not found one; see {process.log}")
+
+    hashrate = ON_DEMAND_SPEED * cluster.state.hashrate
+    command = command_of(owner, [node], hashrate, f",d={cluster.pace.link_difficulty:.12f}")
+    try:
+        process.start([*command, f"--{unit}s", "1", "--seconds", str(cluster.timeout_s + 1)])
+        cluster.wait_for(f"a {unit}", check_found)
+    finally:
+        stop([process])
+
+
+def mine_link(node: Node, owner: Owner) -> None:
+    """Returns when the node's group builds on the link."""
+    cluster, group = node.cluster, [node, *peers_of(node)]
+
+    def attempt() -> None:
+        mine_one(node, owner, "share")
+        if node.ask("status")["tip"]["height"] <= height:
+            raise NotYet("no share was hard enough")
+
+    await_agreement(cluster, group, allows_tie=True)
+    height = node.ask("status")["tip"]["height"]
+    cluster.wait_for("a link", attempt)
+    await_agreement(cluster, group)
+
+
+def mine_block(node: Node, owner: Owner | None = None) -> None:
+    """By default, the owners take turns. Returns when the node's group builds on the block."""
     cluster = node.cluster
     check_processor(cluster)
     daemon, group = daemons_of(cluster)[0], [node, *peers_of(node)]
-    process = Process(cluster.folder, "miner-on-demand")
 
     def check_clock() -> None:
         if node.ask("status")["tip"]["time"] > time.time() + LEAD_MAX_S:
             raise NotYet("the share-chain is ahead of it")
 
-    def check_found() -> None:
-        if process.is_running():
-            raise NotYet(f"the miner has not found one; see {process.log}")
+    def check_accepted() -> None:
         if daemon.height() <= height:
             raise NotYet(f'the daemon has not accepted it; see "testnet/run logs {node.number}"')
 
     cluster.wait_for("the clock", check_clock)
     await_agreement(cluster, group, allows_tie=True)
     height = daemon.height()
-    owner, hashrate = OWNERS[height % len(OWNERS)], ON_DEMAND_SPEED * cluster.state.hashrate
-    command = command_of(owner, [node], hashrate, f",d={cluster.pace.link_difficulty:.12f}")
-    try:
-        process.start([*command, "--blocks", "1", "--seconds", str(cluster.timeout_s + 1)])
-        cluster.wait_for("a block", check_found)
-    finally:
-        stop([process])
+    mine_one(node, owner or OWNERS[height % len(OWNERS)], "block")
+    cluster.wait_for("a block", check_accepted)
     await_agreement(cluster, group)

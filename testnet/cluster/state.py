@@ -26,6 +26,7 @@ class State:
     daemon_program: str | None  # None: devchain
     home_addresses: list[str]
     is_verbose: bool
+    warms_up: bool = False  # the demo, if it starts with the built-in miners
     port_offset: int = 0
     rendezvous_node: str | None = None
     groups: list[list[int]] = field(default_factory=list)  # empty unless it is split

@@ -1,8 +1,8 @@
-// The first command of the README, testnet/run: nodes connect, blocks are found and paid, a killed
-// node restarts on request, and Ctrl-C prints a table and leaves no process. With --merged, blocks
-// of a second coin are paid, too. With --cash, blocks pay CashAddr addresses. With --strangers,
-// nodes without seeds find each other.
-import { readFileSync } from 'node:fs';
+// The first command of the README, testnet/run: the first block pays all miners for their work, a
+// killed node restarts on request, and Ctrl-C compares due and paid, and leaves no process. With
+// --merged, blocks of a second coin are paid, too. With --cash, blocks pay CashAddr addresses. With
+// --strangers, nodes without seeds find each other.
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { check, checkEqual, checkReached, script, waitFor } from '../lib/checks.mjs';
 import { CASH_ACTIVATION_S, USUAL_DAY_S, setClock } from '../lib/clock.mjs';
@@ -12,15 +12,23 @@ import { shoal } from '../lib/shoal.mjs';
 const WAIT_S = 60;
 const RUN = join(TOP, 'testnet/run');
 
-// Only a payout to the miner's own address has its name.
-const paidBlock = (kind) =>
-    new RegExp(`${kind} +\\d+, found by .* pays .*\n +(ana|ben|cho) +\\d`);
+const WARM_PARTS = 'ana 50.0 50.0, ben 33.3 33.3, cho 16.7 16.7'; // of the work and of the coins
+
+// The name and the numbers in each row. Only a payout to the miner's own address has its name.
+const rowsOf = (table) => table.trim().split('\n').map((row) => row.match(/ana|ben|cho|[\d.]+/g));
+const blockPattern = (kind) =>
+    new RegExp(`^[\\d:]+  ${kind} (\\d+),.*\n((?: .*\n){3}|(?=[^ ]))`, 'm');
+
+async function call(daemon, method, ...params) {
+    const body = JSON.stringify({ id: 1, method, params });
+    return (await (await fetch(daemon.rpc_url, { method: 'POST', body })).json()).result;
+}
 
 class Demo {
     /** @param {string} name
      *  @param {string[]} options of testnet/run */
-    constructor(name, options) {
-        this.data = folder(name);
+    constructor(name, options, data = folder(name)) {
+        this.data = data;
         this.process = new Process(name, RUN,
                                    [...options, '--data', this.data, '--no-install', '--no-build'],
                                    { isTested: true }); // SIGKILL would leave its processes
@@ -40,6 +48,20 @@ class Demo {
         return JSON.parse(await this.command('status', '--json')).nodes;
     }
 
+    async checkFirstBlock(kind = 'block') {
+        await this.says(`the first ${kind} is shown`, blockPattern(kind));
+        const [, height, table] = blockPattern(kind).exec(this.process.log());
+        const rows = rowsOf(table);
+        checkEqual('it pays each miner its part of the work',
+                   rows.map((row) => row?.slice(0, 3).join(' ')).join(', '), WARM_PARTS);
+        const listed = JSON.parse(await this.command('status', '--json'));
+        const daemon = kind === 'block' ? listed.daemon : listed.aux_daemon;
+        const hash = await call(daemon, 'getblockhash', Number(height));
+        const { vout } = (await call(daemon, 'getblock', hash, 2)).tx[0];
+        checkEqual('the amounts are those of the daemon', rows.map((row) => Number(row[3])).join(),
+                   vout.map(({ value }) => value).filter((value) => value > 0).join());
+    }
+
     async stop(coins = 1) {
         const { pid } = this.process.child;
         const pids = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').match(/\d+/g);
@@ -49,52 +71,76 @@ class Demo {
         this.process.send('SIGTERM');
         checkEqual('it ends well', (await this.process.ended).code, 0);
         check('and leaves no process behind', !pids.some(isAlive));
-        const parts = this.process.log().split('coins paid')[1].match(/[\d.]+(?= %)/g);
-        checkEqual('its table divides all work and all coins',
-                   Math.round(parts.reduce((sum, part) => sum + Number(part), 0)),
-                   100 * (1 + coins));
+        const log = this.process.log();
+        const totals = rowsOf(log.match(/^ {2}(ana|ben|cho) .*\n/gm).join(''));
+        checkEqual('due and paid agree for each miner and coin',
+                   totals.filter(([, due, paid]) => due === paid && Number(paid) > 0).length,
+                   3 * coins);
+        checkEqual('the lines fit 80 columns',
+                   log.split('\n').filter((line) => line.length > 80 && !line.includes(this.data))
+                       .join('\n'), '');
     }
 }
 
 async function tryOneCoin() {
-    const demo = new Demo('demo', ['--nodes', '3']);
+    const demo = new Demo('demo', ['--nodes', '4']);
     const nodes = await demo.nodes();
     const pages = await Promise.all(nodes.map(async (node) => (await fetch(node.http_url)).status));
-    checkEqual('each page is there', pages.join(' '), '200 200 200');
+    checkEqual('each page is there', pages.join(' '), '200 200 200 200');
     check('it prints the URLs', nodes.flatMap((node) => [node.http_url, node.stratum_url])
         .every((url) => demo.process.log().includes(url)));
-    await demo.says('the nodes meet', /node 3 connected to node[^]*node 3 is synced/);
-    await demo.says('a block is shown with its payouts', paidBlock('block'));
+    await demo.checkFirstBlock();
+    await checkReached('the nodes meet, and each owner mines at one of them', WAIT_S, async () =>
+        (await demo.nodes()).map(({ peers, miners }) => `${peers} ${miners}`).join() ===
+            '3 1,3 1,3 1,3 0');
     check('links are not shown', !/^[\d:]+ +link/m.test(demo.process.log()));
+    await demo.command('pause'); // or new shares would nearly always be waiting for the disk
     await checkReached('the third node has a link on disk', WAIT_S, async () => {
         const { tip, store } = JSON.parse(await demo.command('shoal', '3', 'status', '--json'));
         return tip.height > 0 && store.pending_bytes === 0;
     });
+    await demo.command('resume');
     process.kill(nodes[2].pid, 'SIGKILL');
     await demo.says('it tells that the node has stopped', /node 3 has stopped/);
     await demo.command('start', '3');
     await demo.says('it starts again, with what was on its disk', /node 3 continues from link/);
+    await demo.says('it meets the others', /has stopped[^]*node \d connected to node/);
     await demo.says('it is synced again', /has stopped[^]*node 3 is synced/);
     await demo.says('its miner is back', /has stopped[^]*cho connected to node 3/);
     await demo.stop();
+
+    const again = new Demo('demo-again', ['--nodes', '4'], demo.data);
+    await again.says('a kept directory continues', /^ +cho +[\d.]+ %/m);
+    await again.stop();
+}
+
+async function tryDetached() {
+    const demo = new Demo('demo-detached', ['--detach', '--nodes', '4']);
+    checkEqual('--detach returns', (await demo.process.ended).code, 0);
+    try {
+        await checkReached('it has a miner at each node', WAIT_S, async () =>
+            (await demo.nodes()).every(({ miners }) => miners === 1));
+        check('and has not warmed up', !existsSync(join(demo.data, 'miner-on-demand.log')));
+    } finally {
+        await demo.command('down');
+    }
 }
 
 async function tryTwoCoins() {
     const demo = new Demo('demo-merged', ['--merged', '--nodes', '2', '--verbose']);
     await demo.says('--verbose shows links', /^[\d:]+ +link/m);
-    await demo.says('merged mining: a block of the pool is paid', paidBlock('block'));
-    await demo.says('merged mining: a block of the auxiliary chain is paid', paidBlock('aux'));
+    await demo.checkFirstBlock();
+    await demo.checkFirstBlock('aux block');
     await demo.stop(2);
 }
 
-async function tryCash(name, clock, firstPaid, coins) {
+async function tryCash(name, clock, delay, coins) {
     setClock(clock);
     const demo = new Demo(`demo-${name}`, ['--cash', '--nodes', '2']);
-    await demo.says(`${name}: work is paid from the ${firstPaid} block on`,
-                    new RegExp(`the ${firstPaid} block on`));
+    await demo.says(`${name}: work is paid after ${delay} blocks`, new RegExp(` ${delay} blocks`));
     await demo.says(`${name}: a block is worth ${coins} coins`,
                     new RegExp(`pays ${coins}\\.\\d+ coins`));
-    await demo.says(`${name}: a block pays a CashAddr address`, paidBlock('block'));
+    await demo.checkFirstBlock();
     await demo.stop();
 }
 
@@ -102,22 +148,22 @@ async function tryStrangers() {
     const demo = new Demo('demo-strangers', ['--strangers']);
     const nodes = await demo.nodes();
     checkEqual('strangers: there are three', nodes.length, 3);
-    for (const [i, { data }] of nodes.entries()) {
-        await demo.says(`strangers: node ${i + 1} is synced`,
-                        new RegExp(`node ${i + 1} is synced`));
+    await demo.checkFirstBlock();
+    for (const [i, { data, state }] of (await demo.nodes()).entries()) {
+        checkEqual(`strangers: node ${i + 1} is synced`, state, 'serving');
         const dht = JSON.parse((await shoal('dht', '--json', '--data', data)).out);
         check('it has no seed, is no first node, and the DHT has answered',
               dht.seeds === 0 && !dht.is_found && dht.rendezvous.nodes_answered >= 8,
               JSON.stringify(dht));
     }
-    await demo.says('strangers: a block is paid', paidBlock('block'));
     await demo.stop();
 }
 
 await script('demo', async () => {
     await tryOneCoin();
+    await tryDetached();
     await tryTwoCoins();
     await tryStrangers();
-    await tryCash('cash', USUAL_DAY_S, 'sixth', 50);
-    await tryCash('fast-cash', CASH_ACTIVATION_S + 3600, '60th', 5);
+    await tryCash('cash', USUAL_DAY_S, 6, 50);
+    await tryCash('fast-cash', CASH_ACTIVATION_S + 3600, 60, 5);
 });

@@ -1,0 +1,114 @@
+"""What a block owes for the work in its window, beside what it pays in the daemon's chain."""
+
+from collections import Counter
+from contextlib import suppress
+from dataclasses import dataclass, field
+from typing import Any
+
+from .daemons import SATS, Daemon
+from .errors import Failure, NotYet
+from .listing import print_table
+from .nodes import running_nodes
+
+
+@dataclass
+class Account:
+    """Of one block, by address."""
+
+    daemon: Daemon
+    height: int
+    block_hash: str
+    paid: Counter[str]
+    due: Counter[str] = field(default_factory=Counter)
+    work: Counter[str] = field(default_factory=Counter)  # empty if it pays only its finder
+    has_draw: bool = False
+
+
+def ask_breakdown(daemon: Daemon, block_hash: str) -> Any:
+    for node in running_nodes(daemon.cluster):
+        with suppress(Failure):
+            page = breakdown = node.ask("breakdown", id=block_hash)
+            while page["next"]:
+                page = node.ask("breakdown", id=block_hash, **{"from": page["next"]})
+                breakdown["payees"] += page["payees"]
+            if breakdown["is_whole"]:
+                return breakdown
+    raise NotYet("no node reports the work that it pays")
+
+
+def divide(sats: int, work: Counter[str]) -> Counter[str]:
+    """Rounds cumulatively, as the protocol does, so that no satoshi is left over."""
+    due: Counter[str] = Counter()
+    work_so_far = 0
+    for address, hashes in work.most_common():
+        work_so_far += hashes
+        due[address] = sats * work_so_far // work.total() - due.total()
+    return due
+
+
+def read_account(daemon: Daemon, height: int, block_hash: str) -> Account:
+    """Uses none of the node's amounts, only its credits."""
+    account = Account(daemon, height, block_hash, daemon.payouts(block_hash))
+    breakdown = ask_breakdown(daemon, block_hash)
+    if window := breakdown["window"]:
+        account.work.update({line["address"]: int(line["work"]) for line in breakdown["payees"]})
+        account.due = divide(account.paid.total(), account.work)
+        account.has_draw = window["exact"] < window["addresses"]
+    return account
+
+
+def named(daemon: Daemon, addresses: Counter[str]) -> list[tuple[str, str]]:
+    """The built-in miners come first. Others are named by the end of their address."""
+    own = [(name, address) for name, address in daemon.addresses.items() if address in addresses]
+    others = sorted(addresses.keys() - daemon.addresses.values())
+    return own + [(f"...{address[-6:]}", address) for address in others]
+
+
+def coins(sats: int) -> str:
+    return f"{sats // SATS}.{sats % SATS:08}"
+
+
+def percent(parts: Counter[str], address: str) -> str:
+    return f"{100 * parts[address] / max(parts.total(), 1):.1f} %"
+
+
+def print_block(account: Account, indent: int) -> None:
+    rows = [
+        [
+            name,
+            f"{percent(account.work, address)} of the work",
+            f"{percent(account.paid, address)} of the coins",
+            coins(account.paid[address]),
+        ]
+        for name, address in named(account.daemon, account.work + account.paid)
+    ]
+    print_table(rows, indent, has_numbers=True)
+
+
+def print_totals(daemon: Daemon, shown: list[Account]) -> None:
+    """Leaves out the blocks that a reorganisation has replaced."""
+    height = daemon.height()
+    accounts = [
+        each
+        for each in shown
+        if each.daemon is daemon
+        and each.height <= height
+        and daemon.call("getblockhash", each.height) == each.block_hash
+    ]
+    noun = daemon.block_noun
+    if not accounts:
+        print(f"No {noun} of this run was shared among the miners.\n")
+        return
+    due = sum((each.due for each in accounts), Counter[str]())
+    paid = sum((each.paid for each in accounts), Counter[str]())
+    count = f"{len(accounts)} {noun}{'s' if len(accounts) > 1 else ''}"
+    print(f"Totals of {count}, with the payouts read from the coin's own chain:\n")
+    rows = [["miner", "due for its work", "paid by the blocks"]]
+    rows += [[name, coins(due[key]), coins(paid[key])] for name, key in named(daemon, due + paid)]
+    print_table(rows, has_numbers=True)
+    if any(each.due != each.paid and not each.has_draw for each in accounts):
+        print("\nA block did not pay what was due. Please report this as a bug.\n")
+    elif due != paid:
+        print("\nSmall payouts were drawn by lot, so due and paid agree only on average.\n")
+    else:
+        print("\nDue and paid agree to the satoshi.\n")

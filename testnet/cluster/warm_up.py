@@ -1,0 +1,61 @@
+"""Gives the pool of the demo a past, so that its next block pays all built-in miners.
+
+A block pays only work that is six levels old (docs/protocol/protocol.md, section 8). The owners
+therefore mine some links, and blocks from outside the pool make these old enough. Each step waits
+for all nodes, so neither luck nor a busy machine changes the result.
+"""
+
+import time
+
+from . import miners
+from .daemons import daemons_of
+from .errors import NotYet
+from .network import await_agreement
+from .nodes import nodes_of
+from .state import Cluster
+
+LINKS = 6  # the owners' parts are sixths
+DELAY_LEVELS = 6
+# From then on, a level of Bitcoin Cash has ten blocks.
+FAST_BLOCKS_TIME = 1810382400
+
+
+def delay_blocks(cluster: Cluster) -> int:
+    is_fast = cluster.state.chain == "bitcoincash-regtest" and time.time() >= FAST_BLOCKS_TIME
+    return DELAY_LEVELS * (10 if is_fast else 1)
+
+
+def is_warm(cluster: Cluster) -> bool:
+    """True if the next block of each coin pays all owners, at every node."""
+    for node in nodes_of(cluster):
+        payouts = node.ask("payouts")
+        for daemon in daemons_of(cluster):
+            block = (payouts["aux"] if daemon.is_aux else payouts)["next_block"]
+            if block is None or block["is_solo"]:
+                return False
+            credited = {payee["address"] for payee in block["window"]["payees"]}
+            if not credited.issuperset(daemon.addresses.values()):
+                return False
+    return True
+
+
+def run(cluster: Cluster) -> None:
+    nodes, daemon = nodes_of(cluster), daemons_of(cluster)[0]
+
+    def pass_half_the_delay() -> None:
+        for _ in range(delay_blocks(cluster) // 2):
+            daemon.generate()
+        await_agreement(cluster, nodes)
+
+    def check_warm() -> None:
+        if not is_warm(cluster):
+            raise NotYet("the next block would not pay all built-in miners")
+
+    for i, owner in enumerate(miners.OWNERS):
+        for _ in range(round(LINKS * owner.part)):
+            miners.mine_link(nodes[i % len(nodes)], owner)
+    pass_half_the_delay()
+    # After six levels without a link, a block would pay only its finder.
+    miners.mine_link(nodes[1 % len(nodes)], miners.OWNERS[1])
+    pass_half_the_delay()
+    cluster.wait_for("the warm-up", check_warm)
