@@ -244,7 +244,7 @@ static double chance(double period_s, double average_s)
 
 // part: of the address in the payout window. hashrate: of its miners, for the pool.
 static struct view_prospect make_prospect(const struct view *view, enum coin coin, double part,
-                                          double hashrate)
+                                          double hashrate, bool is_mining)
 {
     const struct mint *mint = view->mining->work.mint;
     double work = block_work(view, coin);
@@ -256,8 +256,8 @@ static struct view_prospect make_prospect(const struct view *view, enum coin coi
     bool is_counted = part > 0 && !is_unshared(mint, coin);
     // By the time that a slow pool finds a block, the window has only work of the current hashrate.
     double window_s = (double)view->pool->window_blocks * view->pool->chain->spacing;
-    if (!is_counted || work / pool > window_s)
-        part = fmax(is_counted ? part : 0, hashrate / pool);
+    if (!is_counted || (is_mining && hashrate > 0 && work / pool > window_s))
+        part = hashrate / pool;
     double lot = lot_part(view, coin);
     struct view_prospect prospect = {.sats = fmax(part, lot) * block_value(mint, coin),
                                      .work_part = part,
@@ -281,6 +281,7 @@ struct address_rates {
     double shared;  // for the pool, at all nodes
     double solo;    // at this node
     double foreign; // the same
+    bool is_mining; // the averages outlast a connection
 };
 
 // The node measures its own miners by many small shares, so the few credited ones are the better
@@ -297,6 +298,7 @@ static struct address_rates read_rates(const struct view *view, const struct min
                                   .foreign = all * parts.foreign};
     if (rates.credited.is_elsewhere)
         rates.shared = fmax(rates.shared, rates.credited.pace.hashrate);
+    rates.is_mining = miner->connections > 0 || rates.credited.is_elsewhere;
     return rates;
 }
 
@@ -312,8 +314,9 @@ static double address_sats_per_day(const struct view *view, enum coin coin, doub
 struct view_prospect view_aux_prospect(const struct view *view, const struct miner_view *miner,
                                        double part)
 {
-    double hashrate = read_rates(view, miner).shared * view_aux_part(view, &miner->payout);
-    return make_prospect(view, COIN_AUX, part, hashrate);
+    struct address_rates rates = read_rates(view, miner);
+    double hashrate = rates.shared * view_aux_part(view, &miner->payout);
+    return make_prospect(view, COIN_AUX, part, hashrate, rates.is_mining);
 }
 
 static struct view_solo make_solo(const struct view *view, double hashrate)
@@ -347,7 +350,7 @@ struct view_earnings view_earnings(const struct view *view, const struct miner_v
     double best = miner->figures.best_difficulty;
     double aux_hashrate = hashrate * view_aux_part(view, &miner->payout);
     double work = block_work(view, COIN_OWN), difficulty = view_network_difficulty(view);
-    struct view_prospect payment = make_prospect(view, COIN_OWN, part, hashrate);
+    struct view_prospect payment = make_prospect(view, COIN_OWN, part, hashrate, rates.is_mining);
     struct view_earnings earnings = {
         .credited = rates.credited,
         .hashrate = hashrate,

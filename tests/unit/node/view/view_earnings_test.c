@@ -90,6 +90,21 @@ static void payments_at_their_interval_give_the_daily_income(void **state)
     assert_true(earnings.payment.wait_s > earnings.payment.interval_s);
 }
 
+// The address has half of the window, from a time in which the pool was smaller.
+static void rare_payment_follows_the_hashrate_while_the_address_mines(void **state)
+{
+    struct node_fixture *fixture = *state;
+    node_fixture_grow(fixture, 30, 3);
+    node_fixture_mint(fixture);
+    fixture->node.mining.work.mint->header_bits = 0x1b00ffff;
+    struct miner_view miner = {.payout = maker_script(9), .figures.hashrates[RATE_1H] = 1e-3};
+    assert_true(view_earnings(fixture->node.view, &miner, 0.5).payment.work_part == 0.5);
+    miner.connections = 1;
+    struct view_earnings earnings = view_earnings(fixture->node.view, &miner, 0.5);
+    double per_day = earnings.payment.sats * 86400 / earnings.payment.interval_s;
+    assert_true(fabs(per_day / earnings.sats_per_day - 1) < 1e-6);
+}
+
 #define TEST(name)                                                                                 \
     cmocka_unit_test_setup_teardown(name, node_fixture_set_up, node_fixture_tear_down)
 
@@ -99,6 +114,7 @@ int main(void)
         TEST(parts_below_the_smallest_payout_are_drawn_by_lot),
         TEST(address_without_work_in_the_window_learns_the_cause),
         TEST(payments_at_their_interval_give_the_daily_income),
+        TEST(rare_payment_follows_the_hashrate_while_the_address_mines),
         TEST(large_parts_are_paid_exactly_and_listed_by_their_work),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
