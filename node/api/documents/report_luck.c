@@ -181,15 +181,13 @@ static double slow_work(const struct report_sources *sources, const struct link_
 
 // The standings keep sums of work that the pruned share-chain lacks. Returns the longest one that
 // has no work from before the pool's last block.
-static struct standings_round counted_round(const struct standings *standings, int64_t last)
+static struct standings_round counted_round(const struct standings *standings,
+                                            const struct standings_view *all, int64_t last)
 {
-    struct standings_view counted;
-    standings_view(standings, &counted);
-    if (last <= counted.since_time)
-        return (struct standings_round){counted.since_time,
-                                        standings_work(standings, STANDINGS_ALL)};
-    return last - SAME_BLOCK_S < counted.round.since ? counted.round
-                                                     : (struct standings_round){.since = 0};
+    if (last <= all->since_time)
+        return (struct standings_round){all->since_time, standings_work(standings, STANDINGS_ALL)};
+    return last - SAME_BLOCK_S < all->round.since ? all->round
+                                                  : (struct standings_round){.since = 0};
 }
 
 static double expected_in(const struct report_sources *sources, const struct standings_round *round)
@@ -212,13 +210,17 @@ static void put_round(struct sink *sink, const void *parent)
     int64_t last = last_block_time(sources, &is_unconfirmed), known = known_since(sources);
     struct luck_span span = {.since = last < known ? known : last + 1};
     add_expected(sources, &span, 1);
-    struct standings_round counted = counted_round(sources->books->standings, last);
+    struct standings_view all;
+    standings_view(sources->books->standings, &all);
+    struct standings_round counted = counted_round(sources->books->standings, &all, last);
     struct luck_round row = {
         .last_block_at = last,
         .is_unconfirmed = is_unconfirmed,
         .expected =
             last < known ? fmax(span.expected, expected_in(sources, &counted)) : span.expected,
-        .is_complete = last == 0 || last >= known || llabs(last - counted.since) < SAME_BLOCK_S,
+        // A node that has joined later may have missed both work and blocks.
+        .is_complete = last == 0 ? all.since <= 1
+                                 : last >= known || llabs(last - counted.since) < SAME_BLOCK_S,
     };
     SINK_PUT(sink, &row);
 }

@@ -126,4 +126,10 @@ WORLD_TEST(current_effort_outlasts_pruning_and_a_restart)
     shoal_stop(scene.node);
     shoal_start(scene.node);
     assert_true(fabs(effort(scene.node) / per_link - links) < 2);
+    // A node that joins now lacks the pruned work.
+    struct shoal *late = scene_add_node(&scene, "late");
+    shoal_seed(late, scene.node);
+    shoal_start(late);
+    scene_await_work(late);
+    assert_false(truth_at(shoal_ask(late, "luck"), "round.is_complete"));
 }
