@@ -13,7 +13,9 @@ function hashes(work) {
 }
 
 /** @param {Api['BreakdownLine']} line */
-function outcomeWords({ outcome, chance: odds }) {
+function outcomeWords({ outcome, chance: odds, amount_sats: paid, due_sats: due }) {
+    if (outcome === 'exact' && BigInt(paid) === BigInt(due) + 1n)
+        return 'exact, rounded up';
     return outcome === 'exact' ? outcome : `${outcome.replace('_', ' ')}, ${chance(odds)} chance`;
 }
 

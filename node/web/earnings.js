@@ -60,11 +60,11 @@ function received(payees, now) {
 
 /** @param {Api['Payments']} payments - Without a confirmed one. @returns {Figure} */
 function unpaidFigure({ unconfirmed, gaps }) {
-    const label = 'Paid so far';
+    const label = 'Payments';
     if (unconfirmed.length > 0)
         return { label, value: 'Unconfirmed', note: counted(unconfirmed.length, 'payment') };
     return gaps.some(isUnusualGap) ? { label, value: 'None recorded', note: 'the records have a gap' } :
-        { label, value: 'Not paid yet', note: 'by this pool' };
+        { label, value: 'Not paid yet', note: 'in this node’s records' };
 }
 
 /** Every new node lacks the time before its start. @param {{ cause: string }} gap */
@@ -234,11 +234,17 @@ function elsewhereFigures(miner) {
         'Per day', 'on average, at all nodes together')];
 }
 
-/** @param {NonNullable<Api['Address']['earnings']['solo']>} solo @returns {Figure[]} */
-function soloFigures({ value_sats: sats, aux_value_sats: auxSats = null, ...chances }) {
+/**
+ * @param {NonNullable<Api['Address']['earnings']['solo']>} solo
+ * @param {Api['Status']} status
+ * @returns {Figure[]}
+ */
+function soloFigures({ value_sats: sats, aux_value_sats: auxSats = null, ...chances }, status) {
+    const wait = waitWords(status, chances.block_s);
     return [{ label: 'Chance of a solo block', value: chance(chances.block_chance_year ?? 0),
               note: `within a year; ${chance(chances.block_chance_day ?? 0)} within a day` },
-            { label: 'Size of a payment', value: roughly(Number(sats)), note: 'the whole block',
+            { label: 'Size of a payment', value: roughly(Number(sats)),
+              note: `the whole block${wait && `; average wait: ${wait}`}`,
               worth: worth(Number(sats), Number(auxSats)),
               also: auxSats === null ? undefined : AUX_MONEY.roughly(Number(auxSats)) }];
 }
@@ -304,7 +310,7 @@ function expectedFigures(miner, status) {
     if (rateApart(miner, status) > 0)
         return oddsFigures(status, rateApart(miner, status));
     if (miner.workers_mining > 0 && earnings.solo !== null && !(earnings.hashrate > 0))
-        return soloFigures(earnings.solo);
+        return soloFigures(earnings.solo, status);
     if (prospects.length === 0)
         return hasEstimates(status) ? elsewhereFigures(miner) : [];
     const blocks = prospects[0].work_part > 0.995 ? 'the whole block' :
@@ -338,13 +344,19 @@ function bothCoins(sats, auxSats) {
     return `${roughly(sats)}${auxSats ? ` and ${AUX_MONEY.roughly(auxSats)}` : ''}`;
 }
 
-/** @param {Prospect[]} prospects @returns {string} What the figures of a rare payment mean. */
-function rareWords(prospects) {
+/**
+ * @param {Api['Address']} miner - With a prospect.
+ * @param {Api['Status']} status
+ * @returns {string[]} What the figures of a rare payment mean.
+ */
+function rareWords(miner, { job }) {
+    const prospects = prospectsOf(miner);
     if (soonest(prospects).wait_s <= RARE_S)
-        return '';
+        return [];
     const { value, also, worth: money } = moneyFigure(prospects.map(dailyOf), '', '');
-    return `You are paid from ${blocksWords(prospects[0])}. In the long run, that is ` +
-        `${value}${also ? ` and ${also}` : ''}${money ? ` (${money})` : ''} a day.`;
+    return [job?.is_solo ? '' : `You are paid from ${blocksWords(prospects[0])}.`,
+            !isSteady(miner) ? '' : `In the long run, you earn ${value}${also ? ` and ${also}` : ''}` +
+                `${money ? ` (${money})` : ''} a day.`];
 }
 
 /** @param {Prospect} prospect @returns {string} Empty unless the first wait is clearly longer. */
@@ -390,7 +402,7 @@ export function earningWords(miner, status) {
         return `${oddsWords(status, rateApart(miner, status))} ${splitWords(miner, status)}`.trim();
     const prospects = miner.earnings.hashrate > 0 && hasEstimates(status) ? prospectsOf(miner) : [];
     const estimates = prospects.length === 0 ? [] :
-        [rareWords(prospects), firstWords(soonest(prospects)), trendWords(miner)];
+        [...rareWords(miner, status), firstWords(soonest(prospects)), trendWords(miner)];
     return [...estimates, soloWords(miner.earnings), splitWords(miner, status)].filter(Boolean).join(' ');
 }
 
@@ -404,12 +416,15 @@ export function findingWords({ workers_mining: mining, earnings }) {
 /** @param {Api['Status']} status @returns {string} What a new miner can expect; may be empty. */
 export function newcomerWords(status) {
     const { income, job } = status;
-    const { first_payment_s: wait, sats_per_day: sats } = income;
+    const { first_payment_s: wait, counts_after_s: delay, pool_hashrate: pool, sats_per_day: sats } =
+        income;
     if (!hasEstimates(status))
         return '';
+    const growth = 1 + income.hashrate / pool; // the new miner enlarges the pool
     // The blocks of a node that is alone pay a newcomer nothing.
     const first = wait === null || job?.is_alone ? ', paid only when a block is found.' :
-        `. The first payment takes about ${average(wait)}, or longer for a small miner.`;
+        `. The first payment takes about ${average(delay + (wait - delay) / growth)}, or longer ` +
+            'for a small miner.';
     return sats === null ? '' : `On average, ${hashrate(income.hashrate).replace('.00', '')} ` +
         `earns ${bothCoins(sats, income.aux_sats_per_day)} a day${first}`;
 }

@@ -85,7 +85,7 @@ function wordsOf(news, now) {
         when: ago(first.found_at, now), worth: paid.length > 0 ? worth(own, aux) : '',
         amounts: [own && OWN_MONEY.roughly(own), aux && AUX_MONEY.roughly(aux)].filter(Boolean)
             .map((amount) => `+${amount}`),
-        more: paid.length > 1 ? `${counted(paid.length, 'payment')} for you. ` : '' };
+        more: paid.length > 1 ? `The sum of ${counted(paid.length, 'payment')}. ` : '' };
 }
 
 /** @param {Omit<ReturnType<typeof wordsOf>, 'when'>} words */

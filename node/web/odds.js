@@ -2,8 +2,9 @@
 // pool yet, and the range in which any estimate holds.
 import { AUX_MONEY, average, hashrate, roughly } from './units.js';
 
-const BLOCK_WORK_MIN = 16; // hashes; a block on regtest needs two
-const WAIT_MIN_S = 1;      // faster blocks depend on how soon miners get their next job
+const BLOCK_WORK_MIN = 16;  // hashes; a block on regtest needs two
+const POOL_TIMES_MIN = 1.5; // a smaller pool may consist of the owner's own earlier work
+const WAIT_MIN_S = 1;       // faster blocks depend on how soon miners get their next job
 
 /**
  * On regtest a block is easier than a share, so miners find far fewer blocks than their hashrate
@@ -24,7 +25,8 @@ export function waitWords(status, seconds) {
 }
 
 /**
- * The wait alone, and in the smallest pool that shortens it as far as a block's payouts allow.
+ * The wait alone and in the pool. For a pool without other miners, it gives the smallest size that
+ * shortens the wait as far as a block's payouts allow.
  * The wait leads, because a whole block in large digits would look like the better offer.
  * @param {Api['Status']} status
  * @param {number} rate - In hashes per second.
@@ -38,6 +40,9 @@ export function oddsFigures(status, rate) {
     /** @param {string} label @param {number} times - The pool's hashrate divided by this one. */
     const figureOf = (label, times) => ({ label, value: average(work / rate / times),
                                           note: `average wait for ${roughly(sats / times)}` });
+    const actual = Math.min(status.income.pool_hashrate / rate, payouts);
+    if (status.network?.peers && !status.job?.is_alone && actual >= POOL_TIMES_MIN)
+        return [figureOf('Alone', 1), figureOf('In this pool', actual)];
     // A pool that found more than one block in six would raise the difficulty.
     const canGrow = payouts > 1 && work / rate / payouts >= Math.max(countsAfter, WAIT_MIN_S);
     return [figureOf('Alone', 1),
@@ -56,6 +61,6 @@ function auxWords({ income: { aux_sats_per_day: sats, hashrate: example } }, rat
 export function oddsWords(status, rate) {
     const { block_work: work, block_sats: sats } = status.income;
     return oddsFigures(status, rate).length === 0 ? '' :
-        `These are the odds of ${hashrate(rate)} with shoal. In the long run, that is ` +
-        `${roughly(sats * rate * 86400 / work)} a day.${auxWords(status, rate)}`;
+        `In the long run, ${hashrate(rate)} earns ${roughly(sats * rate * 86400 / work)} a day, ` +
+        `alone or in a pool.${auxWords(status, rate)}`;
 }

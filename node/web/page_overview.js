@@ -13,7 +13,7 @@ import { makeHealth } from './health.js';
 import { fillNotified, makeNotified } from './notified.js';
 import { oddsFigures, oddsWords } from './odds.js';
 import { fillFigures, fillVerdict, makeCard, makeFigures, makeLookup, makeVerdict, minerLink,
-         onlyAddress, ownerAddress, paymentsLink, setLead, troubleOf } from './parts.js';
+         onlyAddress, ownerAddress, paymentsLink, setLead, setTitle, troubleOf } from './parts.js';
 import { makePool, poolDocuments } from './pool_life.js';
 import { messageWords, setMessage } from './remedies.js';
 
@@ -86,8 +86,9 @@ function makeMining() {
  * @returns {{ shown: Figure[], footnote: string }}
  */
 function generalEarnings(status) {
-    const rate = status.stratum.hashrate_10m || status.income.hashrate;
-    return status.job === null || status.job.is_alone ?
+    const { stratum, job, checklist, income } = status;
+    const rate = (stratum.sessions_authorized > 0 && stratum.hashrate_10m) || income.hashrate;
+    return (job === null ? !stratum.is_paused || checklist?.length > 0 : job.is_alone) ?
         { shown: oddsFigures(status, rate), footnote: oddsWords(status, rate) } :
         { shown: [], footnote: newcomerWords(status) };
 }
@@ -109,6 +110,8 @@ function makeOwn() {
         const { shown, footnote } = !isKnown ? generalEarnings(status) : {
             shown: earningFigures(miner, { status, payments }, now),
             footnote: `${earningWords(miner, status)} ${miner.aux?.advice ?? ''}`.trim() };
+        setTitle({ card }, isKnown || documents.addresses?.total ? 'Your earnings' :
+            'What a small miner earns');
         fillFigures(figures, shown);
         setMessage(words, footnote);
         figures.hidden = shown.length === 0;
@@ -123,7 +126,7 @@ function makeOwn() {
         const { tone, text, advice = '', link: workers } = stateOf(miner, now);
         // The miners of a node with a problem do not count as working.
         fillVerdict(verdict, { tone: tone === 'ok' && troubleOf(documents) !== null ? 'warn' : tone,
-                               text: text + advice, link: workers });
+                               text: status.stratum.is_paused ? text : text + advice, link: workers });
         link.setAttribute('href', paymentsLink(miner.address ?? ''));
         details.setAttribute('href', minerLink(miner.address) ?? '#/miners');
     };
@@ -170,8 +173,9 @@ export const overview = {
             for (const { show } of [factory, checklist, mining, efficiency, own, pool, health, history])
                 show(documents, now);
             summary.hidden = rate.main.hidden && own.card.hidden;
+            // A move takes the focus away, so a card that is in its place is left alone.
             const next = losesWork(documents.status) ? mining.fleet : health.card;
-            if (efficiency.card.nextElementSibling !== next) // a move takes the focus away
+            if (efficiency.card.nextElementSibling !== next)
                 next.before(efficiency.card);
         };
     },

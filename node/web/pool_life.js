@@ -54,8 +54,9 @@ function paceWords({ status, luck }, now) {
     const [wait, auxWait] = [job, job.aux].map((each) => waitWords(status, each?.expected_s));
     const aux = auxWait && ` and a ${AUX_MONEY.chain()} block every ${auxWait}`;
     const last = luck?.round.last_block_at ?? null;
-    return (wait === '' ? 'The pool' : `The pool finds a ${block} every ${wait}${aux}, on average. It`) +
-        (last === null ? ` has found no ${block} so far.` : ` found its last ${block} ${ago(last, now)}` +
+    const pace = wait && `The pool finds a ${block} every ${wait}${aux}, on average. `;
+    return pace + (last === null ? `This node has seen no ${block} of the pool so far.` :
+        `${pace ? 'It' : 'The pool'} found its last ${block} ${ago(last, now)}` +
             `${luck?.round.is_unconfirmed ? ' (unconfirmed)' : ''}.`);
 }
 

@@ -289,7 +289,7 @@ async function judgeRare(scene, watched) {
         await watched.waitForText('#own', 'Not paid yet');
         checkEqual('rare payments: the earnings lead with their size and chance',
                    (await watched.page.locator('#own dt').allInnerTexts()).join(),
-                   'Size of a payment,Chance of a payment,Paid so far,The pool pays you');
+                   'Size of a payment,Chance of a payment,Payments,The pool pays you');
         await watched.waitForText('#pool', 'finds a Bitcoin block every');
         const height = await watched.page.evaluate(() => document.body.scrollHeight);
         check(`the overview is ${height} pixels long on a phone`, height <= OVERVIEW_MAX);

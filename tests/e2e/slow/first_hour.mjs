@@ -131,7 +131,7 @@ async function judgeAtOldPool({ watched, miner, oldPool }, what, states) {
     await watched.checkReached(`${what}: the checklist is at ${states}`, async () => states ===
         await watched.page.$$eval('#checklist li', (all) =>
             all.map(({ dataset }) => dataset.state).join(' ')));
-    await judgeFigures(watched, what, async () => ({ ...minerFigures(miner), 'Paid so far': [0] }));
+    await judgeFigures(watched, what, async () => ({ ...minerFigures(miner), Payments: [0] }));
     await checkReached(`${what}: the old pool has every share`, WAIT_S, () =>
         oldPool.accepted().length === miner.shares.length);
     await watched.waitForText('#own', 'Your fall-back pool gets all your work');

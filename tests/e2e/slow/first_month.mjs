@@ -137,6 +137,8 @@ async function installFullNode(story) {
     await machine.download('bitcoin-cash-node-29.0.0', { bitcoind: BITCOIND });
     const commands = await copyCommands(watched);
     await watched.waitForText('#set-daemon .presence', '8332');
+    await watched.checkText('the card names the first download', '#set-daemon',
+                            (text) => text.includes('250 GB'));
     checkEqual('Bitcoin Core raises no alarm', await watched.text('#alarms'), '');
     await judgeLook(watched, 'month-4-commands');
     await machine.must(commands);
