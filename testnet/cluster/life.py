@@ -79,7 +79,8 @@ def plan(folder: Path, options: Namespace) -> State:
     """Refuses options that do not fit the chains in the directory."""
     coin = COINS[options.chain]
     warms_up = options.has_miners and not options.detach
-    hashrate = options.hashrate or (coin.demo_hashrate if warms_up else None) or coin.hashrate
+    demo_hashrate = coin.demo_hashrate or coin.hashrate
+    hashrate = options.hashrate or (demo_hashrate if warms_up else coin.hashrate)
     if (folder / "pool").exists():
         found = re.search(r"^chain = (\S+)", (folder / "pool").read_text(errors="replace"), re.M)
         if not found or found[1] not in COINS:
@@ -99,7 +100,7 @@ def plan(folder: Path, options: Namespace) -> State:
         daemon_program=str(options.daemon) if options.daemon else None,
         home_addresses=options.home_addresses,
         is_verbose=options.verbose,
-        warms_up=warms_up,
+        warms_up=warms_up and hashrate == demo_hashrate,
     )
 
 

@@ -124,6 +124,10 @@ async function tryDetached() {
     } finally {
         await demo.command('down');
     }
+    const again = new Demo('demo-after-detached', ['--seconds', '1'], demo.data);
+    checkEqual('the demo continues in that directory', (await again.process.ended).code, 0);
+    check('without a warm-up, which would be slow at its difficulty',
+          !existsSync(join(demo.data, 'miner-on-demand.log')));
 }
 
 async function tryTwoCoins() {
