@@ -16,7 +16,6 @@ class Account:
     """Of one block, by address."""
 
     daemon: Daemon
-    height: int
     block_hash: str
     paid: Counter[str]
     due: Counter[str] = field(default_factory=Counter)
@@ -46,9 +45,9 @@ def divide(sats: int, work: Counter[str]) -> Counter[str]:
     return due
 
 
-def read_account(daemon: Daemon, height: int, block_hash: str) -> Account:
+def read_account(daemon: Daemon, block_hash: str) -> Account:
     """Uses none of the node's amounts, only its credits."""
-    account = Account(daemon, height, block_hash, daemon.payouts(block_hash))
+    account = Account(daemon, block_hash, daemon.payouts(block_hash))
     breakdown = ask_breakdown(daemon, block_hash)
     if window := breakdown["window"]:
         account.work.update({line["address"]: int(line["work"]) for line in breakdown["payees"]})
@@ -87,13 +86,8 @@ def print_block(account: Account, indent: int) -> None:
 
 def print_totals(daemon: Daemon, shown: list[Account]) -> None:
     """Leaves out the blocks that a reorganisation has replaced."""
-    height = daemon.height()
     accounts = [
-        each
-        for each in shown
-        if each.daemon is daemon
-        and each.height <= height
-        and daemon.call("getblockhash", each.height) == each.block_hash
+        each for each in shown if each.daemon is daemon and daemon.is_in_chain(each.block_hash)
     ]
     noun = daemon.block_noun
     if not accounts:

@@ -60,6 +60,9 @@ class Daemon:
         self.process.check()
         return int(self.call("getblockcount"))
 
+    def is_in_chain(self, block_hash: str) -> bool:
+        return bool(self.call("getblockheader", block_hash)["confirmations"] > 0)
+
     def payouts(self, block_hash: str) -> Counter[str]:
         """The satoshis that a block pays to each address."""
         paid: Counter[str] = Counter()

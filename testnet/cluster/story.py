@@ -90,12 +90,15 @@ class Story:
         if result["fate"] not in ("accepted", "already known"):
             self.say(f"{text} was not accepted: {result['reason'] or result['fate']}")
             return
-        if found["solo"]:
-            self.say(f"{text} pays only its finder")
-            return
         try:
+            if not daemon.is_in_chain(found["hash"]):
+                self.say(f"{text} lost to another block")
+                return
+            if found["solo"]:
+                self.say(f"{text} pays only its finder")
+                return
             account = self.cluster.wait_for(
-                "its payouts", lambda: accounts.read_account(daemon, found["height"], found["hash"])
+                "its payouts", lambda: accounts.read_account(daemon, found["hash"])
             )
         except Failure as failure:
             self.say(f"{text} was accepted; {failure}")

@@ -114,6 +114,21 @@ async function tryOneCoin() {
     await again.stop();
 }
 
+// The demo is suspended, so that it learns of a block only when another one has replaced it.
+async function tryReplacedBlock() {
+    const demo = new Demo('demo-replaced', []);
+    await demo.checkFirstBlock();
+    await demo.command('pause');
+    demo.process.send('SIGSTOP');
+    const mined = await demo.command('mine');
+    await demo.command('reorg', '1');
+    demo.process.send('SIGCONT');
+    const line = new RegExp(`  block ${mined.match(/\d+/)[0]},.*\n`);
+    await demo.says('a replaced block is shown', line);
+    check('without a payout', !line.exec(demo.process.log())[0].includes('coins'));
+    await demo.stop();
+}
+
 async function tryDetached() {
     const demo = new Demo('demo-detached', ['--detach', '--nodes', '4']);
     checkEqual('--detach returns', (await demo.process.ended).code, 0);
@@ -165,6 +180,7 @@ async function tryStrangers() {
 
 await script('demo', async () => {
     await tryOneCoin();
+    await tryReplacedBlock();
     await tryDetached();
     await tryTwoCoins();
     await tryStrangers();
