@@ -142,6 +142,8 @@ static bool state_gaps(const struct intake *intake, int64_t now_s)
         enum found taken = find_taken(intake, &intake->kept[i]);
         if (taken == FOUND_NO)
             earlier_gaps_add(intake->store, intake->pool, &intake->kept[i], GAP_NOT_TAKEN, now_s);
+        if (intake->kept[i].has_lost && !intake->kept[i].has_pool) // more coins are known by now
+            earlier_gaps_add(intake->store, intake->pool, &intake->kept[i], GAP_DAMAGED, now_s);
         is_read = taken != FOUND_LATER;
     }
     return is_read;

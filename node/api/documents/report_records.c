@@ -89,9 +89,11 @@ static void write_gap_text(const struct gap *gap, const char *coin, const struct
     char since[CALENDAR_TEXT_SIZE], until[CALENDAR_TEXT_SIZE];
     calendar_write_time(gap->since_s, zone_offset(zone, gap->since_s), since);
     calendar_write_time(gap->until_s, zone_offset(zone, gap->until_s), until);
+    // A gap without a beginning may be that of an unknown pool, whose coins are unknown too.
     snprintf(out, REPORT_NOTE_SIZE,
-             "Gap in the records: payments of %s from %s to %s may be missing because %s.", coin,
-             since, until, gap_cause_text(gap->cause));
+             "Gap in the records: payments of %s%s from %s to %s may be missing because %s.", coin,
+             gap->since_s == 0 ? " or any earlier coin" : "", since, until,
+             gap_cause_text(gap->cause));
 }
 
 void report_each_gap(const struct report_sources *sources, enum coin coin,

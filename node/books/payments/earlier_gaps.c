@@ -198,17 +198,20 @@ bool earlier_gaps_renew(struct store *store, enum gap_cause lack)
     return true;
 }
 
-// The gap of a store whose pool is unknown is stated for the coins of the current one.
+// The gap of a store whose pool is unknown is stated for the coins of all known pools.
 void earlier_gaps_add(struct store *store, const struct pool *pool, const struct pool_kept *kept,
                       enum gap_cause cause, int64_t now_s)
 {
     int64_t changed_s = kept->changed_ns / 1000000000;
     struct gap gap = {.cause = cause, .since_s = kept->has_pool ? kept->pool.genesis_time : 0};
     gap.until_s = changed_s > gap.since_s && changed_s < now_s ? changed_s : now_s;
-    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
+    for (enum coin coin = COIN_OWN; coin < (kept->has_pool ? COINS_COUNT : COINS_RECORDED_MAX);
+         coin++) {
+        const struct bytes_view key = {&(uint8_t){(uint8_t)coin}, 1};
         const struct chain_params *chain =
             pool_coins_chain(kept->has_pool ? &kept->pool : pool, coin);
-        if (chain == NULL)
+        if (chain == NULL ||
+            (coin >= COINS_COUNT && record_any(store, RECORD_EARLIER_GAPS, key) == FOUND_NO))
             continue;
         struct gaps_record record = record_of(pool_coins_number(pool, chain), kept->id, cause);
         record.as_of_s = gap.until_s;

@@ -303,6 +303,44 @@ WORLD_TEST(store_that_loses_its_pool_file_at_a_change_of_pool_is_taken_in)
     assert_false(has_gap(&owner.scene, "\"not_taken\""));
 }
 
+// A store of 0.4.0 has no spare of its pool file. Here, the damage takes both copies.
+static void leave_aux_coin_and_lose_pool_file(struct owner *owner)
+{
+    struct shoal *node = owner->scene.node;
+    owner->scene.pool.aux_chain = NULL;
+    change_pool(owner, "last");
+    shoal_configure(node, "aux-daemon =");
+    damage(node, "name = ");
+}
+
+WORLD_TEST(gap_of_a_store_without_its_pool_file_includes_unknown_coins)
+{
+    struct owner owner = begin(world);
+    leave_aux_coin_and_lose_pool_file(&owner);
+    start(owner.scene.node);
+    const char *file = shoal_run(owner.scene.node, "payouts --csv");
+    assert_null(strstr(file, owner.txids[1]));
+    assert_contains(file, "any earlier coin from 1970");
+}
+
+WORLD_TEST(gap_of_a_store_without_its_pool_file_is_stated_for_each_known_coin)
+{
+    for (int has_payments = 0; has_payments <= 1; has_payments++) {
+        struct owner owner = begin(world);
+        struct shoal *node = owner.scene.node;
+        change_pool(&owner, "second");
+        start(node);
+        leave_aux_coin_and_lose_pool_file(&owner);
+        if (!has_payments)
+            damage(node, PAYMENT_KEY);
+        start(node);
+        struct json_value page =
+            shoal_ask(node, "{\"command\":\"payees\",\"chain\":\"devchain-aux\"}");
+        assert_contains(json_as_text(world, value_at(page, "gaps")), "\"damaged\"");
+        world = world_begin_again(world);
+    }
+}
+
 // The second pool's ledger takes over the gap of the first pool, and cannot close it. The third
 // pool does not mine that coin.
 WORLD_TEST(gap_outlasts_a_return_to_a_pool_whose_store_is_gone)
