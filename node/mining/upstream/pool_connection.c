@@ -253,7 +253,7 @@ static void begin_work(struct pool_connection *connection, const struct upstream
     if (error_is_set(&login->obstacle))
         error_clear(&pool->warnings.terms);
     error_clear(&login->obstacle);
-    login->is_unsuited = false;
+    login->is_new = login->is_unsuited = false;
     login->current = connection;
     login->next = NULL;
     logins->connecting--;

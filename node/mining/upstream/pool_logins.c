@@ -12,6 +12,7 @@
 #define CONNECTING_MAX 16     // Each connection needs a thread until it is established.
 #define SPREAD_MS      30000  // Logins return to a better pool within this time, not all at once.
 #define IDLE_MAX_MS    60000  // Miners without work for so long are disconnected.
+#define FIRST_MS       20000  // A new login waits so long to learn whether a pool suits it.
 #define NOTICE_MS      35000  // The notifications find a problem within this time.
 #define OUTAGE_MS      300000 // A pool that is down for longer is not expected back.
 #define UNUSED_MS      1000 // No event tells when a feed expects no more shares, so a timer looks.
@@ -22,7 +23,9 @@ static struct mono_time yield_at(const struct pool_logins *logins, const struct 
 {
     bool has_reserve =
         login->current == NULL && pool_login_use(logins, login) == UPSTREAMS_PREFERRED;
-    int64_t wait_ms = login->is_unsuited && !login->has_yielded ? NOTICE_MS : CHANGE_MS;
+    int64_t wait_ms = login->is_new                               ? FIRST_MS
+                      : login->is_unsuited && !login->has_yielded ? NOTICE_MS
+                                                                  : CHANGE_MS;
     return has_reserve ? mono_after(login->idle_since, wait_ms) : MONO_NEVER;
 }
 
@@ -30,6 +33,7 @@ static void update_yield(const struct pool_logins *logins, struct pool_login *lo
 {
     bool yields = mono_is_due(yield_at(logins, login), pool_logins_now(logins));
     login->has_yielded |= yields && login->is_unsuited;
+    login->is_new &= !yields;
     stratum_feed_yield(logins->options->stratum, login->waiting, yields, pool_logins_now(logins));
 }
 
@@ -160,6 +164,10 @@ static void handle_unserved(struct pool_logins *logins, struct pool_login *login
     enum stratum_lack lack = explain_lack(logins, login, &terms, &reason);
     error_clear(&login->obstacle);
     login->is_unsuited = lack != STRATUM_LACKS_NOTHING && !awaits_suitable_pool(logins, login, now);
+    if (login->is_new && login->is_unsuited) // the time for the notice begins now
+        login->idle_since = now.mono;
+    login->is_new = false;
+    update_yield(logins, login);
     if (lack == STRATUM_LACKS_NOTHING)
         return;
     error_set(&login->obstacle, STRATUM_STAYS "the fall-back %s.", reason.text);
@@ -302,6 +310,7 @@ bool pool_logins_add(struct pool_logins *logins, const struct login_profile *pro
         return false;
     struct pool_login *login = memory_new(1, sizeof(*login));
     login->profile = *profile;
+    login->is_new = true;
     login->waiting = stratum_feed_open(
         &(struct stratum_feed_events){.context = logins, .miner_left = on_waiting_miner_left});
     login->idle_since = pool_logins_now(logins).mono;
@@ -315,7 +324,7 @@ void pool_logins_join(struct pool_logins *logins, size_t number, struct channel_
     struct pool_login *login = logins->items[number];
     struct now now = pool_logins_now(logins);
     if (stratum_feed_view(pool_login_feed(login), now).miners == 0 && !is_refused(login, now) &&
-        !login->is_unsuited)
+        !login->is_unsuited && !login->is_new)
         login->idle_since = now.mono;
     login->shares_name |= shares_name;
     stratum_needs_add(&login->profile.needs, needs);

@@ -63,6 +63,7 @@ struct pool_login {
     struct login_profile profile;
     bool shares_name;      // as in struct login_doubts
     uint32_t rolled;       // version bits that its miners roll even if a pool forbids it
+    bool is_new;           // its miners still wait for the result of its first connections
     bool is_unsuited;      // a pool does not suit them, and no other one is likely to serve them
     bool has_yielded;      // they have had the node's own jobs while they waited
     struct error obstacle; // why no pool suits them; clear if that is not why they wait

@@ -270,6 +270,37 @@ WORLD_TEST(owner_is_told_before_a_device_that_its_old_pool_cannot_serve_goes_sol
     }
 }
 
+WORLD_TEST(owner_is_told_first_even_if_the_first_job_of_that_pool_is_late)
+{
+    for (int64_t start_s = 0; start_s < 30; start_s += 10) { // notifications have their own rhythm
+        struct inbox *hook = inbox_new(world, "hook");
+        struct foreign_pool *old = foreign_pool_new(world, "old");
+        foreign_pool_settings(old)->extranonce2_size = 2;
+        struct scene scene = prepare_old_pools(world, "old:3333", "Avalon");
+        world_advance(world, start_s * SECOND);
+        foreign_pool_settings(old)->fault = FOREIGN_SILENT;
+        assert_true(rig_connect(scene.rig));
+        world_advance(world, 18 * SECOND);
+        foreign_pool_settings(old)->fault = FOREIGN_WORKS;
+        foreign_pool_send_job(old, true);
+        world_until(world, mines_solo(&scene), 36 * SECOND);
+        assert_int_equal(inbox_count(hook, "\"upstream_unsuited\""), 1);
+        world = world_begin_again(world);
+    }
+}
+
+WORLD_TEST(new_device_waits_briefly_for_old_pools_that_hang)
+{
+    foreign_pool_settings(foreign_pool_new(world, "one"))->fault = FOREIGN_HANGS;
+    foreign_pool_settings(foreign_pool_new(world, "two"))->fault = FOREIGN_HANGS;
+    struct scene scene = prepare_old_pools(world, "one:3333, two:3333", "Avalon");
+    for (int i = 0; i < 2; i++) { // an impatient device must not begin the wait again
+        assert_true(rig_connect(scene.rig));
+        world_advance(world, 11 * SECOND);
+    }
+    assert_true(mines_solo(&scene));
+}
+
 WORLD_TEST(device_waits_for_that_notice_only_once)
 {
     struct foreign_pool *old = foreign_pool_new(world, "old");
