@@ -273,6 +273,36 @@ WORLD_TEST(unknown_asic_is_shown_at_its_rate_after_a_long_pause)
     assert_is_shown(&hall);
 }
 
+// Only a main chain presumes that an unknown device is an ASIC.
+WORLD_TEST_V1(unknown_asic_can_use_each_job_of_a_split, OWN_PROTOCOL)
+{
+    world_scale_difficulty(world);
+    struct pool_error error;
+    struct scene scene = {.world = world,
+                          .daemon = coin_daemon_new_main(world, "daemon", MAIN_BITCOIN, 0)};
+    assert_true(pool_built_in_find("bitcoin", &scene.pool));
+    assert_true(pool_set(&scene.pool, "name", "club", &error) && pool_finish(&scene.pool, &error));
+    struct hall hall = with_node(scene);
+    shoal_give_identity(hall.scene.node);
+    hall.other = foreign_pool_new(world, "other");
+    foreign_pool_settings(hall.other)->difficulty = 512;
+    foreign_pool_settings(hall.other)->extranonce2_size = 3;
+    foreign_pool_settings(hall.other)->habits =
+        (struct foreign_habits){FOREIGN_ANNOUNCES, .falls_by = 16};
+    shoal_configure(hall.scene.node, "rendezvous = 0\nupstream-url = %s\nupstream-share = 50",
+                    foreign_pool_url(hall.other));
+    struct rig *rig =
+        add_machine(&hall, (struct machine_type){"unknown ASIC", RIG_V1, 1e12}, "")->rig;
+    start(&hall);
+    for (int64_t ms = 0; ms < HOUR; ms += STEP_MS) {
+        run(&hall, STEP_MS);
+        assert_null(rig_unusable(rig));
+    }
+    double all = 1e12 * 3600 / 0x1p32;
+    assert_in_range(lround(100 * foreign_pool_counts(hall.other).credited / all), 40, 60);
+    assert_near(hall.machines, rig_stats(rig)->accepted_work * SECOND / HOUR, 0.2);
+}
+
 WORLD_TEST_V1(each_model_mines_again_after_a_restart_of_the_node, OWN_PROTOCOL)
 {
     world_scale_difficulty(world);
