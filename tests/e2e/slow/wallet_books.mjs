@@ -16,6 +16,7 @@ const ROUNDS = 20; // of seven blocks; the owner's payments then fill several pa
 const PRUNED_AFTER = 800; // links, at most, with the keys below (protocol.md, "History")
 const KEYS = { 'easiest-bits': '207fffff', 'window-multiple': 1e9, 'window-blocks': 13,
                horizon: 8 };
+const SCAN_S = 8 * WAIT_S; // for up to 1,000 blocks; a busy machine reads three a second
 const PAGE_SIZE = 4096;
 const BACKUP = join(folder('backups'), 'owner');
 
@@ -93,7 +94,7 @@ async function compareBooks(scene, when) {
     const total = (rows) => rows.reduce((sum, { sats }) => sum + sats, 0);
     const ids = (rows) => rows.map(({ txid }) => txid).sort().join();
     const wallet = await readWallet(scene);
-    await checkReached(`${when}: the records have all blocks, and no gap`, WAIT_S, async () => {
+    await checkReached(`${when}: the records have all blocks, and no gap`, SCAN_S, async () => {
         const page = await scene.owner.ask('payments', { address: scene.address });
         const causes = new Set(page.gaps.map(({ cause }) => cause));
         if (page.total < wallet.length || causes.size > 0)
