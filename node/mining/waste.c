@@ -66,15 +66,19 @@ static double believed_work(const struct node_waste *waste,
 }
 
 // A faulty chip reports one result many times in a row, which costs no work. A duplicate that comes
-// later was hashed again.
-static bool is_echo(struct node_waste *waste, struct channel_id channel, struct wall_time share_at)
+// later was hashed again. A standard channel of Stratum V2 gets a new job for each duplicate, so
+// the job of its further copies is soon unknown.
+static bool is_echo(struct node_waste *waste, const struct stratum_checked_share *checked,
+                    struct wall_time share_at)
 {
     struct wall_time now = now_of(waste).wall;
     bool continues =
-        channel.number == waste->echoing.number && now.ms - waste->echo_at.ms < ECHO_MS;
-    if (!continues && now.ms - share_at.ms >= ECHO_MS)
+        checked->channel.number == waste->echoing.number && now.ms - waste->echo_at.ms < ECHO_MS;
+    bool is_copy = checked->verdict == STRATUM_DUPLICATE ||
+                   (continues && checked->verdict == STRATUM_JOB_UNKNOWN);
+    if (!is_copy || (!continues && now.ms - share_at.ms >= ECHO_MS))
         return false;
-    waste->echoing = channel;
+    waste->echoing = checked->channel;
     waste->echo_at = now;
     return true;
 }
@@ -85,7 +89,7 @@ static void count_rejected(struct node_waste *waste, const struct stratum_checke
     struct stratum_session_view miner;
     if (!stratum_find_session(waste->work->stratum, checked->channel, now_of(waste), &miner))
         return;
-    if (checked->verdict == STRATUM_DUPLICATE && is_echo(waste, checked->channel, miner.share_at))
+    if (is_echo(waste, checked, miner.share_at))
         return;
     share.fate = COUNTED_REJECTED;
     share.is_compared = miner.has_own_jobs;
