@@ -1,4 +1,5 @@
 #include "node/view/view_problems_search.h"
+#include <string.h>
 #include "node/coin/chain_names.h"
 #include "node/io/pool/pool_coins.h"
 #include "node/view/view_checklist.h"
@@ -20,7 +21,7 @@ void problem_end_sentence(struct buffer *text)
 // The parts of mining word their troubles in lower case, because log lines continue with them.
 void problem_begin_sentence(struct buffer *text, const char *words)
 {
-    if (words[0] >= 'a' && words[0] <= 'z')
+    if (words[0] >= 'a' && words[0] <= 'z' && words[strcspn(words, " /")] != '/') // not a URL
         write_u8(text, (uint8_t)(*words++ - 'a' + 'A'));
     write_text(text, words);
 }

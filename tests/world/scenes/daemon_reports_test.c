@@ -347,3 +347,13 @@ WORLD_TEST(template_that_is_too_large_is_reported_across_blocks_until_one_fits)
     assert_int_equal(shoal_logged(scene.node, "block templates fit again"), 1);
     lasting_end("template_size", &lasting);
 }
+
+WORLD_TEST(advice_that_begins_with_a_url_gets_no_capital_letter)
+{
+    struct scene scene = scene_prepare(world);
+    scene_start(&scene);
+    coin_daemon_require(scene.daemon, "ana:secret");
+    world_advance(world, 2 * MINUTE);
+    assert_memory_equal(text_at(shoal_ask(scene.node, "status"), "alerts.0.advice"), "http://", 7);
+    assert_null(strstr(shoal_run(scene.node, "status"), "Http"));
+}
