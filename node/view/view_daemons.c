@@ -83,17 +83,18 @@ bool view_has_daemon(const struct view *view, enum coin coin)
     return backend_of(view, coin) != NULL;
 }
 
-bool view_misses_daemon(const struct view *view, enum coin coin)
+bool view_expects_daemon(const struct view *view, enum coin coin)
 {
     const struct node_daemons *daemons = &view->mining->coins[coin].daemons;
-    return !view_has_daemon(view, coin) && view_has_had_daemon(view, coin) &&
-           (daemons->backend != NULL || daemons->sought != NULL);
+    return view_has_daemon(view, coin) ||
+           (view_has_had_daemon(view, coin) && !daemons->has_had_url &&
+            (daemons->backend != NULL || daemons->sought != NULL));
 }
 
 bool view_awaits_daemon(const struct view *view, enum coin coin)
 {
     return view_has_daemon(view, coin) ? !backend_is_serving(backend_of(view, coin))
-                                       : view_misses_daemon(view, coin);
+                                       : view_expects_daemon(view, coin);
 }
 
 void view_daemons(const struct view *view, enum coin coin, struct view_daemons *daemons)

@@ -9,10 +9,11 @@
 bool view_has_daemon(const struct view *view, enum coin coin);
 // True if one has ever worked.
 bool view_has_had_daemon(const struct view *view, enum coin coin);
-// True if it has had one, and looks for it on its machine. After a restart, that is the only trace
-// of a daemon without a URL that is down.
-bool view_misses_daemon(const struct view *view, enum coin coin);
-// True if it has or misses one, but none has sent a template since the start or its last failure.
+// True if it has one, or has had one and looks for it on its machine. Finders of problems ask this:
+// after a restart, a daemon without a URL that is down leaves no other trace. A reload that
+// removes the URL gives the daemon up.
+bool view_expects_daemon(const struct view *view, enum coin coin);
+// True if it expects one, but none has sent a template since the start or its last failure.
 bool view_awaits_daemon(const struct view *view, enum coin coin);
 // The next two judge the program at the usual port, for a node without a URL.
 // True if it follows another coin, or has not shown its coin and is likely to follow another.

@@ -12,7 +12,7 @@ static bool is_unchecked(const struct problem_search *search)
 {
     return search->view->pool->chain->fast_time != 0 &&
            search->mining->coins[COIN_OWN].sources.agreement.state == AGREEMENT_UNKNOWN &&
-           (view_has_daemon(search->view, COIN_OWN) ||
+           (view_expects_daemon(search->view, COIN_OWN) ||
             search->mining->work.plan.coins[COIN_OWN].source != WORK_SOURCE_PEERS);
 }
 
@@ -68,9 +68,7 @@ static enum finding find_coin_upgrade(struct problem_search *search)
             "Check the full nodes of the lenders. If they work, the coin's upgrade may "
             "have been postponed or changed: update shoal.";
     } else { // a daemon that is down or syncs announces nothing
-        return problem_absent_unless(
-            is_unchecked(search) ||
-            (view_has_daemon(search->view, COIN_OWN) && problem_awaits_daemons(search)));
+        return problem_absent_unless(is_unchecked(search) || problem_awaits_daemons(search));
     }
     return problem_add_worded(search, problem);
 }

@@ -9,7 +9,7 @@ static bool may_lag(const struct problem_search *search)
 {
     const struct chain_lag *lag = &search->mining->coins[search->coin].daemons.lag;
     return view_awaits_daemon(search->view, search->coin) ||
-           (view_has_daemon(search->view, search->coin) &&
+           (view_expects_daemon(search->view, search->coin) &&
             (lag->state != LAG_NONE || lag->is_on_fork));
 }
 

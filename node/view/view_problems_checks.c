@@ -8,9 +8,8 @@
 static enum finding await_check(const struct problem_search *search)
 {
     enum self_check_state state = search->mining->coins[search->coin].self_check.state;
-    if (!view_has_daemon(search->view, search->coin))
-        return problem_absent_unless(view_misses_daemon(search->view, search->coin));
-    return problem_absent_unless(state != SELF_CHECK_VALID && state != SELF_CHECK_UNSUPPORTED);
+    return problem_absent_unless(view_expects_daemon(search->view, search->coin) &&
+                                 state != SELF_CHECK_VALID && state != SELF_CHECK_UNSUPPORTED);
 }
 
 static enum finding find_refused_work(struct problem_search *search)

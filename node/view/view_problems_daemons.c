@@ -45,6 +45,10 @@ static void propose_borrowing(struct problem_search *search, enum coin coin)
 static enum finding await_template(const struct problem_search *search, bool is_failing)
 {
     bool has_worked = view_has_had_daemon(search->view, search->coin);
+    bool is_sought =
+        search->coin == COIN_OWN || search->mining->coins[COIN_AUX].daemons.sought != NULL;
+    if (!view_has_daemon(search->view, search->coin)) // one that was given up does not "work again"
+        return problem_absent_unless(has_worked && is_sought);
     return problem_absent_unless((!is_failing || has_worked) &&
                                  view_awaits_daemon(search->view, search->coin));
 }
@@ -147,7 +151,8 @@ PROBLEM_ROW(daemon_slow, "Your full node is slow", "The full node is fast enough
 // A spare that stays down must not keep a problem open: that would hide the next one of its kind.
 bool problem_awaits_daemons(const struct problem_search *search)
 {
-    return search->daemons.ready_count < search->daemons.daemons_count &&
+    return view_expects_daemon(search->view, COIN_OWN) &&
+           search->daemons.ready_count < search->daemons.daemons_count &&
            (search->daemons.ready_count == 0 || problem_is_early(search, SPARE_AWAITED_MS));
 }
 
@@ -158,9 +163,8 @@ static enum finding find_report(struct problem_search *search)
     bool is_version = search->kind == PROBLEM_DAEMON_VERSION;
     const char *report = is_version ? daemons.warning : daemons.notice;
     if (report == NULL)
-        return problem_absent_unless(
-            view_misses_daemon(search->view, COIN_OWN) ||
-            (daemons.backend.lacks_report && problem_awaits_daemons(search)));
+        return problem_absent_unless(search->daemons.lacks_report &&
+                                     problem_awaits_daemons(search));
     const char *text = is_version ? "A full node is too old." : "A full node reports a warning.";
     return problem_add_worded(search, (struct view_problem){.text = text, .advice = report});
 }

@@ -119,7 +119,7 @@ static enum finding find_lending_off(struct problem_search *search)
     // A restart forgets the refusals, and a daemon that is down has nothing to withhold.
     if (!withholds_templates(view, COIN_OWN) && !withholds_templates(view, COIN_AUX))
         return problem_absent_unless(problem_is_early(search, LOAN_REFUSAL_KEPT_MS) ||
-                                     (own.has_refused && view_has_daemon(view, COIN_OWN)));
+                                     (own.has_refused && view_expects_daemon(view, COIN_OWN)));
     write_text(&search->text, "A member without a working full node has asked this node for "
                               "templates, but lending is off.");
     write_text(&search->advice, "Unless another node lends, that member cannot mine in this pool. "

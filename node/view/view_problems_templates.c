@@ -57,7 +57,8 @@ static enum finding find_blocks_only(struct problem_search *search)
 {
     struct view_daemons seen;
     view_daemons(search->view, search->coin, &seen);
-    bool may_be = view_misses_daemon(search->view, search->coin);
+    bool may_be =
+        seen.backend.daemons_count == 0 && view_expects_daemon(search->view, search->coin);
     for (size_t i = 0; i < seen.backend.daemons_count; i++) {
         const struct daemon_view *daemon = &seen.backend.daemons[i];
         may_be |= daemon->relay != RELAY_ALL;

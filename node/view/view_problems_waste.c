@@ -61,7 +61,7 @@ static enum finding find_late_daemon(struct problem_search *search)
     // improve when it gets no blocks at all, and when the other nodes stop mining.
     if (!plan_is_lagging(facts))
         return problem_absent_unless(
-            view_has_daemon(search->view, coin) &&
+            view_expects_daemon(search->view, coin) &&
             (facts->lags || facts->daemon != DAEMON_OFFER_GOOD ||
              !waste_can_compare(&search->mining->waste, coin) ||
              lacks_good_hour(search, efficiency_figures(efficiency, HOUR_MS).daemon_late_part)));

@@ -121,6 +121,7 @@ bool daemons_open(struct node_daemons *daemons, struct error *error)
         daemons->left[daemons->left_count++] = (struct daemons_left){daemons->backend, until};
     }
     daemons->backend = backend;
+    daemons->has_had_url |= (is_aux ? &config->aux_daemon : &config->daemon)->urls.count > 0;
     return true;
 }
 

@@ -33,6 +33,7 @@ struct node_daemons {
         struct mono_time until;
     } left[NODE_DAEMONS_LEFT_MAX]; // replaced daemons, oldest first
     size_t left_count;
+    bool has_had_url; // in this process
     struct chain_lag
         lag; // of the daemon whose template is the newest; sources.c keeps it up to date
 };

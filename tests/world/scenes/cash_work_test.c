@@ -410,6 +410,52 @@ WORLD_TEST(loan_does_not_solve_the_disagreement_of_a_daemon_that_is_down)
     shoal_configure(home, "daemon =");
     shoal_reload(home);
     lasting_end("daemon_disagrees", &lasting);
+    lasting_keep("daemon", &lasting);
+}
+
+// Starts a borrower that finds this daemon on its machine, "home".
+static struct lasting begin_beside(const struct scene *scene, struct coin_daemon *local)
+{
+    struct inbox *hook = inbox_new(scene->world, "hook");
+    struct shoal *home = loans_add_borrower(scene, "home", scene->node);
+    coin_daemon_use_usual_port(local);
+    shoal_configure(home, "notify = http://hook/");
+    shoal_start(home);
+    world_advance(scene->world, 2 * MINUTE);
+    return (struct lasting){.node = home, .hook = hook, .span_ms = 3 * MINUTE};
+}
+
+WORLD_TEST(warning_about_a_daemon_without_a_url_lasts_while_that_is_down)
+{
+    struct scene scene = prepare(world, T - 40 * 86400);
+    struct coin_daemon *local = coin_daemon_new(world, "home", COIN_DAEMON_CASH);
+    coin_daemon_set_activation(local, T + 86400);
+    coin_daemon_connect(local, scene.daemon);
+    coin_daemon_mine(scene.daemon, 1);
+    scene_start(&scene);
+    const struct lasting lasting = begin_beside(&scene, local);
+    coin_daemon_stop(local);
+    lasting_keep("coin_upgrade", &lasting);
+    coin_daemon_set_activation(local, T);
+    coin_daemon_start(local);
+    lasting_end("coin_upgrade", &lasting);
+}
+
+WORLD_TEST(disagreement_of_a_daemon_without_a_url_lasts_while_that_is_down)
+{
+    struct scene scene = begin_fast(world);
+    struct coin_daemon *old = coin_daemon_new(world, "home", COIN_DAEMON_CASH);
+    postpone(old);
+    const struct lasting lasting = begin_beside(&scene, old);
+    coin_daemon_stop(old);
+    lasting_keep("daemon_disagrees", &lasting);
+    shoal_configure(lasting.node, "daemon-user = ana\ndaemon-password = guess");
+    shoal_reload(lasting.node);
+    world_advance(world, 3 * MINUTE);
+    lasting_keep("daemon_disagrees", &lasting);
+    shoal_configure(lasting.node, "daemon = %s", coin_daemon_url(scene.daemon));
+    shoal_reload(lasting.node);
+    lasting_end("daemon_disagrees", &lasting);
 }
 
 WORLD_TEST(postponed_upgrade_gives_solo_blocks_until_the_daemon_is_updated)

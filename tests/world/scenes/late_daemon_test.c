@@ -130,6 +130,25 @@ WORLD_TEST_V1(block_found_during_a_bridged_delay_reaches_the_chain, OWN_PROTOCOL
     lasting_end("daemon_late", &lasting);
 }
 
+WORLD_TEST_V1(daemon_without_a_url_stays_late_while_it_is_down, OWN_PROTOCOL)
+{
+    struct two_homes homes = homes_prepare(world, HOMES_FAST_CASH);
+    struct coin_daemon *local =
+        coin_daemon_new_bits(world, "node", COIN_DAEMON_CASH, HOMES_BLOCK_BITS);
+    coin_daemon_use_usual_port(local);
+    coin_daemon_connect(homes.peer.daemon, local);
+    shoal_configure(homes.own.node, "daemon =\nborrow-templates = 1");
+    homes_start(&homes);
+    coin_daemon_set_delay(local, 3 * MINUTE);
+    homes_run(&homes, 30 * MINUTE);
+    coin_daemon_stop(local);
+    const struct lasting lasting = homes_lasting(&homes);
+    lasting_keep("daemon_late", &lasting);
+    coin_daemon_set_delay(local, 0);
+    coin_daemon_start(local);
+    lasting_end("daemon_late", &lasting);
+}
+
 static struct two_homes begin_late(struct world *world, const char *settings)
 {
     struct two_homes homes = homes_prepare(world, HOMES_FAST_CASH);

@@ -4,21 +4,20 @@
 #include "tests/world/scale.h"
 #include "tests/world/scenes/loans.h"
 
-#define STEP_MS    SECOND
-#define ASK_MS     (20 * SECOND)
-#define BLOCK_BITS 0x1f07ffffu // 8192 hashes
-#define LINK_BITS  0x1f5dd332u // the easiest link of the pool `bitcoin`, scaled
-#define ANY_BITS   0x2100ffffu
+#define STEP_MS   SECOND
+#define ASK_MS    (20 * SECOND)
+#define LINK_BITS 0x1f5dd332u // the easiest link of the pool `bitcoin`, scaled
+#define ANY_BITS  0x2100ffffu
 
 static struct scene add_daemons(struct world *world, const char *home, enum homes_coin coin)
 {
     static const char *const chains[] = {"devchain", "devchain-scrypt", COIN_DAEMON_CASH};
     struct scene scene = {.world = world};
-    scene.daemon =
-        coin_daemon_new_bits(world, world_text(world, "%s-daemon", home), chains[coin], BLOCK_BITS);
+    scene.daemon = coin_daemon_new_bits(world, world_text(world, "%s-daemon", home), chains[coin],
+                                        HOMES_BLOCK_BITS);
     if (coin == HOMES_LITECOIN)
         scene.aux_daemon = coin_daemon_new_bits(world, world_text(world, "%s-aux-daemon", home),
-                                                "devchain-aux", BLOCK_BITS);
+                                                "devchain-aux", HOMES_BLOCK_BITS);
     return scene;
 }
 
@@ -52,7 +51,7 @@ struct two_homes homes_prepare(struct world *world, enum homes_coin coin)
     world_scale_difficulty(world);
     if (coin == HOMES_FAST_CASH) {
         world_set_start(world, CASH_ACTIVATION_TIME + 3600);
-        coin_retarget_set(world, BLOCK_BITS);
+        coin_retarget_set(world, HOMES_BLOCK_BITS);
     }
     homes.peer = add_daemons(world, "peer", coin);
     homes.own = add_daemons(world, "own", coin);
@@ -121,7 +120,7 @@ static void mine(const struct two_homes *homes, struct home_miner *miner)
         rig_send(rig, &miner->last_share);
     if (!rig_has_job(rig))
         return;
-    miner->last_share = rig_find_bits(rig, ANY_BITS, BLOCK_BITS);
+    miner->last_share = rig_find_bits(rig, ANY_BITS, HOMES_BLOCK_BITS);
     miner->has_sent = true;
     rig_send(rig, &miner->last_share);
 }

@@ -9,7 +9,8 @@
 #include "tests/world/scenes/lasting.h"
 
 #define HOMES_MINERS_MAX 6
-#define HOMES_HASHRATE   2e11 // a share of difficulty 512 in 11 seconds
+#define HOMES_HASHRATE   2e11        // a share of difficulty 512 in 11 seconds
+#define HOMES_BLOCK_BITS 0x1f07ffffu // 8192 hashes
 
 enum homes_coin { HOMES_BITCOIN, HOMES_LITECOIN, HOMES_FAST_CASH };
 
