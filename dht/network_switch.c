@@ -6,8 +6,7 @@
 // other. Only another majority ends it.
 #include "dht/network_state.h"
 
-#define MAJORITY_MS  3600000 // a majority counts once it has lasted this long
-#define UNANIMOUS_MS 600000  // peers return within this time after a restart of this node
+#define MAJORITY_MS 3600000 // a majority counts once it has lasted this long
 
 static void count_later(struct network *network, struct now now)
 {
@@ -87,16 +86,18 @@ static bool is_contested(const struct network *network)
 
 static bool has_stayed(const struct stream *stream, struct now now)
 {
-    return is_open(stream, now) && mono_is_due(mono_after(stream->since, UNANIMOUS_MS), now);
+    return is_open(stream, now) && mono_is_due(mono_after(stream->since, MAJORITY_MS), now);
 }
 
 bool network_has_current_rules(const struct network *network, struct now now)
 {
     const struct switch_votes *votes = &network->switch_votes;
     struct stream *witnesses[STREAMS_MAX];
-    if (!is_contested(network))
-        return network_witnesses(network, has_stayed, now, witnesses) >= VOTERS_MIN;
-    return votes->warned == 0 && votes->has_majority && votes->level == 0 &&
+    // Votes are not counted without a claim, so the age of the connections stands in for them.
+    bool has_majority = is_contested(network)
+                            ? votes->has_majority
+                            : network_witnesses(network, has_stayed, now, witnesses) >= VOTERS_MIN;
+    return votes->warned == 0 && has_majority && votes->level == 0 &&
            mono_is_due(mono_after(votes->since, MAJORITY_MS), now);
 }
 

@@ -136,13 +136,28 @@ static void rules_are_current_once_three_peers_have_confirmed_them(void **state)
     struct rig rig;
     begin(&rig, OWN);
     join(&rig, 2, OWN);
-    assert_false(is_current_after(&rig, 700000));
+    assert_false(is_current_after(&rig, WAIT_MS));
     join(&rig, 1, OWN);
-    assert_false(is_current_after(&rig, 500000));
+    assert_false(is_current_after(&rig, WAIT_MS - 200000));
     assert_true(is_current_after(&rig, 200000));
     join(&rig, 1, 5000); // against a claim, the majority needs an hour
     assert_false(is_current_after(&rig, 700000));
     assert_true(is_current_after(&rig, WAIT_MS - 700000));
+    network_toynet_free(rig.toynet);
+}
+
+static void hour_of_the_remaining_peers_begins_when_a_newer_majority_leaves(void **state)
+{
+    (void)state;
+    struct rig rig;
+    begin(&rig, OWN);
+    join(&rig, 4, 5000);
+    join(&rig, 3, OWN);
+    assert_false(is_current_after(&rig, WAIT_MS / 2));
+    for (size_t i = 1; i <= 4; i++)
+        net_stop(&rig.toynet->nodes[i]);
+    assert_false(is_current_after(&rig, WAIT_MS - 200000));
+    assert_true(is_current_after(&rig, 400000));
     network_toynet_free(rig.toynet);
 }
 
@@ -191,6 +206,7 @@ int main(void)
         cmocka_unit_test(warning_needs_three_voters_that_are_a_majority_for_an_hour),
         cmocka_unit_test(one_peer_cannot_lower_the_height_that_two_others_name),
         cmocka_unit_test(height_of_inbound_peers_must_be_ahead_and_not_too_far),
+        cmocka_unit_test(hour_of_the_remaining_peers_begins_when_a_newer_majority_leaves),
         cmocka_unit_test(rules_are_current_once_three_peers_have_confirmed_them),
         cmocka_unit_test(peers_of_the_own_release_end_a_warning_only_before_its_block),
         cmocka_unit_test(node_that_returns_after_the_change_is_warned_before_it_loses_its_peers),

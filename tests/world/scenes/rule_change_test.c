@@ -118,3 +118,17 @@ WORLD_TEST(outdated_peers_do_not_solve_a_change_that_has_passed_but_an_update_wi
     shoal_start(scene.node);
     lasting_end("rule_change", &lasting);
 }
+
+WORLD_TEST(outdated_peers_need_an_hour_to_solve_a_coming_change_even_after_a_restart)
+{
+    struct inbox *hook = inbox_new(world, "hook");
+    struct scene scene = begin_with_notifications(world);
+    struct voters voters = join_three(&scene, 5000);
+    world_until(world, inbox_count(hook, WARNING) == 1, 70 * MINUTE);
+    change_release(&voters, 0);
+    struct lasting lasting = {
+        .node = scene.node, .hook = hook, .limit_ms = 45 * MINUTE, .span_ms = 25 * MINUTE};
+    lasting_keep("rule_change", &lasting);
+    lasting.span_ms = MINUTE;
+    lasting_end("rule_change", &lasting);
+}
