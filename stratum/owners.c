@@ -9,6 +9,9 @@
 #define REMOTE_LOGINS_MS_MIN 60000
 // One host must not fill the list of refused logins by changing its user agent.
 #define REMOTE_LOGINS_PER_HOST 4
+// The message on an absent worker can come long after the alert on its ban has ended. The entry
+// still has the reason, unless another ban has taken its place.
+#define BAN_EXPLAINS_MS 86400000
 
 bool owners_is_nearby(const struct stratum_peer *peer)
 {
@@ -27,7 +30,8 @@ static uint64_t agent_key(const struct session *session)
                          strlen(session->user_agent));
 }
 
-// A corrected login has another name, and the probe of a refused device has none.
+// A corrected login has another name, and the probe of a refused device has none. The entry of a
+// ban outlasts a live upgrade, which changes the keys of user agents.
 static bool is_entry_of(const struct rebuffed *entry, const struct channel *channel,
                         enum rebuff rebuff)
 {
@@ -36,7 +40,7 @@ static bool is_entry_of(const struct rebuffed *entry, const struct channel *chan
            ip_equal(&entry->ip, &session->peer.ip) &&
            (rebuff == REBUFF_LOGIN || channel->user.size == 0 ||
             strcmp(entry->user.text, channel->user.text) == 0) &&
-           entry->agent == agent_key(session);
+           (rebuff == REBUFF_BAN || entry->agent == agent_key(session));
 }
 
 static bool has_room_for_login(const struct session *session)
@@ -217,8 +221,8 @@ const char *stratum_find_ban(const struct stratum *stratum, const struct script 
     for (size_t i = 0; i < (size_t)2 * OWNERS_REBUFFED_MAX; i++) {
         const struct rebuffed *entry =
             &places[i / OWNERS_REBUFFED_MAX]->of[REBUFF_BAN][i % OWNERS_REBUFFED_MAX];
-        if (!mono_is_due(entry->until, now) && entry->banned_at.ms >= since.ms &&
-            script_equal(&entry->payout, payout) &&
+        if (now.wall.ms - entry->banned_at.ms < BAN_EXPLAINS_MS &&
+            entry->banned_at.ms >= since.ms && script_equal(&entry->payout, payout) &&
             strcmp(entry->user.text + entry->user.worker_at, worker) == 0)
             return ban_text(entry);
     }

@@ -220,6 +220,20 @@ static void restore_bans(struct stratum *stratum, const struct codec *codec)
     }
 }
 
+static void restore_banned(struct owners *owners, const struct codec *codec)
+{
+    struct codec record;
+    size_t counts[2] = {0, 0};
+    for (size_t cursor = 0; codec_next(codec, SAVED_BANNED, &cursor, &record);) {
+        struct rebuffed miner = {.until = {0}};
+        bool is_nearby = false;
+        saved_banned_fields(&record, &miner, &is_nearby);
+        struct rebuffed_lists *lists = is_nearby ? &owners->nearby : &owners->remote;
+        if (codec_is_ok(&record) && counts[is_nearby] < OWNERS_REBUFFED_MAX)
+            lists->of[REBUFF_BAN][counts[is_nearby]++] = miner;
+    }
+}
+
 static void restore_suspects(struct stratum *stratum, const struct codec *codec)
 {
     struct codec record;
@@ -272,6 +286,7 @@ bool stratum_restore(struct stratum *stratum, const struct stratum_restorer *res
     stratum->blocks_since = mono_after(now.mono, 1); // earlier releases saved no recent blocks
     saved_secret_field(codec, &stratum->secret);
     restore_bans(stratum, codec);
+    restore_banned(&stratum->owners, codec);
     restore_suspects(stratum, codec);
     bool is_whole = make_slots(stratum, outline.slots_count) && restore_records(&restoring, codec);
     settle_works(&restoring);

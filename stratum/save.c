@@ -162,6 +162,19 @@ static void save_bans(struct stratum *stratum, bool is_guest, struct codec *code
     }
 }
 
+static void save_banned(struct stratum *stratum, bool is_nearby, struct codec *codec)
+{
+    struct rebuffed_lists *lists = is_nearby ? &stratum->owners.nearby : &stratum->owners.remote;
+    for (size_t i = 0; i < OWNERS_REBUFFED_MAX; i++) {
+        struct rebuffed *miner = &lists->of[REBUFF_BAN][i];
+        if (miner->user.size == 0)
+            continue;
+        struct codec record = codec_begin(codec, SAVED_BANNED, CODEC_NAMED);
+        saved_banned_fields(&record, miner, &is_nearby);
+        codec_end(&record);
+    }
+}
+
 static void save_suspects(struct stratum *stratum, bool is_guest, struct codec *codec)
 {
     struct suspect_device *suspect =
@@ -185,6 +198,8 @@ void stratum_save(struct stratum *stratum, const struct stratum_saver *saver, st
     saved_secret_field(codec, &stratum->secret);
     save_bans(stratum, false, codec);
     save_bans(stratum, true, codec);
+    save_banned(stratum, false, codec);
+    save_banned(stratum, true, codec);
     save_suspects(stratum, false, codec);
     save_suspects(stratum, true, codec);
     if (stratum->own->work != NULL)

@@ -116,6 +116,21 @@ static void user_fields(struct codec *codec, struct user_name *user)
     codec_require(codec, user->size <= LIMIT_USER_NAME);
 }
 
+void saved_banned_fields(struct codec *codec, struct rebuffed *miner, bool *is_nearby)
+{
+    codec_bool(codec, "is_nearby", is_nearby);
+    codec_mono(codec, "until", &miner->until);
+    ip_fields(codec, "family", "bytes", &miner->ip);
+    user_fields(codec, &miner->user);
+    codec_u8(codec, "payout.size", &miner->payout.size);
+    codec_bytes(codec, "payout.bytes", miner->payout.bytes, sizeof(miner->payout.bytes));
+    miner->ban_reason = codec_enum(codec, "reason", miner->ban_reason, STRATUM_CLOSES_COUNT);
+    codec_wall(codec, "banned_at", &miner->banned_at);
+    codec_bool(codec, "has_mined", &miner->has_mined);
+    codec_require(codec, miner->payout.size <= SCRIPT_SIZE_MAX &&
+                             miner->user.worker_at <= miner->user.size);
+}
+
 // The hashes of the names. Their slots depend on the seed, so reading adds them again.
 static void users_field(struct codec *codec, struct names *users, uint64_t seed)
 {

@@ -9,6 +9,7 @@
 
 // Records inside that of the engine, any number of each.
 #define SAVED_BAN     "ban"
+#define SAVED_BANNED  "banned" // the miner that caused a recent ban
 #define SAVED_SUSPECT "suspect"
 #define SAVED_WORK    "work" // the current one is the first
 #define SAVED_SESSION "session"
@@ -47,6 +48,7 @@ void saved_outline_fields(struct codec *codec, struct saved_outline *outline);
 // Counters, rates and the tip of the node's own feed.
 void saved_engine_fields(struct codec *codec, struct stratum *stratum);
 void saved_ban_fields(struct codec *codec, struct saved_ban *ban);
+void saved_banned_fields(struct codec *codec, struct rebuffed *miner, bool *is_nearby);
 void saved_suspect_fields(struct codec *codec, struct suspect_device *suspect, bool *is_guest);
 void saved_work_fields(struct codec *codec, struct workbase *work, struct bytes_view *prefix);
 // The id and address alone, which opening a session needs.

@@ -81,6 +81,9 @@ WORLD_TEST(same_device_at_a_public_address_is_banned_and_the_alert_omits_its_nam
     assert_string_equal(text_at(status, "verdict.code"), "miner_banned");
     assert_string_equal(text_at(status, "verdict.severity"), "warning");
     assert_null(strstr(text_at(status, "alerts.0.text"), "echo"));
+    assert_true(shoal_upgrade(home.scene.node));
+    assert_string_equal(text_at(status_of(&home), "verdict.code"), "miner_banned");
+    assert_null(strstr(text_at(status_of(&home), "alerts.0.text"), "echo"));
     world_advance(world, 10 * MINUTE);
     assert_true(rig_connect(home.device));
 }
@@ -110,12 +113,45 @@ WORLD_TEST(ban_of_a_home_device_is_told_with_its_reason_and_the_worker)
     assert_contains(text_at(status_of(&home), "verdict.text"), "invalid shares");
 }
 
+WORLD_TEST(live_upgrade_keeps_the_alert_of_a_ban_with_its_reason_and_the_worker)
+{
+    struct home home = begin(world, "attic");
+    provoke_ban(home.device, SHARE_TOO_EASY);
+    const char *text = world_text(world, "%s", text_at(status_of(&home), "alerts.0.text"));
+    world_until(world, inbox_count(home.hook, BANNED) == 1, 2 * MINUTE);
+    assert_true(shoal_upgrade(home.scene.node));
+    assert_false(rig_connect(home.device));
+    assert_string_equal(text_at(status_of(&home), "verdict.code"), "miner_banned");
+    assert_string_equal(text_at(status_of(&home), "alerts.0.text"), text);
+    world_advance(world, 10 * MINUTE);
+
+    // The next ban of this device does not count as that of a second one.
+    assert_true(rig_connect(home.device));
+    world_until(world, rig_has_job(home.device), SECOND);
+    provoke_ban(home.device, SHARE_TOO_EASY);
+    assert_string_equal(text_at(status_of(&home), "alerts.0.text"), text);
+    assert_int_equal(inbox_count(home.hook, BANNED), 1);
+}
+
 WORLD_TEST_V1(late_message_on_an_absent_worker_still_names_its_ban, "one protocol is enough")
 {
     struct home home = begin(world, "attic");
     shoal_configure(home.scene.node, "notify-away = 30");
     shoal_reload(home.scene.node);
     provoke_ban(home.device, SHARE_TOO_EASY);
+    for (int i = 0; i < 40; i++) {
+        rig_submit(home.scene.rig, SHARE_PLAIN);
+        world_advance(world, MINUTE);
+    }
+    assert_contains(text_at(inbox_messages(home.hook, "worker_away"), "0.body.text"), "banned");
+}
+
+WORLD_TEST_V1(message_that_a_live_upgrade_delays_still_names_the_ban, "one protocol is enough")
+{
+    struct home home = begin(world, "attic");
+    provoke_ban(home.device, SHARE_TOO_EASY);
+    world_advance(world, 2 * MINUTE);
+    assert_true(shoal_upgrade(home.scene.node));
     for (int i = 0; i < 40; i++) {
         rig_submit(home.scene.rig, SHARE_PLAIN);
         world_advance(world, MINUTE);
