@@ -61,13 +61,13 @@ static uint32_t read_version(const struct chain_params *params, struct json_valu
 }
 
 // These releases of Bitcoin Knots refuse Bitcoin's blocks, and still call their chain "main".
-static bool has_left_bitcoin(struct json_value info)
+static bool has_left_bitcoin(const struct chain_params *params, struct json_value info)
 {
     static const char first[] = "/Knots:20260508";
     char name[RPC_MESSAGE_SIZE];
     rpc_read_message(json_get(info, "subversion"), name);
     const char *release = strstr(name, "/Knots:");
-    return release != NULL && strcmp(release, first) >= 0;
+    return strcmp(params->name, "bitcoin") == 0 && release != NULL && strcmp(release, first) >= 0;
 }
 
 static void take_relay(struct coin_daemon *daemon, struct json_value info)
@@ -109,7 +109,7 @@ static void on_version(void *context, const struct daemon_answer *answer)
         json = daemon_parse_reply(&daemon->client, answer, method, &reply, &error);
     struct json_value info = json != NULL ? reply.result : (struct json_value){.document = NULL};
     take_version(daemon, read_version(daemon->client.params, info));
-    daemon->has_left_bitcoin = has_left_bitcoin(info);
+    daemon->has_left_bitcoin = has_left_bitcoin(daemon->client.params, info);
     if (json_is_object(info) || daemon->relay != RELAY_BLOCKS_ONLY) // an error shows no change
         take_relay(daemon, info);
     json_free(json);

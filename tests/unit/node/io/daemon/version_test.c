@@ -118,16 +118,31 @@ static bool is_syncing(struct harness *harness)
     return harness_daemon_view(harness, 0).state == DAEMON_SYNCING;
 }
 
+static void begin_sync_of_new_knots(struct harness *harness, const char *chain)
+{
+    struct fake_daemon_settings *settings =
+        begin(harness, chain, 200, NAMED(290400, "/Satoshi:29.4.0/Knots:20260508/"));
+    harness_run_until(harness, has_answered);
+    settings->error_code = -10;
+    settings->error_method = "getblocktemplate";
+    settings->error_message = "in initial sync";
+    fake_daemon_mine(harness->daemons[0], 1, 0);
+}
+
+static void knots_may_sync_a_test_chain(void **state)
+{
+    (void)state;
+    struct harness harness;
+    begin_sync_of_new_knots(&harness, "testnet4");
+    harness_run_until(&harness, is_syncing);
+    harness_clear(&harness);
+}
+
 static void knots_that_has_left_bitcoin_does_not_count_as_syncing(void **state)
 {
     (void)state;
     struct harness harness;
-    struct fake_daemon_settings *settings =
-        begin(&harness, "bitcoin", 200, NAMED(290400, "/Satoshi:29.4.0/Knots:20260508/"));
-    settings->error_code = -10;
-    settings->error_method = "getblocktemplate";
-    settings->error_message = "in initial sync";
-    fake_daemon_mine(harness.daemons[0], 1, 0);
+    begin_sync_of_new_knots(&harness, "bitcoin");
     harness_run_until(&harness, is_down);
     assert_non_null(strstr(harness_daemon_view(&harness, 0).error.text, "Knots"));
     answer_with(&harness, 200, NAMED(290300, "/Satoshi:29.3.0/Knots:20260507/"));
@@ -211,6 +226,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(only_releases_without_the_newest_rule_get_a_warning),
         cmocka_unit_test(only_bitcoin_cash_node_is_compared_with_its_releases),
+        cmocka_unit_test(knots_may_sync_a_test_chain),
         cmocka_unit_test(knots_that_has_left_bitcoin_does_not_count_as_syncing),
         cmocka_unit_test(warnings_are_passed_on_without_the_advice_to_ignore_the_expiry),
         cmocka_unit_test(warnings_of_daemons_that_do_not_expire_are_no_problem),
