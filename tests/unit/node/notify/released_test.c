@@ -102,11 +102,22 @@ static void codes_of_problems_stay(void **state)
                    "work_wasted aux_work_wasted miner_unserved old_tips "
                    "blocks_only aux_blocks_only not_credited guests_not_credited "
                    "update_reminder notify store_repaired upstream_unsuited ";
+    bool is_listed[PROBLEM_KINDS_COUNT][COINS_COUNT] = {{false}};
     enum coin coin;
     char *rest = codes;
     for (const char *code; (code = strtok_r(rest, " ", &rest)) != NULL;) {
-        if (view_problem_of_code(code, &coin) == PROBLEM_KINDS_COUNT)
+        enum problem_kind kind = view_problem_of_code(code, &coin);
+        if (kind == PROBLEM_KINDS_COUNT)
             fail_msg("the code %s is gone", code);
+        else
+            is_listed[kind][coin] = true;
+    }
+    for (size_t i = 0; i < (size_t)PROBLEM_KINDS_COUNT * COINS_COUNT; i++) {
+        const char *code =
+            view_problem_code((enum problem_kind)(i / COINS_COUNT), (enum coin)(i % COINS_COUNT));
+        enum problem_kind kind = view_problem_of_code(code, &coin);
+        if (!is_listed[kind][coin])
+            fail_msg("add the new code %s to this list", code);
     }
 }
 
