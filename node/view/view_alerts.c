@@ -32,7 +32,7 @@ struct alerts {
 static struct alert *find(struct alerts *alerts, enum problem_subject subject, enum coin coin)
 {
     for (struct alert *alert = alerts->items; alert < alerts->items + alerts->count; alert++) {
-        if (view_problem_subject(alert->kind) == subject && alert->coin == coin)
+        if (view_problem_row(alert->kind)->subject == subject && alert->coin == coin)
             return alert;
     }
     return NULL;
@@ -135,7 +135,7 @@ static struct alert *find_stop(struct alerts *alerts)
 
 static struct alert *find_cause(struct alerts *alerts, const struct view_problem *problem)
 {
-    enum problem_subject subject = view_problem_subject(problem->kind);
+    enum problem_subject subject = view_problem_row(problem->kind)->subject;
     bool needs_clock = problem->kind == PROBLEM_NO_DAEMON || problem->kind == PROBLEM_NETWORK ||
                        problem->kind == PROBLEM_NO_LENDER;
     struct alert *pool = find(alerts, SUBJECT_FALL_BACK, COIN_OWN);
@@ -198,7 +198,7 @@ static bool is_usual_at_start(const struct view *view, const struct view_problem
         return view_has_had_daemon(view, problem->coin);
     return problem->kind == PROBLEM_NETWORK || problem->kind == PROBLEM_NO_LENDER ||
            problem->kind == PROBLEM_HEADERS ||
-           view_problem_subject(problem->kind) == SUBJECT_EFFECT;
+           view_problem_row(problem->kind)->subject == SUBJECT_EFFECT;
 }
 
 static void see(void *context, const struct view_problem *found)

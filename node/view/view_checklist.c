@@ -29,11 +29,9 @@ enum peer_search {
 // Only a built-in pool can be empty: any other one has its founder.
 static enum peer_search search_of(const struct view *view)
 {
-    struct view_network network;
     struct view_discovery discovery;
-    view_network(view, &network);
     view_discovery(view, false, &discovery);
-    if (network.peers > 0)
+    if (swarm_has_peers(view->mining->swarm))
         return SEARCH_FOUND;
     if (has_reached(view, FIRST_PEER))
         return SEARCH_FAILS;
@@ -82,7 +80,8 @@ bool view_checklist_explains(const struct view *view, const struct view_problem 
     if (kind == PROBLEM_NETWORK)
         return !problem->is_about_seeds && search_of(view) != SEARCH_FAILS;
     if (kind == PROBLEM_PAUSED)
-        return !view_leaves_miners_idle(view);
+        return view->mining->work.plan.supply[STRATUM_ONE_COIN] != SUPPLY_NONE ||
+               !view_has_miners(view);
     return kind == PROBLEM_HEADERS || kind == PROBLEM_UPSTREAM || kind == PROBLEM_SOLO;
 }
 

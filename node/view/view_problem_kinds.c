@@ -11,11 +11,6 @@ const struct problem_kind_row *view_problem_row(enum problem_kind kind)
     return kinds[kind];
 }
 
-enum problem_subject view_problem_subject(enum problem_kind kind)
-{
-    return kinds[kind]->subject;
-}
-
 const char *view_problem_code(enum problem_kind kind, enum coin coin)
 {
     return coin == COIN_AUX && kinds[kind]->aux_code != NULL ? kinds[kind]->aux_code

@@ -123,7 +123,6 @@ struct problem_kind_row {
 };
 
 const struct problem_kind_row *view_problem_row(enum problem_kind kind);
-enum problem_subject view_problem_subject(enum problem_kind kind);
 // The member `code` of the API and of notifications: "aux_daemon". It is stored, and never changes.
 const char *view_problem_code(enum problem_kind kind, enum coin coin);
 // The reverse, for a code that was stored. PROBLEM_KINDS_COUNT if this release does not know it.

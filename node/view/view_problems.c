@@ -31,17 +31,13 @@ bool view_has_miners(const struct view *view)
            (totals.has_seen_nearby || own.mining > 0 || own.stopped > own.rejected);
 }
 
-bool view_leaves_miners_idle(const struct view *view)
-{
-    return view->mining->work.plan.supply[STRATUM_ONE_COIN] == SUPPLY_NONE && view_has_miners(view);
-}
-
 // Asks the finders of the wanted kinds; NULL: of all.
 static struct findings run(struct problem_search search, bool (*is_wanted)(enum problem_kind))
 {
     struct mining *mining = search.mining = search.view->mining;
     view_backend(search.view, COIN_OWN, mining->coins[COIN_OWN].daemons.backend, &search.daemons);
     clock_view(&mining->clock, mining->work.block_template, &search.clock);
+    feeds_view(mining->miners.feeds, &search.feeds);
     search.has_begun = !search.daemons.is_checking || mining->work.block_template != NULL;
     buffer_init(&search.text, SIZE_MAX);
     buffer_init(&search.advice, SIZE_MAX);

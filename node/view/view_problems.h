@@ -59,8 +59,6 @@ struct view_readiness view_readiness(const struct view *view);
 // True if the owner's miners are connected, or probably would be if the node did not turn them
 // away. A remote miner counts only after a valid share.
 bool view_has_miners(const struct view *view);
-// True if there are such miners, and neither the node nor a fall-back pool has work for them.
-bool view_leaves_miners_idle(const struct view *view);
 bool view_is_mining_solo(const struct view *view);
 
 // The blocks of the pool's own coin, pool or solo, that were found here and rejected.

@@ -65,7 +65,7 @@ enum finding problem_add(struct problem_search *search, struct view_problem prob
 {
     problem.kind = search->kind;
     problem.coin = search->coin;
-    enum problem_subject subject = view_problem_subject(problem.kind);
+    enum problem_subject subject = view_problem_row(problem.kind)->subject;
     problem.is_step = !(subject == SUBJECT_EFFECT && search->has_fault) &&
                       view_checklist_explains(search->view, &problem);
     search->has_fault |= !problem.is_step && subject != SUBJECT_OWN &&

@@ -3,6 +3,7 @@
 #ifndef SHOAL_NODE_VIEW_VIEW_PROBLEMS_SEARCH_H
 #define SHOAL_NODE_VIEW_VIEW_PROBLEMS_SEARCH_H
 
+#include "node/mining/upstream/feeds.h"
 #include "node/view/view_problems.h"
 #include "node/view/view_state.h"
 
@@ -37,6 +38,7 @@ struct problem_search {
     void *context;
     struct backend_view daemons; // of the pool's own coin
     struct clock_view clock;
+    struct feeds_view feeds;
     bool has_begun; // while the first template is requested, missing work is not a problem
     struct findings findings;
     enum problem_kind kind; // that the running finder is asked for

@@ -1,5 +1,4 @@
 // The problems of fall-back pools.
-#include "node/mining/upstream/feeds.h"
 #include "node/view/view_choice.h"
 #include "node/view/view_own_miners.h"
 #include "node/view/view_problems_search.h"
@@ -9,10 +8,8 @@
 // returned after a restart.
 static bool may_lack_pool(const struct problem_search *search)
 {
-    struct feeds_view feeds;
-    feeds_view(search->mining->miners.feeds, &feeds);
-    return (feeds.is_away || feeds.split_percent > 0) &&
-           (feeds.has_waiting_login || problem_is_early(search, STRATUM_UNSERVED_MS) ||
+    return (search->feeds.is_away || search->feeds.split_percent > 0) &&
+           (search->feeds.has_waiting_login || problem_is_early(search, STRATUM_UNSERVED_MS) ||
             view_turned_away(search->view).all.unserved > 0);
 }
 
@@ -37,9 +34,7 @@ static enum finding find_failing_old_pool(struct problem_search *search)
 
 static enum finding find_refused_name(struct problem_search *search)
 {
-    struct feeds_view feeds;
-    feeds_view(search->mining->miners.feeds, &feeds);
-    if (!feeds.is_name_refused)
+    if (!search->feeds.is_name_refused)
         return find_failing_old_pool(search);
     write_text(&search->text, "A fall-back pool refuses the user name of a miner.");
     struct view_upstream upstream;
@@ -80,13 +75,11 @@ PROBLEM_ROW(upstream_rejects, "A fall-back pool refuses work",
 // The miners get the node's own work in place of the steady income that their owner expects.
 static enum finding find_unsuited(struct problem_search *search)
 {
-    struct feeds_view feeds;
     struct view_upstream upstream;
-    feeds_view(search->mining->miners.feeds, &feeds);
-    if (feeds.unsuited == 0 || !view_upstream(search->view, &upstream))
+    if (search->feeds.unsuited == 0 || !view_upstream(search->view, &upstream))
         return problem_absent_unless(may_lack_pool(search) || problem_may_lack_service(search));
-    write_format(&search->text, "No fall-back pool can serve %zu %s.", feeds.unsuited,
-                 feeds.unsuited == 1 ? "miner" : "miners");
+    write_format(&search->text, "No fall-back pool can serve %zu %s.", search->feeds.unsuited,
+                 search->feeds.unsuited == 1 ? "miner" : "miners");
     if (error_is_set(&upstream.warning))
         write_format(&search->advice, "At %s. ", upstream.warning.text);
     write_format(&search->advice,
@@ -107,9 +100,9 @@ static enum finding find_upstream(struct problem_search *search)
 {
     char host[VIEW_HOST_SIZE];
     if (!view_upstream_host(search->view, host))
-        return problem_absent_unless(
-            upstreams_is_configured(feeds_upstreams(search->mining->miners.feeds)) &&
-            search->mining->work.plan.supply[STRATUM_BOTH_COINS] != SUPPLY_OWN);
+        return problem_absent_unless(search->feeds.is_configured &&
+                                     search->mining->work.plan.supply[STRATUM_BOTH_COINS] !=
+                                         SUPPLY_OWN);
     write_format(&search->text, "Miners work for %s.", host);
     write_format(&search->advice,
                  "That pool pays for this work. Miners return by themselves when %s.",
@@ -124,17 +117,15 @@ PROBLEM_ROW(upstream, "Mining at a fall-back pool", "Miners have left the fall-b
 
 static enum finding find_failing_split(struct problem_search *search)
 {
-    struct feeds_view feeds;
-    feeds_view(search->mining->miners.feeds, &feeds);
-    if (feeds.split_left_out == 0)
-        return problem_absent_unless(feeds.split_percent > 0 &&
-                                     (feeds.is_away || may_lack_pool(search)));
-    if (feeds.is_split_idle)
+    if (search->feeds.split_left_out == 0)
+        return problem_absent_unless(search->feeds.split_percent > 0 &&
+                                     (search->feeds.is_away || may_lack_pool(search)));
+    if (search->feeds.is_split_idle)
         write_text(&search->text,
                    "The split has stopped: no fall-back pool has work for the miners.");
     else
-        write_format(&search->text, "The split leaves out %zu %s.", feeds.split_left_out,
-                     feeds.split_left_out == 1 ? "miner" : "miners");
+        write_format(&search->text, "The split leaves out %zu %s.", search->feeds.split_left_out,
+                     search->feeds.split_left_out == 1 ? "miner" : "miners");
     write_text(&search->advice,
                "This pool gets all their work until a fall-back pool can serve them. See the "
                "Workers page (\"shoal miners\") for the reason, and check the pool's URL and user "

@@ -1,5 +1,4 @@
 // The problems of miners that get solo jobs, or none.
-#include "node/mining/upstream/feeds.h"
 #include "node/view/view_choice.h"
 #include "node/view/view_own_miners.h"
 #include "node/view/view_problems_search.h"
@@ -41,10 +40,8 @@ PROBLEM_ROW(no_solo, "Solo mining is not possible", "Miners get solo jobs again"
 // A fall-back pool that is only configured proves nothing.
 static bool is_pool_untried(const struct problem_search *search)
 {
-    struct feeds_view feeds;
-    feeds_view(search->mining->miners.feeds, &feeds);
     return search->mining->work.plan.supply[STRATUM_ONE_COIN] == SUPPLY_FALL_BACK &&
-           feeds.is_waiting;
+           search->feeds.is_waiting;
 }
 
 static enum finding find_pause(struct problem_search *search)
