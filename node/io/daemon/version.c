@@ -67,7 +67,8 @@ static bool has_left_bitcoin(const struct chain_params *params, struct json_valu
     char name[RPC_MESSAGE_SIZE];
     rpc_read_message(json_get(info, "subversion"), name);
     const char *release = strstr(name, "/Knots:");
-    return strcmp(params->name, "bitcoin") == 0 && release != NULL && strcmp(release, first) >= 0;
+    bool is_main_chain = params->coin != NULL;
+    return is_main_chain && release != NULL && strcmp(release, first) >= 0;
 }
 
 static void take_relay(struct coin_daemon *daemon, struct json_value info)
