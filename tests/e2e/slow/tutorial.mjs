@@ -23,7 +23,7 @@ const UPDATES_DOCS = process.env.UPDATE_DOCS === '1';
 const TUTORIAL = join(TOP, 'docs/start/bitcoin-cash.md');
 const PAYMENTS_GUIDE = join(TOP, 'docs/guides/payments.md');
 const TEXT = readFileSync(TUTORIAL, 'utf8');
-const [ADDRESS] = /bchreg:\w+/.exec(TEXT);
+const [ADDRESS] = /(?<=--user )bchreg:\w+/.exec(TEXT);
 const CHAIN = 'bitcoincash-regtest';
 const WINDOW = { viewport: { width: 360, height: 900 }, reducedMotion: 'reduce' };
 const MARGIN_PX = 8;
