@@ -256,10 +256,13 @@ static void on_timer(void *context, struct now now)
     for (size_t i = logins->count; i-- > 0;) {
         struct pool_login *login = logins->items[i];
         struct stratum_feed_view feed = stratum_feed_view(pool_login_feed(login), now);
+        // An impatient device must not begin the wait for a hanging pool again.
+        bool is_awaited =
+            login->is_new && !mono_is_due(mono_after(login->idle_since, IDLE_MAX_MS), now);
         if (feed.miners > 0 || is_refused(login, now) || (logins->is_probing && i == 0)) {
             serve_login(logins, login, now);
             next = mono_min(next, login_deadline(logins, login, now));
-        } else if (!feed.expects_shares &&
+        } else if (!feed.expects_shares && !is_awaited &&
                    (login->current != NULL || mono_is_due(login->unsuited_until, now))) {
             remove_login(logins, i);
         }

@@ -294,10 +294,12 @@ WORLD_TEST(new_device_waits_briefly_for_old_pools_that_hang)
     foreign_pool_settings(foreign_pool_new(world, "one"))->fault = FOREIGN_HANGS;
     foreign_pool_settings(foreign_pool_new(world, "two"))->fault = FOREIGN_HANGS;
     struct scene scene = prepare_old_pools(world, "one:3333, two:3333", "Avalon");
-    for (int i = 0; i < 2; i++) { // an impatient device must not begin the wait again
-        assert_true(rig_connect(scene.rig));
-        world_advance(world, 11 * SECOND);
-    }
+    assert_true(rig_connect(scene.rig));
+    world_advance(world, 6 * SECOND);
+    rig_disconnect(scene.rig); // an impatient device must not begin the wait again
+    world_advance(world, 10 * SECOND);
+    assert_true(rig_connect(scene.rig));
+    world_advance(world, 6 * SECOND);
     assert_true(mines_solo(&scene));
 }
 
