@@ -221,7 +221,7 @@ const char *stratum_find_ban(const struct stratum *stratum, const struct script 
     for (size_t i = 0; i < (size_t)2 * OWNERS_REBUFFED_MAX; i++) {
         const struct rebuffed *entry =
             &places[i / OWNERS_REBUFFED_MAX]->of[REBUFF_BAN][i % OWNERS_REBUFFED_MAX];
-        if (now.wall.ms - entry->banned_at.ms < BAN_EXPLAINS_MS &&
+        if (entry->banned_at.ms > now.wall.ms - BAN_EXPLAINS_MS &&
             entry->banned_at.ms >= since.ms && script_equal(&entry->payout, payout) &&
             strcmp(entry->user.text + entry->user.worker_at, worker) == 0)
             return ban_text(entry);
