@@ -243,8 +243,9 @@ static double chance(double period_s, double average_s)
 }
 
 // part: of the address in the payout window. hashrate: of its miners, for the pool.
+// ceiling: the hashrate that its part may stand for in the long run.
 static struct view_prospect make_prospect(const struct view *view, enum coin coin, double part,
-                                          double hashrate, bool is_mining)
+                                          double hashrate, double ceiling)
 {
     const struct mint *mint = view->mining->work.mint;
     double work = block_work(view, coin);
@@ -256,8 +257,8 @@ static struct view_prospect make_prospect(const struct view *view, enum coin coi
     bool is_counted = part > 0 && !is_unshared(mint, coin);
     // By the time that a slow pool finds a block, the window has only work of the current hashrate.
     double window_s = (double)view->pool->window_blocks * view->pool->chain->spacing;
-    if (!is_counted || (is_mining && hashrate > 0 && work / pool > window_s))
-        part = hashrate / pool;
+    if (!is_counted || work / pool > window_s)
+        part = fmax(is_counted ? fmin(part, ceiling / pool) : 0, hashrate / pool);
     double lot = lot_part(view, coin);
     struct view_prospect prospect = {.sats = fmax(part, lot) * block_value(mint, coin),
                                      .work_part = part,
@@ -281,7 +282,7 @@ struct address_rates {
     double shared;  // for the pool, at all nodes
     double solo;    // at this node
     double foreign; // the same
-    bool is_mining; // the averages outlast a connection
+    double ceiling; // as in make_prospect
 };
 
 // The node measures its own miners by many small shares, so the few credited ones are the better
@@ -298,7 +299,10 @@ static struct address_rates read_rates(const struct view *view, const struct min
                                   .foreign = all * parts.foreign};
     if (rates.credited.is_elsewhere)
         rates.shared = fmax(rates.shared, rates.credited.pace.hashrate);
-    rates.is_mining = miner->connections > 0 || rates.credited.is_elsewhere;
+    // After a pause, the hour's average is too low. A stopped miner is paid for its recorded work.
+    double recent = fmax(rates.shared, miner->figures.hashrates[RATE_10M] * parts.pool);
+    bool is_mining = recent > 0 && (miner->connections > 0 || rates.credited.is_elsewhere);
+    rates.ceiling = is_mining ? recent : HUGE_VAL;
     return rates;
 }
 
@@ -316,7 +320,7 @@ struct view_prospect view_aux_prospect(const struct view *view, const struct min
 {
     struct address_rates rates = read_rates(view, miner);
     double hashrate = rates.shared * view_aux_part(view, &miner->payout);
-    return make_prospect(view, COIN_AUX, part, hashrate, rates.is_mining);
+    return make_prospect(view, COIN_AUX, part, hashrate, rates.ceiling);
 }
 
 static struct view_solo make_solo(const struct view *view, double hashrate)
@@ -350,7 +354,7 @@ struct view_earnings view_earnings(const struct view *view, const struct miner_v
     double best = miner->figures.best_difficulty;
     double aux_hashrate = hashrate * view_aux_part(view, &miner->payout);
     double work = block_work(view, COIN_OWN), difficulty = view_network_difficulty(view);
-    struct view_prospect payment = make_prospect(view, COIN_OWN, part, hashrate, rates.is_mining);
+    struct view_prospect payment = make_prospect(view, COIN_OWN, part, hashrate, rates.ceiling);
     struct view_earnings earnings = {
         .credited = rates.credited,
         .hashrate = hashrate,

@@ -40,9 +40,9 @@ export function oddsFigures(status, rate) {
     /** @param {string} label @param {number} times - The pool's hashrate divided by this one. */
     const figureOf = (label, times) => ({ label, value: average(work / rate / times),
                                           note: `average wait for ${roughly(sats / times)}` });
-    const actual = Math.min(status.income.pool_hashrate / rate, payouts);
-    if (status.network?.peers && !status.job?.is_alone && actual >= POOL_TIMES_MIN)
-        return [figureOf('Alone', 1), figureOf('In this pool', actual)];
+    const others = status.income.pool_hashrate / rate;
+    if (status.network?.peers && !status.job?.is_alone && others >= POOL_TIMES_MIN)
+        return [figureOf('Alone', 1), figureOf('In this pool', Math.min(others + 1, payouts))];
     // A pool that found more than one block in six would raise the difficulty.
     const canGrow = payouts > 1 && work / rate / payouts >= Math.max(countsAfter, WAIT_MIN_S);
     return [figureOf('Alone', 1),

@@ -110,7 +110,7 @@ function makeOwn() {
         const { shown, footnote } = !isKnown ? generalEarnings(status) : {
             shown: earningFigures(miner, { status, payments }, now),
             footnote: `${earningWords(miner, status)} ${miner.aux?.advice ?? ''}`.trim() };
-        setTitle({ card }, isKnown || documents.addresses?.total ? 'Your earnings' :
+        setTitle({ card }, isKnown || status.stratum.sessions_authorized > 0 ? 'Your earnings' :
             'What a small miner earns');
         fillFigures(figures, shown);
         setMessage(words, footnote);

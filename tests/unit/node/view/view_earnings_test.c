@@ -83,7 +83,7 @@ static void payments_at_their_interval_give_the_daily_income(void **state)
     struct node_fixture *fixture = *state;
     node_fixture_grow(fixture, 30, 3);
     node_fixture_mint(fixture);
-    const struct miner_view miner = {.payout = maker_script(9), .figures.hashrates[RATE_1H] = 1e-3};
+    const struct miner_view miner = {.payout = maker_script(9), .figures.hashrates[RATE_1H] = 1e-9};
     struct view_earnings earnings = view_earnings(fixture->node.view, &miner, 0);
     double per_day = earnings.payment.sats * 86400 / earnings.payment.interval_s;
     assert_true(fabs(per_day / earnings.sats_per_day - 1) < 1e-6);
@@ -97,12 +97,14 @@ static void rare_payment_follows_the_hashrate_while_the_address_mines(void **sta
     node_fixture_grow(fixture, 30, 3);
     node_fixture_mint(fixture);
     fixture->node.mining.work.mint->header_bits = 0x1b00ffff;
-    struct miner_view miner = {.payout = maker_script(9), .figures.hashrates[RATE_1H] = 1e-3};
+    struct miner_view miner = {.payout = maker_script(9), .figures.hashrates[RATE_1H] = 1e-9};
     assert_true(view_earnings(fixture->node.view, &miner, 0.5).payment.work_part == 0.5);
     miner.connections = 1;
     struct view_earnings earnings = view_earnings(fixture->node.view, &miner, 0.5);
     double per_day = earnings.payment.sats * 86400 / earnings.payment.interval_s;
     assert_true(fabs(per_day / earnings.sats_per_day - 1) < 1e-6);
+    miner.figures.hashrates[RATE_10M] = view_lasting_hashrate(fixture->node.view); // after a pause
+    assert_true(view_earnings(fixture->node.view, &miner, 0.5).payment.work_part == 0.5);
 }
 
 #define TEST(name)                                                                                 \
