@@ -9,6 +9,7 @@
 //   walk.c         tasks that visit all miners, a step in each tick
 //   service.c      whether miners are served, held or refused
 //   report.c       views and texts for the API
+//   recording.c    the messages of one device, for a fault report
 //   save.c         the hand-over of a live upgrade, with save_fields.c and restore.c
 // Connections
 //   session.c      output, time limits and closing
@@ -63,6 +64,7 @@
 #include "stratum/miner_kind.h"
 #include "stratum/owners.h"
 #include "stratum/rate.h"
+#include "stratum/recording.h"
 #include "stratum/schedule.h"
 #include "stratum/sent_jobs.h"
 #include "stratum/service.h"
@@ -302,6 +304,7 @@ struct session {
     struct unread_bytes *unread; // NULL unless reading is paused
     size_t queued;               // bytes in the transport's queue
     struct token_bucket lines;
+    struct recorded_session *recorded; // NULL unless a recording may want its messages
 };
 
 // What Stratum V1 and V2 write differently.
@@ -464,6 +467,7 @@ struct stratum {
     double hashes_per_difficulty;
     uint64_t names_seed;
     struct job_secret secret;
+    struct recording *recording; // the latest one; NULL: none
 
     // State of the call in progress.
     struct now now;
@@ -657,6 +661,7 @@ void channel_reschedule(struct channel *channel);
 // v1.c
 extern const struct dialect dialect_v1;
 void v1_receive(struct session *session, const struct line *line);
+bool v1_may_have_password(const struct line_value *method); // a login, or an unknown method
 
 // feed.c
 struct stratum_feed *feed_hold(struct stratum_feed *feed);

@@ -43,6 +43,8 @@ static void receive_line(struct session *session, const char *text, size_t size)
     struct line line;
     if (is_blank(text, size))
         return;
+    if (session->engine->recording != NULL)
+        recording_note_line(session, text, size);
     if (!session_take_token(session))
         return;
     session->engine->totals.lines++;

@@ -118,6 +118,7 @@ void session_close(struct session *session, enum stratum_close reason)
     }
     session->is_closed = true;
     session->close_reason = reason;
+    recording_note_close(session);
     stratum->totals.closes[reason]++;
     stratum->slots[session->id & SLOT_MASK] = NULL;
     stratum->slots_used--;
@@ -206,6 +207,8 @@ static void send_out(struct stratum *stratum)
     stratum->out = stratum->out_spare;
     buffer_init(&stratum->out_spare, sending.size_max);
     if (!session->is_closed && !sending.failed && sending.size > 0) {
+        if (stratum->recording != NULL)
+            recording_note_output(session, &sending);
         size_t queued =
             stratum->events.send(stratum->events.context, session->id, sending.data, sending.size);
         if (queued > 0 && session->queued == 0)

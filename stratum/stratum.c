@@ -96,6 +96,7 @@ void stratum_free(struct stratum *stratum)
 {
     if (stratum == NULL)
         return;
+    recording_free(stratum);
     for (size_t i = 0; i < stratum->slots_count; i++) {
         if (stratum->slots[i] != NULL)
             session_free(stratum->slots[i]);
@@ -175,8 +176,10 @@ enum stratum_refusal stratum_connected(struct stratum *stratum, const struct str
     engine_enter(stratum, now);
     stratum->totals.has_seen_nearby |= owners_is_nearby(peer);
     enum stratum_refusal refusal = engine_admit(stratum, peer, true);
-    if (refusal == STRATUM_CONNECTED)
-        *session_id = session_open(stratum, peer)->id;
+    struct session *session = refusal == STRATUM_CONNECTED ? session_open(stratum, peer) : NULL;
+    recording_note_connection(stratum, peer, refusal, session);
+    if (session != NULL)
+        *session_id = session->id;
     else
         engine_count_refusal(stratum, peer, refusal);
     engine_leave(stratum);

@@ -593,6 +593,11 @@ static method_handler *method_find(const struct line_value *name)
     return NULL;
 }
 
+bool v1_may_have_password(const struct line_value *method)
+{
+    return method_find(method) == NULL || method_find(method) == method_authorize;
+}
+
 void v1_receive(struct session *session, const struct line *line)
 {
     if (line->is_answer)

@@ -2,6 +2,7 @@
 
 #include <assert.h>
 #include <math.h>
+#include "node/base/json.h"
 
 #define FIELDS_MAX 10
 
@@ -10,6 +11,7 @@ enum kind {
     U8,
     U16,
     U32,
+    BITS32, // a U32 that people read in hex
     U64,
     BOOL,
     F32,
@@ -40,155 +42,139 @@ static const struct list lists[] = {
 struct message_field {
     enum kind kind;
     uint16_t offset; // in struct v2_message
+    const char *member;
 };
 
 struct message_row {
+    const char *name; // in the specification
     enum v2_message_type type;
     bool has_channel;
     struct message_field fields[FIELDS_MAX + 1]; // the last one has the kind NONE
 };
 
-#define AT(member) offsetof(struct v2_message, member)
+#define AT(member) offsetof(struct v2_message, member), #member
 
 // All messages, with their fields in the order on the wire.
+// clang-format off
 static const struct message_row rows[] = {
-    {V2_SETUP_CONNECTION,
-     false,
+    {"SetupConnection", V2_SETUP_CONNECTION, false,
      {{U8, AT(setup_connection.protocol)},
       {U16, AT(setup_connection.min_version)},
       {U16, AT(setup_connection.max_version)},
-      {U32, AT(setup_connection.flags)},
+      {BITS32, AT(setup_connection.flags)},
       {STR0_255, AT(setup_connection.endpoint_host)},
       {U16, AT(setup_connection.endpoint_port)},
       {STR0_255, AT(setup_connection.vendor)},
       {STR0_255, AT(setup_connection.hardware_version)},
       {STR0_255, AT(setup_connection.firmware)},
       {STR0_255, AT(setup_connection.device_id)}}},
-    {V2_SETUP_CONNECTION_SUCCESS,
-     false,
-     {{U16, AT(setup_connection_success.used_version)}, {U32, AT(setup_connection_success.flags)}}},
-    {V2_SETUP_CONNECTION_ERROR,
-     false,
-     {{U32, AT(setup_connection_error.flags)}, {STR0_255, AT(setup_connection_error.error_code)}}},
-    {V2_CHANNEL_ENDPOINT_CHANGED, true, {{U32, AT(changed_channel_id)}}},
-    {V2_RECONNECT, false, {{STR0_255, AT(reconnect.new_host)}, {U16, AT(reconnect.new_port)}}},
-    {V2_OPEN_STANDARD_CHANNEL,
-     false,
+    {"SetupConnection.Success", V2_SETUP_CONNECTION_SUCCESS, false,
+     {{U16, AT(setup_connection_success.used_version)},
+      {BITS32, AT(setup_connection_success.flags)}}},
+    {"SetupConnection.Error", V2_SETUP_CONNECTION_ERROR, false,
+     {{BITS32, AT(setup_connection_error.flags)},
+      {STR0_255, AT(setup_connection_error.error_code)}}},
+    {"ChannelEndpointChanged", V2_CHANNEL_ENDPOINT_CHANGED, true,
+     {{U32, AT(changed_channel_id)}}},
+    {"Reconnect", V2_RECONNECT, false,
+     {{STR0_255, AT(reconnect.new_host)}, {U16, AT(reconnect.new_port)}}},
+    {"OpenStandardMiningChannel", V2_OPEN_STANDARD_CHANNEL, false,
      {{U32, AT(open_channel.request_id)},
       {STR0_255, AT(open_channel.user_identity)},
       {F32, AT(open_channel.nominal_hash_rate)},
       {TARGET, AT(open_channel.max_target)}}},
-    {V2_OPEN_STANDARD_CHANNEL_SUCCESS,
-     false,
+    {"OpenStandardMiningChannel.Success", V2_OPEN_STANDARD_CHANNEL_SUCCESS, false,
      {{U32, AT(open_channel_success.request_id)},
       {U32, AT(open_channel_success.channel_id)},
       {TARGET, AT(open_channel_success.target)},
       {B0_32, AT(open_channel_success.extranonce_prefix)},
       {U32, AT(open_channel_success.group_channel_id)}}},
-    {V2_OPEN_CHANNEL_ERROR,
-     false,
+    {"OpenMiningChannel.Error", V2_OPEN_CHANNEL_ERROR, false,
      {{U32, AT(open_channel_error.request_id)}, {STR0_255, AT(open_channel_error.error_code)}}},
-    {V2_OPEN_EXTENDED_CHANNEL,
-     false,
+    {"OpenExtendedMiningChannel", V2_OPEN_EXTENDED_CHANNEL, false,
      {{U32, AT(open_channel.request_id)},
       {STR0_255, AT(open_channel.user_identity)},
       {F32, AT(open_channel.nominal_hash_rate)},
       {TARGET, AT(open_channel.max_target)},
       {U16, AT(open_channel.min_extranonce_size)}}},
-    {V2_OPEN_EXTENDED_CHANNEL_SUCCESS,
-     false,
+    {"OpenExtendedMiningChannel.Success", V2_OPEN_EXTENDED_CHANNEL_SUCCESS, false,
      {{U32, AT(open_channel_success.request_id)},
       {U32, AT(open_channel_success.channel_id)},
       {TARGET, AT(open_channel_success.target)},
       {U16, AT(open_channel_success.extranonce_size)},
       {B0_32, AT(open_channel_success.extranonce_prefix)},
       {U32, AT(open_channel_success.group_channel_id)}}},
-    {V2_NEW_JOB,
-     true,
+    {"NewMiningJob", V2_NEW_JOB, true,
      {{U32, AT(new_job.channel_id)},
       {U32, AT(new_job.job_id)},
       {OPTION_U32, AT(new_job.min_ntime)},
-      {U32, AT(new_job.version)},
+      {BITS32, AT(new_job.version)},
       {HASH, AT(new_job.merkle_root)}}},
-    {V2_UPDATE_CHANNEL,
-     true,
+    {"UpdateChannel", V2_UPDATE_CHANNEL, true,
      {{U32, AT(update_channel.channel_id)},
       {F32, AT(update_channel.nominal_hash_rate)},
       {TARGET, AT(update_channel.maximum_target)}}},
-    {V2_UPDATE_CHANNEL_ERROR,
-     true,
+    {"UpdateChannel.Error", V2_UPDATE_CHANNEL_ERROR, true,
      {{U32, AT(channel_reason.channel_id)}, {STR0_255, AT(channel_reason.reason_code)}}},
-    {V2_CLOSE_CHANNEL,
-     true,
+    {"CloseChannel", V2_CLOSE_CHANNEL, true,
      {{U32, AT(channel_reason.channel_id)}, {STR0_255, AT(channel_reason.reason_code)}}},
-    {V2_SET_EXTRANONCE_PREFIX,
-     true,
+    {"SetExtranoncePrefix", V2_SET_EXTRANONCE_PREFIX, true,
      {{U32, AT(set_extranonce_prefix.channel_id)},
       {B0_32, AT(set_extranonce_prefix.extranonce_prefix)}}},
-    {V2_SUBMIT_STANDARD,
-     true,
+    {"SubmitSharesStandard", V2_SUBMIT_STANDARD, true,
      {{U32, AT(submit.channel_id)},
       {U32, AT(submit.sequence_number)},
       {U32, AT(submit.job_id)},
-      {U32, AT(submit.nonce)},
-      {U32, AT(submit.ntime)},
-      {U32, AT(submit.version)}}},
-    {V2_SUBMIT_EXTENDED,
-     true,
+      {BITS32, AT(submit.nonce)},
+      {BITS32, AT(submit.ntime)},
+      {BITS32, AT(submit.version)}}},
+    {"SubmitSharesExtended", V2_SUBMIT_EXTENDED, true,
      {{U32, AT(submit.channel_id)},
       {U32, AT(submit.sequence_number)},
       {U32, AT(submit.job_id)},
-      {U32, AT(submit.nonce)},
-      {U32, AT(submit.ntime)},
-      {U32, AT(submit.version)},
+      {BITS32, AT(submit.nonce)},
+      {BITS32, AT(submit.ntime)},
+      {BITS32, AT(submit.version)},
       {B0_32, AT(submit.extranonce)}}},
-    {V2_SUBMIT_SUCCESS,
-     true,
+    {"SubmitShares.Success", V2_SUBMIT_SUCCESS, true,
      {{U32, AT(submit_success.channel_id)},
       {U32, AT(submit_success.last_sequence_number)},
       {U32, AT(submit_success.new_submits_accepted_count)},
       {U64, AT(submit_success.new_shares_sum)}}},
-    {V2_SUBMIT_ERROR,
-     true,
+    {"SubmitShares.Error", V2_SUBMIT_ERROR, true,
      {{U32, AT(submit_error.channel_id)},
       {U32, AT(submit_error.sequence_number)},
       {STR0_255, AT(submit_error.error_code)}}},
-    {V2_NEW_EXTENDED_JOB,
-     true,
+    {"NewExtendedMiningJob", V2_NEW_EXTENDED_JOB, true,
      {{U32, AT(new_extended_job.channel_id)},
       {U32, AT(new_extended_job.job_id)},
       {OPTION_U32, AT(new_extended_job.min_ntime)},
-      {U32, AT(new_extended_job.version)},
+      {BITS32, AT(new_extended_job.version)},
       {BOOL, AT(new_extended_job.version_rolling_allowed)},
       {SEQ0_255_U256, AT(new_extended_job.merkle_path)},
       {B0_64K, AT(new_extended_job.coinbase_tx_prefix)},
       {B0_64K, AT(new_extended_job.coinbase_tx_suffix)}}},
-    {V2_SET_NEW_PREV_HASH,
-     true,
+    {"SetNewPrevHash", V2_SET_NEW_PREV_HASH, true,
      {{U32, AT(set_new_prev_hash.channel_id)},
       {U32, AT(set_new_prev_hash.job_id)},
       {HASH, AT(set_new_prev_hash.prev_hash)},
-      {U32, AT(set_new_prev_hash.min_ntime)},
-      {U32, AT(set_new_prev_hash.nbits)}}},
-    {V2_SET_TARGET,
-     true,
+      {BITS32, AT(set_new_prev_hash.min_ntime)},
+      {BITS32, AT(set_new_prev_hash.nbits)}}},
+    {"SetTarget", V2_SET_TARGET, true,
      {{U32, AT(set_target.channel_id)}, {TARGET, AT(set_target.maximum_target)}}},
-    {V2_SET_GROUP_CHANNEL,
-     false,
+    {"SetGroupChannel", V2_SET_GROUP_CHANNEL, false,
      {{U32, AT(set_group_channel.group_channel_id)},
       {SEQ0_64K_U32, AT(set_group_channel.channel_ids)}}},
-    {V2_REQUEST_EXTENSIONS,
-     false,
+    {"RequestExtensions", V2_REQUEST_EXTENSIONS, false,
      {{U16, AT(extensions.request_id)}, {SEQ0_64K_U16, AT(extensions.extensions)}}},
-    {V2_REQUEST_EXTENSIONS_SUCCESS,
-     false,
+    {"RequestExtensions.Success", V2_REQUEST_EXTENSIONS_SUCCESS, false,
      {{U16, AT(extensions.request_id)}, {SEQ0_64K_U16, AT(extensions.extensions)}}},
-    {V2_REQUEST_EXTENSIONS_ERROR,
-     false,
+    {"RequestExtensions.Error", V2_REQUEST_EXTENSIONS_ERROR, false,
      {{U16, AT(extensions.request_id)},
       {SEQ0_64K_U16, AT(extensions.extensions)},
       {SEQ0_64K_U16, AT(extensions.required)}}},
 };
+// clang-format on
 
 static const struct message_row *find_row(unsigned type)
 {
@@ -278,6 +264,7 @@ static void read_field(struct reader *reader, enum kind kind, void *at)
         *(uint16_t *)at = read_u16(reader);
         break;
     case U32:
+    case BITS32:
         *(uint32_t *)at = read_u32(reader);
         break;
     case U64:
@@ -321,6 +308,7 @@ static void write_field(struct buffer *buffer, enum kind kind, const void *at)
         write_u16(buffer, *(const uint16_t *)at);
         break;
     case U32:
+    case BITS32:
         write_u32(buffer, *(const uint32_t *)at);
         break;
     case U64:
@@ -381,4 +369,53 @@ bool v2_message_encode(const struct v2_message *message, struct buffer *payload,
                                .size = (uint32_t)payload->size,
                                .payload = payload->data};
     return !payload->failed;
+}
+
+static void describe_field(struct json_writer *writer, const char *name, enum kind kind,
+                           const void *at)
+{
+    const struct v2_bytes *bytes = at;
+    const struct v2_optional_u32 *option = at;
+    char hex[65];
+    if (kind == U8 || kind == U16 || kind == U32 || kind == U64) {
+        uint8_t wire[8] = {0};
+        struct buffer number;
+        buffer_init_fixed(&number, wire, sizeof(wire));
+        write_field(&number, kind, at);
+        json_write_u64(writer, name, read_u64(&(struct reader){wire, .left = sizeof(wire)}));
+    } else if (kind == BITS32 || (kind == OPTION_U32 && option->is_set)) {
+        uint32_t bits = htobe32(kind == BITS32 ? *(const uint32_t *)at : option->value);
+        json_write_hex(writer, name, &bits, sizeof(bits));
+    } else if (kind == OPTION_U32) {
+        json_write_null(writer, name);
+    } else if (kind == BOOL) {
+        json_write_bool(writer, name, *(const bool *)at);
+    } else if (kind == F32) {
+        json_write_estimate(writer, name, *(const double *)at);
+    } else if (kind == TARGET) {
+        u256_to_hex(at, hex);
+        json_write_text(writer, name, hex);
+    } else if (kind == STR0_255) {
+        json_write_text_sized(writer, name, bytes->data, bytes->size);
+    } else {
+        json_write_hex(writer, name, kind == HASH ? at : bytes->data,
+                       kind == HASH ? 32 : bytes->size);
+    }
+}
+
+void v2_message_describe(const struct v2_message *message, struct buffer *out)
+{
+    const struct message_row *row = find_row(message->type);
+    struct json_writer writer;
+    json_writer_init(&writer, out);
+    json_begin_object(&writer, NULL);
+    json_write_text(&writer, "message", row->name);
+    for (const struct message_field *field = row->fields; field->kind != NONE; field++) {
+        const char *dot = strchr(field->member, '.');
+        describe_field(&writer, dot != NULL ? dot + 1 : "channel_id", field->kind,
+                       (const char *)message + field->offset);
+    }
+    if (message->rest.size > 0)
+        json_write_hex(&writer, "rest", message->rest.data, message->rest.size);
+    json_end_object(&writer);
 }

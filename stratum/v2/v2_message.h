@@ -227,6 +227,9 @@ enum v2_message_result v2_message_decode(const struct v2_frame *frame, struct v2
 bool v2_message_encode(const struct v2_message *message, struct buffer *payload,
                        struct v2_frame *frame);
 
+// Appends the message as a JSON object for people. Bytes and lists are hex, as on the wire.
+void v2_message_describe(const struct v2_message *message, struct buffer *out);
+
 // The bytes of a constant text, such as an error code.
 static inline struct v2_bytes v2_text(const char *text)
 {

@@ -48,6 +48,8 @@ void v2_session_write(struct session *session, const struct v2_message *message)
     if (!v2_message_encode(message, &session->engine->payload, &frame) ||
         !v2_frame_seal(&session->v2->cipher, &frame, out))
         out->failed = true; // closes the session when it is sent
+    else if (session->engine->recording != NULL)
+        recording_note_frame(session, &frame, RECORDED_SENT);
 }
 
 // "bitaxe/BM1370/v2.14", as in Stratum V1. Many devices leave parts empty.
@@ -167,6 +169,8 @@ static void receive_junk(struct session *session, const struct v2_frame *frame)
 static void receive_frame(struct session *session, const struct v2_frame *frame)
 {
     struct v2_message message = {.type = V2_SETUP_CONNECTION};
+    if (session->engine->recording != NULL)
+        recording_note_frame(session, frame, RECORDED_RECEIVED);
     if (!session_take_token(session))
         return;
     session->engine->totals.lines++;

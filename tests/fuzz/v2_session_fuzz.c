@@ -6,6 +6,7 @@
 #include <string.h>
 #include "node/base/log.h"
 #include "stratum/save.h"
+#include "stratum/recording.h"
 #include "tests/fuzz/v2_client.h"
 #include "tests/support/deaf_stratum.h"
 
@@ -579,6 +580,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     fuzzed.options = read_u8(&fuzzed.input);
     fuzzed.stratum = make_engine(&fuzzed);
     assert(fuzzed.stratum != NULL);
+    if (size % 2 == 0)
+        stratum_record(fuzzed.stratum, "192.0.2.1", fuzzed.now);
     set_work(&fuzzed);
     while (fuzzed.input.left > 0) {
         step(&fuzzed);
