@@ -2,11 +2,13 @@
 
 #include <inttypes.h>
 #include <stdatomic.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
 #include "node/base/bytes.h"
 #include "node/base/json.h"
+#include "node/base/log_warnings.h"
 #include "node/base/memory.h"
 
 // A longer line loses fields and is marked as truncated. Logging must not allocate memory or be
@@ -19,6 +21,14 @@
 // Part and event are cut so that the start of a line fits even if every byte is escaped.
 #define PART_SIZE_MAX  64
 #define EVENT_SIZE_MAX 256
+#define WARNINGS_MAX   24
+
+struct warning {
+    struct wall_time at;
+    size_t count;
+    char event[128];
+    char line[LINE_SIZE_MAX / 2]; // members of a JSON object
+};
 
 struct log {
     atomic_int level_max; // one thread may change it while others log
@@ -26,12 +36,15 @@ struct log {
     log_sink *sink; // NULL in the silent log
     log_clock *clock;
     void *context;
+    atomic_bool is_locked;     // for the warnings, while they are copied
+    struct warning warnings[]; // the newest first; the silent log has none
 };
 
 struct log *log_new(enum log_level level_max, enum log_form form, log_sink *sink, log_clock *clock,
                     void *context)
 {
-    struct log *log = memory_new(1, sizeof *log);
+    struct log *log =
+        memory_new(1, sizeof *log + (sink != NULL ? WARNINGS_MAX * sizeof(struct warning) : 0));
     atomic_init(&log->level_max, (int)level_max);
     log->form = form;
     log->sink = sink;
@@ -155,14 +168,14 @@ static void write_value(struct json_writer *writer, const char *name, const stru
 }
 
 // Writes the fields that fit. Sets *lost if one is missing or cut.
-static void write_fields(const struct log *log, struct json_writer *writer,
-                         struct log_fields fields, bool *lost)
+static void write_fields(enum log_form form, struct json_writer *writer, struct log_fields fields,
+                         bool *lost)
 {
     struct buffer *line = writer->out;
     for (size_t i = 0; i < fields.count; i++) {
         const struct log_field *field = &fields.first[i];
         size_t size_before = line->size;
-        if (log->form == LOG_FORM_JSON) {
+        if (form == LOG_FORM_JSON) {
             write_value(writer, field->name, field, lost);
         } else {
             struct json_writer value;
@@ -199,9 +212,52 @@ static void write_head(const struct log *log, struct json_writer *writer, enum l
                  (int)event_size, event);
 }
 
+static void lock_warnings(struct log *log)
+{
+    while (atomic_exchange(&log->is_locked, true))
+        ;
+}
+
+static void keep_warning(struct log *log, const char *part, const char *event,
+                         struct log_fields fields)
+{
+    struct warning warning = {.at = log->clock(log->context)};
+    struct buffer line;
+    struct json_writer writer;
+    size_t i = 0;
+    snprintf(warning.event, sizeof warning.event, "%s: %s", part, event);
+    buffer_init_fixed(&line, warning.line, sizeof warning.line);
+    json_writer_init(&writer, &line);
+    json_write_text(&writer, "event", warning.event);
+    write_fields(LOG_FORM_JSON, &writer, fields, &(bool){false});
+    warning.line[line.size] = '\0';
+    lock_warnings(log);
+    while (i < WARNINGS_MAX && strcmp(log->warnings[i].event, warning.event) != 0)
+        i++;
+    warning.count = i < WARNINGS_MAX ? log->warnings[i].count + 1 : 1;
+    memmove(log->warnings + 1, log->warnings, (i < WARNINGS_MAX ? i : i - 1) * sizeof warning);
+    log->warnings[0] = warning;
+    atomic_store(&log->is_locked, false);
+}
+
+void log_write_warnings(struct log *log, struct buffer *out)
+{
+    write_text(out, "[");
+    lock_warnings(log);
+    for (size_t i = 0; log->sink != NULL && i < WARNINGS_MAX && log->warnings[i].count > 0; i++)
+        write_format(out, "%s{\"minutes_ago\":%" PRId64 ",\"occurrences\":%zu,%s}",
+                     i > 0 ? "," : "",
+                     (log->clock(log->context).ms - log->warnings[i].at.ms) / 60000,
+                     log->warnings[i].count, log->warnings[i].line);
+    atomic_store(&log->is_locked, false);
+    write_text(out, "]");
+}
+
 void log_write(struct log *log, enum log_level level, const char *part, const char *event,
                struct log_fields fields)
 {
+    if (level <= LOG_WARN && log->sink != NULL)
+        keep_warning(log, part, event, fields);
     if (!log_wants(log, level))
         return;
     char text[LINE_SIZE_MAX];
@@ -211,7 +267,7 @@ void log_write(struct log *log, enum log_level level, const char *part, const ch
     buffer_init_fixed(&line, text, sizeof text);
     json_writer_init(&writer, &line);
     write_head(log, &writer, level, part, event);
-    write_fields(log, &writer, fields, &lost);
+    write_fields(log->form, &writer, fields, &lost);
     if (log->form == LOG_FORM_JSON) {
         if (lost)
             json_write_bool(&writer, "truncated", true);

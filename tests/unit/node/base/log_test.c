@@ -6,6 +6,7 @@
 #include <string.h>
 #include <cmocka.h>
 #include "node/base/json.h"
+#include "node/base/log_warnings.h"
 
 // The last line passed to the sink.
 struct capture {
@@ -257,6 +258,29 @@ static void stamps_follow_the_calendar(void **state)
     log_free(log);
 }
 
+static void newest_line_of_each_warning_is_remembered(void **state)
+{
+    (void)state;
+    static const char newest[] =
+        "[{\"minutes_ago\":2,\"occurrences\":100,\"event\":\"b: often\",\"n\":99},"
+        "{\"minutes_ago\":2,\"occurrences\":1,\"event\":\"a: z\"},";
+    char text[4096] = "";
+    struct buffer out;
+    struct capture capture;
+    struct log *log = open_log(&capture, LOG_FORM_TEXT);
+    for (char event[] = "a"; event[0] <= 'z'; event[0]++)
+        log_plain(log, LOG_ERROR, "a", event);
+    for (uint64_t n = 0; n < 100; n++)
+        log_event(log, LOG_WARN, "b", "often", LOG_U64("n", n));
+    log_plain(log, LOG_INFO, "c", "no warning");
+    capture.now_ms += 120000;
+    buffer_init_fixed(&out, text, sizeof text - 1);
+    log_write_warnings(log, &out);
+    assert_memory_equal(text, newest, strlen(newest));
+    assert_non_null(strstr(text, "a: d\"}]"));
+    log_free(log);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -270,6 +294,7 @@ int main(void)
         cmocka_unit_test(long_text_is_cut_between_characters_and_the_line_says_so),
         cmocka_unit_test(lines_too_long_lose_whole_fields_and_stay_well_formed),
         cmocka_unit_test(stamps_follow_the_calendar),
+        cmocka_unit_test(newest_line_of_each_warning_is_remembered),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
