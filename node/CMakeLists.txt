@@ -26,6 +26,14 @@ shoal_layer(client shoal_api)
 shoal_layer(setup shoal_client)
 shoal_layer(cli shoal_node shoal_setup)
 
+# The words that a fault report may contain.
+set(script ${CMAKE_CURRENT_SOURCE_DIR}/vocabulary.cmake)
+file(GLOB_RECURSE worded CONFIGURE_DEPENDS
+  *.[ch] ../dht/*.[ch] ../sharechain/*.[ch] ../stratum/*.[ch])
+add_custom_command(OUTPUT vocabulary.c DEPENDS ${script} ${worded} VERBATIM
+  COMMAND ${CMAKE_COMMAND} -DOUT=vocabulary.c -DTOP=${CMAKE_SOURCE_DIR} -P ${script})
+target_sources(shoal_api PRIVATE vocabulary.c)
+
 # Only the program has the commit, so that a commit links nothing else again.
 set(commit ${CMAKE_CURRENT_BINARY_DIR}/commit.c)
 add_custom_target(commit BYPRODUCTS ${commit}

@@ -5,6 +5,7 @@ import { send } from './documents.js';
 import { setMessage } from './remedies.js';
 import { sentence } from './units.js';
 
+const REVOKE_MS = 60000;
 let fieldsMade = 0; // for unique ids, by which labels refer to fields
 
 /** @param {Field} field */
@@ -93,6 +94,13 @@ export function makeDeed(options) {
             onDone?.(answer.document);
     });
     return make('div', { class: 'deed' }, button, outcome);
+}
+
+/** @param {Blob} content @param {string} name - Of the file. */
+export function save(content, name) {
+    const url = URL.createObjectURL(content);
+    make('a', { href: url, download: name }).click();
+    setTimeout(() => URL.revokeObjectURL(url), REVOKE_MS);
 }
 
 /**

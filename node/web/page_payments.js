@@ -4,7 +4,7 @@
 import { choicePathOf, makeAddressChoice } from './address_choice.js';
 import { make, partOf, rebuild, setText, setTone } from './dom.js';
 import { ADDRESSES_PATH, isUnusualGap, pathOf as minerPathOf } from './earnings.js';
-import { makeField, makeOutcome } from './forms.js';
+import { makeField, makeOutcome, save } from './forms.js';
 import { makeNextPayout } from './next_payout.js';
 import { fillPager, makePager, pathAt } from './pager.js';
 import { blockLink, fateOf, makeCard, makeChoice, makeFold, markChoice, minerLink, ownerAddress,
@@ -19,7 +19,6 @@ const BASE = 'api/v1/';
 const ROWS_SHOWN = 12;
 const WORKERS_SHOWN = 25;
 const PERIODS = [['month', 'Months'], ['year', 'Years'], ['day', 'Days']];
-const REVOKE_MS = 60000;
 
 /** @typedef {{ money: import('./units.js').Money }} Paid */
 /** @typedef {{ address: string, places: URLSearchParams }} Chosen - What the page shows now. */
@@ -70,13 +69,6 @@ async function request(path, outcome) {
     setTone(outcome, 'bad');
     setMessage(outcome, detail === '' ? '' : sentence(detail));
     return detail === '' ? answer : null;
-}
-
-/** @param {Blob} content @param {string} name - Of the file. */
-function save(content, name) {
-    const url = URL.createObjectURL(content);
-    make('a', { href: url, download: name }).click();
-    setTimeout(() => URL.revokeObjectURL(url), REVOKE_MS);
 }
 
 /**

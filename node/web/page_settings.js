@@ -2,7 +2,7 @@
 // and audit log. The page shows what the role of the account permits; the node enforces it.
 import { isReadable } from './connect.js';
 import { make, partOf, rebuild, setText } from './dom.js';
-import { makeDeed, makeForm } from './forms.js';
+import { makeDeed, makeForm, save } from './forms.js';
 import { makeInvitation } from './invitation.js';
 import { pathAt } from './pager.js';
 import { makeCard, makeFold } from './parts.js';
@@ -21,7 +21,7 @@ const BAN_DURATIONS = [['3600', '1 hour'], ['86400', '1 day'], ['604800', '1 wee
 const GROUPS = {
     Mining: ['daemon', 'aux-daemon', 'templates', 'fall-back', 'tried-devices', 'prices'],
     Pool: ['pool', 'seeds', 'proxy', 'invitation', 'public'],
-    Node: ['notifications', 'ports', 'hosts', 'backup', 'deeds', 'config'],
+    Node: ['notifications', 'ports', 'hosts', 'backup', 'report', 'deeds', 'config'],
     Access: ['accounts', 'tokens', 'audit'],
 };
 const CODE = { name: 'code', label: 'Authenticator code, if turned on', optional: true,
@@ -184,6 +184,25 @@ function makeBackup(context) {
     return backup.card;
 }
 
+/** @param {Context} context */
+function makeReport({ csrf }) {
+    const { card, body } = makeFold('report', 'Report a fault', 'One text file that is safe to ' +
+        'publish, without secrets, names or addresses. Nothing is sent.');
+    /** @param {string} label @param {string} path @param {string} file */
+    const download = (label, path, file) => makeDeed({
+        label, method: 'GET', path, csrf, done: `Saved as ${file}.`,
+        onDone: ({ text }) => save(new Blob([text], { type: 'text/plain' }), file) });
+    body.append(
+        download('Download report', 'report', 'shoal-report.txt'),
+        make('h3', {}, 'Record the messages of a device'),
+        makeForm({ label: 'Start recording', path: () => 'miners/record', csrf,
+                   fields: [{ name: 'device', label: 'Worker name or IP address' }],
+                   done: 'Now restart the device. The report will include up to ten minutes of ' +
+                       'its messages.' }),
+        download('Download private recording', 'recording', 'shoal-recording-PRIVATE.txt'));
+    return card;
+}
+
 /**
  * The card and field that the page address names: CARD, CARD/FIELD, or a key of the configuration.
  * @param {string} parameter
@@ -263,14 +282,15 @@ export const settings = {
         const changing = KINDS.filter(({ state }) => state !== undefined)
             .map((kind) => new SettingsCard(context, kind));
         const backup = makeBackup(context);
+        const report = makeReport(context);
         const invitation = makeInvitation(makeFold);
         /** @type {Map<string, HTMLElement>} */
         const cards = new Map(Object.entries({
             ...Object.fromEntries(changing.map(({ kind, card }) => [kind.name, card])),
             ...Object.fromEntries(Object.entries(parts).map(([name, { card }]) => [name, card])),
-            backup, invitation: invitation.card, deeds: operator.card, session: who.card }));
+            backup, report, invitation: invitation.card, deeds: operator.card, session: who.card }));
         const forAdmins = make('p', { class: 'lead' }, 'Only an admin can change full nodes, pool ' +
-            'and prices, or download a backup.');
+            'and prices, or download a backup or a fault report.');
         root.append(makeGroups(cards), forAdmins, who.card);
         let revealedFor = '';
         return (documents) => {
@@ -294,6 +314,7 @@ export const settings = {
             const sources = config && view ? { config, settings: view, status, dht: documents.dht } : null;
             changing.forEach((card) => card.show(sources));
             invitation.card.hidden = backup.hidden = sources === null;
+            report.hidden = role !== 'admin';
             invitation.show(role, documents.dht ?? null);
             forAdmins.hidden = role === 'public' || role === 'admin';
             // Cards above it would move the card away when their documents arrive.

@@ -13,7 +13,8 @@
 //   3. Three blocks are found while they mine.
 //   4. The statement of each address is compared with the shares of each of its workers.
 //   5. All miners leave at once, and the node notifies the owners.
-//   6. All return at once, and `shoal drain` sends them away.
+//   6. All return at once, while a worker behind a proxy is recorded.
+//   7. `shoal report` includes that recording, and `shoal drain` sends all miners away.
 #include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -42,9 +43,10 @@
 #define WAIT_MS        120000
 
 #define MEMORY_BAR_MB 400
+#define REPORT_BAR_KB 200
 #define TURN_BAR_MS   50
 
-enum phase { CONNECTING, MINING, LEAVING, DRAINING, PHASES_COUNT };
+enum phase { CONNECTING, MINING, LEAVING, REPORTING, DRAINING, PHASES_COUNT };
 
 struct site {
     struct scene *scene;
@@ -61,7 +63,7 @@ struct site {
     double long_turns;
     double connect_us, share_us; // for each miner or share
     double block_ms;
-    double shares_per_minute, written_mb, memory_mb, wrong_workers, stale;
+    double shares_per_minute, written_mb, memory_mb, wrong_workers, stale, report_kb;
 };
 
 static void send_share(const struct site *site, const struct work_band *band)
@@ -262,13 +264,30 @@ static void leave(struct site *site)
     }
 }
 
+// Returns the output. An earlier release, measured as a baseline, may lack the command.
+static const char *run_command(const struct site *site, const char *name, const char *argument)
+{
+    static char text[1 << 20];
+    char program[PROCESS_PATH_SIZE];
+    process_path("shoal", program);
+    const char *argv[] = {program, name, "--data", site->scene->data, argument, NULL};
+    if (!process_ask(argv, text, sizeof text) && getenv("SHOAL_MEASURED") == NULL)
+        process_fail("shoal %s has failed", name);
+    return text;
+}
+
+static void report(struct site *site)
+{
+    const char *text = run_command(site, "report", NULL);
+    if (strstr(text, " #1 ") == NULL && getenv("SHOAL_MEASURED") == NULL)
+        process_fail("the fault report lacks the recording");
+    site->report_kb = (double)strlen(text) / 1e3;
+}
+
 static void drain(struct site *site)
 {
-    char program[PROCESS_PATH_SIZE], text[4096];
-    process_path("shoal", program);
-    const char *argv[] = {program, "drain", "--data", site->scene->data, NULL};
     site_load_expect_close(site->load);
-    process_output(argv, text, sizeof text);
+    run_command(site, "drain", NULL);
     await_all(site, &site->counts->closed, "were sent away");
 }
 
@@ -288,8 +307,13 @@ static void measure_site(struct site *site, size_t rounds)
     end_phase(site, MINING);
     leave(site);
     end_phase(site, LEAVING);
+    char worker[32];
+    snprintf(worker, sizeof worker, "w%zu", site->devices % site->miners);
+    run_command(site, "record", worker);
     connect_all(site);
     end_phase(site, CONNECTING);
+    report(site);
+    end_phase(site, REPORTING);
     drain(site);
     end_phase(site, DRAINING);
     site->memory_mb = process_memory_of(node, "VmHWM") / 1e6;
@@ -305,9 +329,11 @@ static void print_results(struct bench *bench, const struct site *site)
         [CONNECTING] = "longest turn, all connect: up to",
         [MINING] = "longest turn, shares, links and blocks: up to",
         [LEAVING] = "longest turn, all leave, owners are notified: up to",
+        [REPORTING] = "longest turn, fault report: up to",
         [DRAINING] = "longest turn, drain: up to"};
     const struct bench_row rows[] = {
         {"peak of resident memory", "MB", site->memory_mb, .most = MEMORY_BAR_MB},
+        {"size of the fault report", "KB", site->report_kb, .most = REPORT_BAR_KB},
         {"CPU for each share", "us", .ours = site->share_us},
         {"new block: job of the last miner", "ms", .ours = site->block_ms},
         {"all connect, for each miner", "us", .ours = site->connect_us}};

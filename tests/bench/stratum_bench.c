@@ -13,6 +13,7 @@
 #include "node/base/log.h"
 #include "node/coin/pow/target.h"
 #include "stratum/line.h"
+#include "stratum/recording.h"
 #include "tests/bench/stratum_bench.h"
 #include "tests/support/deaf_stratum.h"
 
@@ -265,6 +266,16 @@ static bool submit_ours(void *context)
     return true;
 }
 
+// The recording has ended, but the engine still has it.
+static bool submit_after_recording(void *context)
+{
+    struct bench_engine *engine = context;
+    if (stratum_recording(engine->stratum) == NULL)
+        stratum_record(engine->stratum, "worker",
+                       (struct now){.mono = {engine->now.mono.ms - RECORDING_WAIT_MS}});
+    return submit_ours(context);
+}
+
 static bool parse_ours(void *context)
 {
     struct bench_engine *engine = context;
@@ -313,6 +324,10 @@ static void run_contests(struct bench *bench, struct bench_engine *engine)
          .least_speed = 1},
         {.what = "submit, line to answer",
          .ours = {"ours", BATCH, submit_ours},
+         .baseline = {"OpenSSL check alone", BATCH, check_openssl},
+         .most_ns = SUBMIT_NS},
+        {.what = "the same after a recording",
+         .ours = {"ours", BATCH, submit_after_recording},
          .baseline = {"OpenSSL check alone", BATCH, check_openssl},
          .most_ns = SUBMIT_NS},
         {.what = "parse a submit line",

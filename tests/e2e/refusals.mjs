@@ -296,6 +296,15 @@ async function savedFailure(good, taken, free) {
     check('the status has the reason, the key and its place',
           /could not start: stratum-listen: .*in use.*flag --stratum-listen/.test(await status()),
           await status());
+    const { out: report } = await shoal('report', '--data', data);
+    check('so has the fault report, without path and address',
+          /failed_start: stratum-listen: .*in use/.test(report) && !report.includes(data) &&
+          !report.includes(taken), report);
+    writeFileSync(file, 'coin-price = 61234 or 5\n');
+    const broken = await shoal('report', '--config', file);
+    check('a wrong setting is reported without its value',
+          broken.code === 0 && /configuration_error: .*coin-price/.test(broken.out) &&
+          !(broken.out + broken.error).includes('61234'), broken.out);
     const start = [...good, '--rendezvous=0', '--peer-listen=', '--stratum-listen', free];
     const node = new Process('port-node', join(BIN, 'shoal'), start);
     await waitFor('the node', WAIT_S, async () => await status() === '');

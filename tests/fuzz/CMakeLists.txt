@@ -26,7 +26,7 @@ foreach(decoder pool share skeleton)
 endforeach()
 shoal_fuzzer(invitation_fuzz SOURCES invitation_fuzz.c LINKS shoal_config shoal_sharechain)
 shoal_fuzzer(stratum_line_fuzz SOURCES stratum_line_fuzz.c ../support/deaf_stratum.c
-  LINKS shoal_stratum)
+  LINKS shoal_api)
 shoal_fuzzer(login_fields_fuzz SOURCES login_fields_fuzz.c LINKS shoal_stratum)
 shoal_fuzzer(upstream_fuzz SOURCES upstream_fuzz.c LINKS shoal_stratum)
 shoal_fuzzer(v2_session_fuzz SOURCES v2_session_fuzz.c v2_client.c ../support/deaf_stratum.c

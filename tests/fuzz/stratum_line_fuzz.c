@@ -1,9 +1,11 @@
 // Any bytes as a line of Stratum, and as what a miner sends over a connection: views stay inside
 // the line, ids come back as they were, and whatever the engine answers is whole lines of JSON.
+// The connection is recorded, and the fault report makes printable ASCII of all that.
 #include <assert.h>
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
+#include "node/api/fault_report/conversation.h"
 #include "node/base/json.h"
 #include "node/base/log.h"
 #include "stratum/line.h"
@@ -125,6 +127,23 @@ static struct stratum *make_engine(const struct env *env, struct now now)
     return stratum;
 }
 
+static void try_report(const struct stratum *stratum, struct now now, const uint8_t *data,
+                       size_t size)
+{
+    static const char *const members[] = {"text", "user", "url", "user_agent"};
+    char *text = strndup(size > 0 ? (const char *)data : "", size);
+    struct buffer out;
+    struct labels labels = {.out = &out};
+    buffer_init(&out, SIZE_MAX);
+    conversation_write(stratum_recording(stratum), now, &labels, &out);
+    labels_write_member(&labels, members[size % 4], text);
+    for (size_t i = 0; i < out.size; i++)
+        assert(out.data[i] == '\n' || (out.data[i] >= ' ' && out.data[i] <= '~'));
+    labels_clear(&labels);
+    buffer_clear(&out);
+    free(text);
+}
+
 // Whether the miner has introduced itself already, and how its bytes are cut, is up to the first
 // byte.
 static void try_stream(const uint8_t *data, size_t size)
@@ -138,6 +157,7 @@ static void try_stream(const uint8_t *data, size_t size)
     struct stratum *stratum = make_engine(&env, now);
     struct stratum_peer peer = {.ip = {IP_V4, {192, 0, 2, 1}}};
     uint64_t session;
+    stratum_record(stratum, "192.0.2.1", now);
     if (size > 0 && stratum_connected(stratum, &peer, now, &session) == STRATUM_CONNECTED) {
         size_t cut = (size_t)(data[0] >> 1) + 1;
         if (data[0] & 1)
@@ -147,6 +167,7 @@ static void try_stream(const uint8_t *data, size_t size)
         now.mono.ms += 31000;
         stratum_tick(stratum, now);
     }
+    try_report(stratum, now, data, size);
     stratum_free(stratum);
     log_free(env.log);
 }

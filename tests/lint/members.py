@@ -28,6 +28,7 @@ ANSWERS = {
     "command_payouts.c": "payment_rows",
     "command_prices.c": "status",
     "command_query.c": "status addresses block breakdown workers",
+    "command_report.c": "report recording",
     "command_statement.c": "statement",
     "command_upgrade.c": "status",
     "command_work.c": "work",

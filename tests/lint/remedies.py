@@ -19,6 +19,7 @@ SOURCES = ("node/", "stratum/", "sharechain/", "dht/")
 
 # Files whose texts are for a terminal, or are about a file that the operator has edited by hand.
 OTHER_READERS = (
+    "node/api/fault_report/",
     "node/cli/",
     "node/client/",
     "node/main.c",

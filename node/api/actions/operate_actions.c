@@ -9,6 +9,7 @@ static const struct operate_action *const actions[] = {
     &operate_miners_ban,
     &operate_miners_unban,
     &operate_miners_disconnect,
+    &operate_miners_record,
     &operate_workers_remove,
     &operate_log_level,
     &operate_notifications_add,

@@ -10,7 +10,7 @@ extern const struct operate_action operate_config_reload, operate_peers_ban, ope
     operate_miners_ban, operate_miners_unban, operate_miners_disconnect, operate_workers_remove,
     operate_log_level, operate_notifications_add, operate_notifications_remove,
     operate_notifications_test, operate_new_block, operate_drain, operate_undrain, operate_rejoin,
-    operate_upgrade;
+    operate_upgrade, operate_miners_record;
 extern const struct operate_action operate_settings, operate_settings_daemon,
     operate_settings_aux_daemon, operate_settings_templates, operate_settings_pool,
     operate_settings_seeds, operate_settings_ports, operate_settings_fall_back,

@@ -1,8 +1,9 @@
-// The actions that disconnect a miner and remove absent workers.
+// The actions that disconnect or record a miner, and remove absent workers.
 #include <string.h>
 #include "node/api/actions/operate_actions.h"
 #include "node/books/miners/miner_book.h"
 #include "node/coin/address_typed.h"
+#include "stratum/recording.h"
 
 static const struct api_parameter disconnect_parameters[] = {
     {"session", API_NUMBER, .min = 1, .max = UINT64_MAX,
@@ -53,6 +54,33 @@ const struct operate_action operate_miners_disconnect = {
               .problems = {404, 409}},
     .check = check_disconnect,
     .apply = disconnect_miner,
+};
+
+static const struct api_parameter record_parameters[] = {
+    {"device", API_NAME, .min = 1, .max = 255, .is_required = true,
+     .meaning = "Worker name, ADDRESS.WORKER, payout address or IP address."},
+};
+static const struct column record_columns[] = {COLUMN("device", recording, device, TEXT, NULL)};
+static const struct schema record_schema = SCHEMA(recording, record_columns);
+
+static void record_miner(struct operation *operation, struct sink *answer)
+{
+    struct stratum *stratum = operation->operate->mining->miners.stratum;
+    stratum_record(stratum, operation->values[0].text,
+                   net_loop_now(operation->operate->core->loop));
+    SINK_PUT(answer, stratum_recording(stratum));
+}
+
+const struct operate_action operate_miners_record = {
+    .route = {.name = "miners/record",
+              .method = HTTP_POST,
+              .path = "miners/record",
+              .role = API_OPERATOR,
+              .summary = "Record the Stratum messages of a device, from its next connection on.",
+              API_PARAMETERS(record_parameters),
+              .schema = &record_schema,
+              .problems = {409}},
+    .apply = record_miner,
 };
 
 enum { WORKER_ADDRESS, WORKER_NAME };

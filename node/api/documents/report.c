@@ -175,3 +175,54 @@ struct report_page report_page(const struct report_call *call, size_t count)
     size_t end = limit < count - begin ? begin + (size_t)limit : count;
     return (struct report_page){begin, end, end < count ? end : 0};
 }
+
+static bool has_path_parameter(struct report_call *call)
+{
+    const struct api_route *route = &call->document->route;
+    if (api_route_path_count(route) == 0 || call->values[0].is_given)
+        return true;
+    const struct api_parameter *parameter = &route->parameters[0];
+    report_fail(call, 400, parameter->name, "\"%s\" needs \"%s\": %s", route->name, parameter->name,
+                parameter->meaning);
+    return false;
+}
+
+static void write_json(const struct report_sources *sources, struct report_call *call,
+                       struct buffer *out)
+{
+    struct json_writer writer;
+    json_writer_init(&writer, out);
+    struct sink sink =
+        api_answer_begin(&call->document->route, view_now(sources->view), &writer, sources);
+    if (call->document->put != NULL)
+        call->document->put(sources, call, &sink);
+    else
+        SINK_PUT(&sink, call);
+    json_end_object(&writer);
+    if (sink.is_late)
+        call->status = REPORT_LATE;
+}
+
+enum found report_attempt(const struct report_sources *sources, struct report_call *call,
+                          struct report_progress *progress, struct buffer *out)
+{
+    if (call->status == REPORT_LATE)
+        call->status = 200;
+    if (call->status != 200 || !has_path_parameter(call))
+        return FOUND_NO;
+    call->progress = progress;
+    progress->has_steps_left = false;
+    if (call->document->write_csv != NULL)
+        call->document->write_csv(sources, call, out);
+    else
+        write_json(sources, call, out);
+    call->progress = NULL;
+    if (call->status != REPORT_LATE)
+        report_progress_clear(progress);
+    if (call->status == 200 && out->failed)
+        report_fail(call, 500, NULL, "the document is too large");
+    if (call->status == 200)
+        return FOUND_YES;
+    buffer_reset(out);
+    return call->status == REPORT_LATE ? FOUND_LATER : FOUND_NO;
+}

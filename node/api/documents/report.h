@@ -85,6 +85,11 @@ void report_call_init(struct report_call *call, const struct report_document *do
                       enum api_role role);
 // Sets a parameter from text. False if the name or the text is invalid; the call has then failed.
 bool report_set(struct report_call *call, const char *name, const char *text, size_t size);
+// Writes the document into the empty buffer `out`. FOUND_NO: the call has failed, with the reason
+// in its status and detail. FOUND_LATER: the call can be repeated. Both leave `out` empty.
+// Only FOUND_LATER leaves something in `progress`: pass it to the next attempt, or clear it.
+MUST_USE enum found report_attempt(const struct report_sources *sources, struct report_call *call,
+                                   struct report_progress *progress, struct buffer *out);
 
 // For writers: the value of a parameter, which must be one of the document's.
 const struct api_value *report_value(const struct report_call *call, const char *name);

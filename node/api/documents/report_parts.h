@@ -30,7 +30,8 @@ extern const struct report_document report_status_document, report_miners_docume
     report_payees_document, report_payment_rows_document, report_notified_document,
     report_connect_document, report_activity_document, report_public_nodes_document,
     report_work_document, report_payments_file_document, report_notify_secret_document,
-    report_breakdown_document, report_evidence_document, report_work_scope_document;
+    report_breakdown_document, report_evidence_document, report_work_scope_document,
+    report_fault_document, report_recording_document;
 
 // The column "node", for a member that view_node_name fills.
 #define COLUMN_NODE(row, member)                                                                   \

@@ -376,17 +376,23 @@ bool command_line_lacks_node(const struct command_line *line)
            access(config->data, F_OK) != 0;
 }
 
+static int fail_config(struct command_line *line, int status, const struct error *error)
+{
+    line->config_error = *error;
+    return line->command->takes_config_error ? EXIT_OK : command_fail(status, "%s", error->text);
+}
+
 int command_line_read_config(struct command_line *line, int argc, const char *const *argv)
 {
-    struct error wrong;
     struct error error;
-    if (!config_read_partly(argc, argv, &line->config, &wrong))
-        return command_fail(EXIT_MISUSED, "%s", wrong.text);
+    if (!config_read_partly(argc, argv, &line->config, &error))
+        return fail_config(line, EXIT_MISUSED, &error);
     switch (replacement_recover(line->config.data, &error)) {
     case REPLACEMENT_WHOLE:
         return EXIT_OK;
     case REPLACEMENT_MIXED:
-        return command_fail(EXIT_FAILED, "a restore is unfinished: %s", error.text);
+        error_prefix(&error, "a restore is unfinished: ");
+        return fail_config(line, EXIT_FAILED, &error);
     case REPLACEMENT_UNDONE:
         break;
     }

@@ -26,7 +26,8 @@ struct command_line {
     char *texts[COMMAND_ARGUMENTS_MAX +
                 COMMAND_OPTIONS_MAX]; // owned; the pointers above point into them
     size_t texts_count;
-    struct config config; // read for COMMAND_KEYS_DATA; no key is required
+    struct config config;      // read for COMMAND_KEYS_DATA; no key is required
+    struct error config_error; // why that has failed
 };
 
 // Parses the arguments and runs the command. Returns the exit status.

@@ -24,6 +24,9 @@ static const struct operator_command rows[] = {
     {"unban", true, "miners/unban", "address", "unbanned"},
     {"unban", false, "peers/unban", "address", "unbanned"},
     {"forget", false, "workers/remove", "address", NULL},
+    {"record", false, "miners/record", "device",
+     "recording begins with the device's next connection: restart the device, or use \"shoal "
+     "disconnect\". \"shoal recording\" shows the messages"},
     {"log-level", false, "log-level", "level", "log level set until the next reload or restart"},
     {"reload", false, "config/reload", NULL, NULL},
     {"drain", false, "drain", NULL, NULL},

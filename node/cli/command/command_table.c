@@ -323,6 +323,25 @@ const struct command command_table[] = {
      .examples = "# Remove a miner that you have sold\n"
                  "shoal forget old-rig\n",
      .keys = COMMAND_KEYS_DATA, .run = command_operate},
+    {"report", COMMAND_GROUP_OPERATE, "", "print a fault report that is safe to publish",
+     .description =
+         "Has no secrets, and labels in place of names and addresses. Includes the latest "
+         "recording, or the reason why the node does not start. Nothing is sent.",
+     .examples = "# Save a report to attach to an issue\n"
+                 "shoal report > shoal-report.txt\n",
+     .keys = COMMAND_KEYS_DATA, .takes_config_error = true, .run = command_report},
+    {"record", COMMAND_GROUP_OPERATE, "DEVICE", "record the Stratum messages of a device",
+     .description = "DEVICE is a worker name or an IP address. Waits up to an hour for its next "
+                    "connection, then records for ten minutes. Replaces the previous recording.",
+     .examples = "# Record a miner that cannot log in\n"
+                 "shoal record 192.168.1.50\n",
+     .keys = COMMAND_KEYS_DATA, .run = command_operate},
+    {"recording", COMMAND_GROUP_OPERATE, "", "print the latest recording, which is private",
+     .description = "Passwords are blanked, but addresses and shares are whole. \"shoal report\" "
+                    "has a version that you can publish.",
+     .examples = "# Read the messages so far\n"
+                 "shoal recording\n",
+     .keys = COMMAND_KEYS_DATA, .run = command_recording},
     {"log-level", COMMAND_GROUP_OPERATE, "error|warn|info|debug",
      "set the log level until the next reload or restart",
      .description = "The configuration does not change.",

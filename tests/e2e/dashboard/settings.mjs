@@ -1,6 +1,6 @@
 // The settings page: signing in, the view of each role, and the actions of operators and admins.
 import { execFileSync } from 'node:child_process';
-import { appendFileSync } from 'node:fs';
+import { appendFileSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { shoalWithInput } from '../lib/api_client.mjs';
@@ -297,8 +297,26 @@ async function judgeCards(watched) {
                                           watched.page.locator('#backup a').click()]);
     check('a backup is downloaded to its end',
           execFileSync('tar', ['tf', await download.path()]).includes('shoal-backup/backup.json'));
+    await judgeReport(watched);
     watched.judgeQuiet('the wrong value', /status of 400/);
     await openSettings(watched);
+}
+
+async function judgeReport(watched) {
+    const card = watched.page.locator('#report');
+    const saved = async (name) => {
+        const [download] = await Promise.all([watched.page.waitForEvent('download'),
+                                              card.getByRole('button', { name }).click()]);
+        return readFileSync(await download.path(), 'utf8');
+    };
+    await watched.unfold('report');
+    await card.locator('[name="device"]').fill('192.168.77.5');
+    await card.getByRole('button', { name: 'Start recording' }).click();
+    await watched.waitForText('#report', 'restart the device');
+    check('the report has the recorded device as a label',
+          (await saved('Download report')).includes('Recording of <private-ipv4-'));
+    check('the private recording names it',
+          /^PRIVATE[^]*192\.168\.77\.5/.test(await saved('Download private recording')));
 }
 
 async function judgeSignedInLooks(watched) {

@@ -147,6 +147,7 @@ static void visit_operator_actions(struct tour *tour)
     struct json_value miners = visit(tour, "get /miners", NULL, NULL);
     assert_true(json_is_text(value_at(miners, "miners.0.peer")));
     visit(tour, "post /miners/unban", NULL, address);
+    visit(tour, "post /miners/record", NULL, "{\"device\":\"rig\"}");
     visit(tour, "post /miners/{session}/disconnect",
           world_text(world, "%d", (int)integer_at(miners, "miners.0.session")), NULL);
     visit(tour, "post /log-level", NULL, "{\"level\":\"warn\"}");

@@ -1,0 +1,156 @@
+#include "node/api/fault_report/conversation.h"
+
+#include <stdio.h>
+#include <time.h>
+#include "node/base/text/text.h"
+#include "stratum/line.h"
+
+#define LINE_SIZE_MAX 1000  // in the report
+#define SIZE_MAX_ALL  80000 // the same
+
+// The values that a report may show, by their names. Of all others it has only the length: a
+// share's nonce, time or rolled version would find its owner in the public share-chain.
+static const char numbers[] =
+    " difficulty mask version-rolling.mask version-rolling.min-bit-count minimum-difficulty.value "
+    "version nbits flags protocol min_version max_version used_version target max_target "
+    "maximum_target nominal_hash_rate extranonce_size min_extranonce_size request_id channel_id "
+    "group_channel_id channel_ids extensions sequence_number last_sequence_number "
+    "new_submits_accepted_count new_shares_sum ";
+static const char texts[] = " id method message error text user user_identity user_agent vendor "
+                            "hardware_version firmware error_code reason_code ";
+
+// Stratum V1 has positions instead of names.
+static const struct {
+    const char *method, *names[LINE_PARAMS_MAX];
+} methods[] = {
+    {"mining.configure", {"text"}},
+    {"mining.subscribe", {"user_agent"}},
+    {"mining.authorize", {"user", "text"}},
+    {"mining.suggest_difficulty", {"difficulty"}},
+    {"mining.suggest_target", {"target"}},
+    {"mining.set_difficulty", {"difficulty"}},
+    {"mining.set_version_mask", {"mask"}},
+    {"mining.set_extranonce", {[1] = "extranonce_size"}},
+    {"mining.notify", {"job_id", [5] = "version", "nbits"}},
+    {"mining.submit", {"user", "job_id"}},
+    {"client.show_message", {"text"}},
+};
+
+struct message {
+    struct labels *labels;
+    struct line line;
+    bool is_sent;
+    size_t end; // of the room for it in the buffer
+};
+
+static void write_scalar(const struct message *message, const char *name,
+                         const struct line_value *value)
+{
+    char text[LINE_SIZE_MAX];
+    struct buffer *out = message->labels->out;
+    const char *quote = value->kind == LINE_TEXT ? "\"" : "";
+    if (!line_to_text(value, text, sizeof(text), NULL))
+        snprintf(text, sizeof(text), "%.*s", (int)value->size, value->text);
+    bool is_hex = *quote != '\0' && text[strspn(text, "0123456789abcdefABCDEF")] == '\0';
+    bool is_shown = labels_is_listed(numbers, text_span_of(name)) &&
+                    (is_hex || line_to_double(value, &(double){0})) &&
+                    (message->is_sent || strcmp(name, "version") != 0);
+    write_text(out, quote);
+    if (value->kind < LINE_NUMBER || is_shown || strcmp(text, "***") == 0 ||
+        (message->is_sent && strcmp(name, "result") == 0 && !is_hex))
+        write_text(out, text);
+    else if (strcmp(name, "job_id") == 0)
+        labels_write_value(message->labels, text_span_of(text));
+    else if (labels_is_listed(texts, text_span_of(name)))
+        labels_write_member(message->labels, name, text);
+    else if (is_hex && value->size % 2 == 0)
+        write_format(out, "<%u bytes>", value->size / 2);
+    else
+        write_format(out, "<%u characters>", value->size);
+    write_text(out, quote);
+}
+
+static const char *parameter_name(const struct line *line, size_t place)
+{
+    for (size_t i = 0; i < sizeof(methods) / sizeof(methods[0]) && place < LINE_PARAMS_MAX; i++) {
+        if (line_text_is(&line->method, methods[i].method) && methods[i].names[place] != NULL)
+            return methods[i].names[place];
+    }
+    return "";
+}
+
+static void write_value(const struct message *message, const char *name,
+                        const struct line_value *value)
+{
+    struct buffer *out = message->labels->out;
+    struct line_value key, item;
+    if (value->kind != LINE_ARRAY && value->kind != LINE_OBJECT) {
+        write_scalar(message, name, value);
+        return;
+    }
+    struct line_cursor cursor = line_enter(value);
+    write_text(out, cursor.is_object ? "{" : "[");
+    for (size_t i = 0; out->size < message->end && line_next(&cursor, &key, &item); i++) {
+        char own[64];
+        write_text(out, i > 0 ? "," : "");
+        snprintf(own, sizeof(own), "%s",
+                 strcmp(name, "params") == 0 ? parameter_name(&message->line, i) : name);
+        if (line_to_text(&key, own, sizeof(own), NULL)) {
+            labels_write_text(message->labels, own);
+            write_text(out, ":");
+        }
+        write_value(message, own, &item);
+    }
+    write_text(out, out->size >= message->end ? "..." : cursor.is_object ? "}" : "]");
+}
+
+static void write_public(const struct transcript_entry *entry, struct labels *labels)
+{
+    struct message message = {labels, .is_sent = entry->kind == RECORDED_SENT,
+                              .end = labels->out->size + LINE_SIZE_MAX};
+    struct text_span text = plain_text_trim(text_span_of(entry->text));
+    if (entry->kind == RECORDED_UNREADABLE)
+        write_format(labels->out, "%.*s", LINE_SIZE_MAX, entry->text);
+    else if (text.at[0] == '{' && line_parse(text.at, text.size, &message.line))
+        write_value(&message, "",
+                    &(struct line_value){LINE_OBJECT, (uint32_t)text.size, .text = text.at});
+    else if (entry->kind != RECORDED_RECEIVED)
+        labels_write_text(labels, entry->text);
+}
+
+void conversation_write(const struct recording *recording, struct now now, struct labels *labels,
+                        struct buffer *out)
+{
+    static const char *const kinds[] = {"device:", "node:  ", "device, not understood:", "--"};
+    if (recording == NULL) {
+        write_text(out, "No device has been recorded since the node's start.\n");
+        return;
+    }
+    const struct transcript *list = &recording->transcript;
+    size_t begin = out->size, i = 0;
+    char date[32];
+    // The time of day would identify a share, too.
+    strftime(date, sizeof(date), ", from %Y-%m-%d %H:%M:%S UTC",
+             gmtime_r(&(time_t){wall_seconds(recording->begun.wall)}, &(struct tm){0}));
+    write_text(out, "Recording of ");
+    if (labels != NULL)
+        labels_write_value(labels, text_span_of(recording->device));
+    else
+        text_write_safe(out, recording->device);
+    write_format(out, "%s: %s.\n%s\n", labels == NULL ? date : "",
+                 now.mono.ms < recording->until.ms ? "running" : "ended",
+                 list->count == 0 ? "No such device has connected." : "  seconds  connection");
+    for (; i < list->count && (labels == NULL || out->size - begin < SIZE_MAX_ALL); i++) {
+        const struct transcript_entry *entry = &list->entries[i];
+        write_format(out, "%9.3f  #%u %s ",
+                     (double)(entry->at.ms - recording->begun.mono.ms) / 1000, entry->connection,
+                     kinds[entry->kind]);
+        if (labels != NULL)
+            write_public(entry, labels);
+        else
+            text_write_safe(out, entry->text);
+        write_u8(out, '\n');
+    }
+    if (i < list->count)
+        write_format(out, "(%zu more lines)\n", list->count - i);
+}

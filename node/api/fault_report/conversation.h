@@ -1,0 +1,12 @@
+// Writes a recording (stratum/recording.h) as text, with one message on each line.
+#ifndef SHOAL_NODE_API_FAULT_REPORT_CONVERSATION_H
+#define SHOAL_NODE_API_FAULT_REPORT_CONVERSATION_H
+
+#include "node/api/fault_report/labels.h"
+#include "stratum/recording.h"
+
+// With `labels`, whose buffer is `out`, the text is safe to publish. With NULL it is whole.
+void conversation_write(const struct recording *recording, struct now now, struct labels *labels,
+                        struct buffer *out);
+
+#endif

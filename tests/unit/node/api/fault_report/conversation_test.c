@@ -1,0 +1,222 @@
+// Recordings of the real Stratum engine, as the private file and the report show them.
+#include <inttypes.h>
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <cmocka.h>
+#include "node/api/fault_report/conversation.h"
+#include "tests/unit/stratum/rig_v2.h"
+
+#define SUBSCRIBE     "{\"id\":1,\"method\":\"mining.subscribe\",\"params\":[\"test/1\"]}"
+#define PING          "{\"id\":9,\"method\":\"mining.ping\"}"
+#define LOGIN(params) "{\"id\":2,\"method\":\"mining.authorize\",\"params\":" params "}"
+#define PRIVATE_KEY   "5HueCGU8rMjxEXxiPuD5BDku4MkFqeZyd4dZ1jvhTVqvbTLvyTJ"
+#define COUNT(array)  (sizeof(array) / sizeof((array)[0]))
+
+enum form { WHOLE, PUBLIC };
+
+static const char *text_of(struct rig *rig, enum form form)
+{
+    static char text[2 * RECORDING_SIZE_MAX];
+    struct buffer out;
+    struct labels labels = {.out = &out};
+    buffer_init_fixed(&out, text, sizeof(text));
+    conversation_write(stratum_recording(rig->stratum), rig->now, form == PUBLIC ? &labels : NULL,
+                       &out);
+    write_u8(&out, '\0');
+    assert_false(out.failed);
+    labels_clear(&labels);
+    return text;
+}
+
+static void assert_count(struct rig *rig, enum form form, const char *part, size_t count)
+{
+    if (rig_count(text_of(rig, form), part) != count)
+        fail_msg("not %zu times %s in %s", count, part, text_of(rig, form));
+}
+
+static struct rig *begin(const char *device)
+{
+    struct rig *rig = rig_calm();
+    rig_work(rig, 1, true);
+    stratum_record(rig->stratum, device, rig->now);
+    return rig;
+}
+
+static uint64_t log_in(struct rig *rig, const char *address, const char *line)
+{
+    uint64_t session = rig_connect(rig, address);
+    rig_send(rig, session, SUBSCRIBE);
+    rig_send(rig, session, line);
+    return session;
+}
+
+static void only_the_named_device_is_recorded_from_its_first_message(void **state)
+{
+    (void)state;
+    static const char *const names[] = {
+        "my-desk",   " \"My Desk\" ",   RIG_ADDRESS,         (RIG_ADDRESS ".my-desk"),
+        "192.0.2.7", "192.0.2.7:40000", "http://192.0.2.7/", "::ffff:192.0.2.7"};
+    for (size_t i = 0; i < COUNT(names); i++) {
+        struct rig *rig = begin(names[i]);
+        log_in(rig, "192.0.2.8", LOGIN("[\"" RIG_OTHER_ADDRESS ".my-desk2\"]"));
+        rig_pass_ms(rig, 1500);
+        log_in(rig, "192.0.2.7", LOGIN("[\"" RIG_ADDRESS ".my desk\"]"));
+        assert_count(rig, WHOLE, "1.500  #1 device: " SUBSCRIBE, 1);
+        assert_count(rig, WHOLE, "#1 node:   {\"id\":null,\"method\":\"mining.notify\"", 1);
+        assert_count(rig, WHOLE, "#2", 0);
+        rig_free(rig);
+    }
+}
+
+static void further_worker_of_a_proxy_is_recorded_from_its_login(void **state)
+{
+    (void)state;
+    struct rig *rig = begin("second");
+    uint64_t session = log_in(rig, "192.0.2.7", LOGIN("[\"" RIG_ADDRESS ".first\"]"));
+    rig_send(rig, session, LOGIN("[\"" RIG_ADDRESS ".second\"]"));
+    assert_count(rig, WHOLE, "#1", 2);
+    stratum_record(rig->stratum, "third", rig->now);
+    rig_send(rig, session, PING);
+    assert_count(rig, WHOLE, "#", 0);
+    rig_free(rig);
+}
+
+static void no_form_of_a_login_leaves_a_password_or_a_key(void **state)
+{
+    (void)state;
+    static const char *const lines[] = {
+        LOGIN("[\"" RIG_ADDRESS "\",\"hunter2,d=512,pin=hunter2;solo=20\"]"),
+        LOGIN("[\"" RIG_ADDRESS "\",[\"hunter2\"],\"hunter2\"]"),
+        LOGIN("{\"user\":\"a\",\"pass\":\"hunter2\"}"),
+        LOGIN("[null,\"hunter2\"]"),
+        LOGIN("[\"" PRIVATE_KEY ".rig\",\"x\"]"),
+        LOGIN("[\"a\",\"hunter2"),
+        "{\"id\":2,\"method\":\"mining.authorize(a,hunter2)\"}",
+        "{\"id\":2,\"method\":\"login\",\"params\":{\"pass\":\"hunter2\"}}",
+        "{\"id\":2,\"result\":\"hunter2\"}",
+        "Authorization: Basic hunter2"};
+    struct rig *rig = begin("192.0.2.7");
+    for (size_t i = 0; i < COUNT(lines); i++)
+        log_in(rig, "192.0.2.7", lines[i]);
+    for (enum form form = WHOLE; form <= PUBLIC; form++) {
+        assert_count(rig, form, "***,solo=20,d=512\"", 1);
+        assert_count(rig, form, " device", 2 * COUNT(lines));
+        assert_count(rig, form, "hunter", 0);
+        assert_count(rig, form, PRIVATE_KEY, 0);
+    }
+    rig_free(rig);
+}
+
+static void assert_only_private(struct rig *rig, uint32_t value)
+{
+    char hex[9];
+    snprintf(hex, sizeof(hex), "%08" PRIx32, value);
+    assert_non_null(strstr(text_of(rig, WHOLE), hex));
+    assert_count(rig, PUBLIC, hex, 0);
+}
+
+static void report_has_only_the_lengths_of_a_share(void **state)
+{
+    (void)state;
+    struct rig *rig = begin("rig");
+    struct rig_miner miner = rig_miner_open(rig, "test/1");
+    const struct rig_solution solution = {.time = miner.job.time,
+                                          .nonce = 0x00001234,
+                                          .version_bits = 0x00246000,
+                                          .has_version_bits = true};
+    miner.extranonce2_size = 3;
+    rig_miner_submit(&miner, &solution);
+    assert_count(rig, PUBLIC, "\"<3 bytes>\",\"<4 bytes>\",\"<4 bytes>\",\"<4 bytes>\"]", 1);
+    assert_count(rig, PUBLIC, RIG_MALFORMED, 1);
+    assert_only_private(rig, solution.nonce);
+    assert_only_private(rig, solution.version_bits);
+
+    struct rig_v2 *v2 = rig_v2_open(rig, "test", 0);
+    struct rig_v2_channel channel =
+        rig_v2_channel(v2, V2_OPEN_EXTENDED_CHANNEL, RIG_ADDRESS ".rig");
+    struct v2_message share = rig_v2_mine(&channel, 1e-7);
+    share.submit.nonce = 0x00005678;
+    share.submit.version = 0x20468000;
+    rig_v2_send(v2, &share);
+    assert_count(rig, WHOLE, "#2 device: {\"message\":\"SetupConnection\",\"protocol\":0,", 1);
+    assert_count(rig, PUBLIC, "#2 node:   {message:\"SubmitShares.Error\"", 1);
+    assert_only_private(rig, share.submit.nonce);
+    assert_only_private(rig, share.submit.version);
+    assert_only_private(rig, share.submit.ntime);
+    assert_count(rig, PUBLIC, RIG_ADDRESS, 0);
+    rig_v2_free(v2);
+    rig_free(rig);
+}
+
+static void recording_ends_after_its_time(void **state)
+{
+    (void)state;
+    struct rig *rig = begin("rig");
+    rig_pass_ms(rig, RECORDING_WAIT_MS - 1);
+    uint64_t session = rig_miner_open(rig, "test/1").session;
+    rig_pass_ms(rig, RECORDING_MS - 1);
+    rig_send(rig, session, PING);
+    rig_pass_ms(rig, 1);
+    rig_send(rig, session, PING);
+    assert_count(rig, WHOLE, PING, 1);
+    stratum_record(rig->stratum, "rig", rig->now);
+    rig_pass_ms(rig, RECORDING_WAIT_MS);
+    rig_miner_open(rig, "test/1");
+    assert_count(rig, WHOLE, "#", 0);
+    rig_free(rig);
+}
+
+static void recording_ends_at_its_size_and_the_report_stays_small(void **state)
+{
+    (void)state;
+    static const size_t paddings[] = {0, 3000};
+    for (size_t i = 0; i < COUNT(paddings); i++) {
+        char line[8000] = "";
+        struct buffer out;
+        struct rig *rig = begin("rig");
+        uint64_t session = rig_miner_open(rig, "test/1").session;
+        buffer_init_fixed(&out, line, sizeof(line));
+        write_text(&out, "{\"method\":\"mining.ping\",\"params\":[[");
+        for (size_t n = 0; n < paddings[i]; n++)
+            write_text(&out, "1,");
+        write_text(&out, "1]]}");
+        for (size_t n = 0; n < RECORDING_ENTRIES_MAX; n++)
+            rig_send(rig, session, line);
+        rig_assert_open(rig, session);
+        const struct recording *recording = stratum_recording(rig->stratum);
+        assert_int_equal(recording->until.ms, rig->now.mono.ms);
+        assert_in_range(recording->transcript.count, 100, RECORDING_ENTRIES_MAX);
+        assert_in_range(recording->transcript.size, 1, RECORDING_SIZE_MAX);
+        assert_in_range(strlen(text_of(rig, PUBLIC)), 1, 100000);
+        rig_free(rig);
+    }
+}
+
+static void ends_and_refusals_of_connections_are_recorded_with_their_reasons(void **state)
+{
+    (void)state;
+    struct rig *rig = begin("192.0.2.7");
+    uint64_t session = rig_connect(rig, "192.0.2.7");
+    rig_send_bytes(rig, session, SUBSCRIBE, strlen(SUBSCRIBE));
+    rig_run_ms(rig, rig->config.first_line_ms);
+    assert_count(rig, PUBLIC, stratum_close_text(STRATUM_CLOSE_NO_FIRST_LINE), 1);
+    stratum_ban(rig->stratum, &stratum_recording(rig->stratum)->ip, 1000, rig->now);
+    assert_int_equal(rig_try_connect(rig, "192.0.2.7", &session), STRATUM_REFUSED_BANNED);
+    assert_count(rig, PUBLIC, stratum_refusal_text(STRATUM_REFUSED_BANNED), 1);
+    rig_free(rig);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(only_the_named_device_is_recorded_from_its_first_message),
+        cmocka_unit_test(further_worker_of_a_proxy_is_recorded_from_its_login),
+        cmocka_unit_test(no_form_of_a_login_leaves_a_password_or_a_key),
+        cmocka_unit_test(report_has_only_the_lengths_of_a_share),
+        cmocka_unit_test(recording_ends_after_its_time),
+        cmocka_unit_test(recording_ends_at_its_size_and_the_report_stays_small),
+        cmocka_unit_test(ends_and_refusals_of_connections_are_recorded_with_their_reasons),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

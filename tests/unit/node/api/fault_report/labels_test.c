@@ -1,0 +1,111 @@
+// What stays of a text in the fault report, and what becomes a label.
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <cmocka.h>
+#include "node/api/fault_report/labels.h"
+
+#define SEGWIT "bc1qw508d6qejxtdg4y5r3zarvary0c5xw7kv8f3t4"
+
+// `hidden` is the value of a setting.
+static void check(const char *member, const char *hidden, const char *text, const char *expected)
+{
+    char written[1024] = "";
+    struct buffer out;
+    struct labels labels = {.out = &out};
+    buffer_init_fixed(&out, written, sizeof(written) - 1);
+    labels_hide(&labels, text_span_of(hidden));
+    labels_write_member(&labels, member, text);
+    labels_clear(&labels);
+    assert_string_equal(written, expected);
+}
+
+static void check_text(const char *text, const char *expected)
+{
+    check("text", "", text, expected);
+}
+
+static void errors_of_the_system_and_of_daemons_stay_whole(void **state)
+{
+    (void)state;
+    static const char *const texts[] = {
+        "Connection refused",
+        "No space left on device",
+        "Permission denied",
+        "address already in use",
+        "Read-only file system",
+        "Input/output error",
+        "No route to host",
+        "It reports \"Unknown new rules activated (versionbit 28)\"",
+        "Couldn't connect to server",
+        "Too many open files",
+        "Loading block index...",
+        "Work queue depth exceeded",
+        "\"bad-cb-amount\" (error -25)",
+        "The node's miners have 12.5 TH/s, and 3 % of \"stratum-connections\""};
+    for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++)
+        check_text(texts[i], texts[i]);
+}
+
+static void label_keeps_the_kind_and_is_the_same_for_each_form(void **state)
+{
+    (void)state;
+    check_text("192.168.1.5, 8.8.8.8:8400 and http://192.168.1.5:8332.",
+               "<private-ipv4-1>, <public-ipv4-2>:8400 and http://<private-ipv4-1>:8332.");
+    check_text("[2a01:4f8::7]:8400 2A01:4f8:0::7 100.64.0.1 127.0.0.1",
+               "[<public-ipv6-1>]:8400 <public-ipv6-1> <reserved-ipv4-2> <loopback-ipv4-3>");
+    check_text(SEGWIT ".home BC1QW508D6QEJXTDG4Y5R3ZARVARY0C5XW7KV8F3T4",
+               "<bitcoin-p2wpkh-address-1>.<name-2> <bitcoin-p2wpkh-address-1>");
+    check_text("1BvBMSEYstWetqTFn5Au4m4GFg7xJaNVN2", "<bitcoin-p2pkh-address-1>");
+    check_text("nas.fritz.box abcd.onion ntfy.sh", "<local-host-1> <onion-2> <name-3>");
+    check_text("/home/mark/.cookie /home/mark/work", "<path-1>/.cookie <path-2>");
+    check("text", "stratum+tcp", "stratum+tcp://user:block@pool:3333/key?x=1: down",
+          "stratum+tcp://<name-1>:3333/...: down");
+}
+
+static void allowed_word_is_hidden_where_it_is_a_value(void **state)
+{
+    (void)state;
+    check("name", "", "home", "<name-1>");
+    check("user", "", "open, close, start", "<name-1>");
+    check_text("\"0,12 or so\" is wrong (\"shoal status\")",
+               "\"<name-1>\" is wrong (\"shoal status\")");
+    check_text("Worker \"home\", team=home and '42'",
+               "Worker \"<name-1>\", team=<name-1> and '<number-2>'");
+    check("text", "home", "unknown user home in a home network",
+          "unknown user <name-1> in a home network");
+    check("text", "open the block!", "wrong: open the block!", "wrong: <name-1>");
+    check("text", "4711", "4711 of 4712", "<number-1> of 4712");
+}
+
+static void height_of_a_block_and_long_numbers_are_hidden(void **state)
+{
+    (void)state;
+    check_text("Block 912345 at 1798761600", "Block <number-1> at <number-2>");
+    check_text("at 12:30:01\n\x1b", "at <name-1>:<number-2> <name-3>");
+}
+
+static void user_agent_keeps_only_product_model_and_version(void **state)
+{
+    (void)state;
+    static const char *const whole[] = {"bitaxe/BM1370/v2.14.0b1", "NerdQAxe++/BM1370/v1.0.36",
+                                        "Antminer S19j Pro", "cgminer/4.11.1", "whatsminer/v1.0"};
+    for (size_t i = 0; i < sizeof(whole) / sizeof(whole[0]); i++)
+        check("user_agent", "", whole[i], whole[i]);
+    check("program", "", "Bitcoin Core 27.1", "Bitcoin Core 27.1");
+    check("user_agent", "", "bitaxe/v2.14.0-anna/SN123456/10.0.0.7/a4:cf:12:00:11:22",
+          "bitaxe/v2.14.0<name-1>/<name-2>/<private-ipv4-3>/<name-4>");
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(errors_of_the_system_and_of_daemons_stay_whole),
+        cmocka_unit_test(label_keeps_the_kind_and_is_the_same_for_each_form),
+        cmocka_unit_test(allowed_word_is_hidden_where_it_is_a_value),
+        cmocka_unit_test(height_of_a_block_and_long_numbers_are_hidden),
+        cmocka_unit_test(user_agent_keeps_only_product_model_and_version),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
