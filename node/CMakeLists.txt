@@ -30,9 +30,10 @@ shoal_layer(cli shoal_node shoal_setup)
 set(script ${CMAKE_CURRENT_SOURCE_DIR}/vocabulary.cmake)
 file(GLOB_RECURSE worded CONFIGURE_DEPENDS
   *.[ch] ../dht/*.[ch] ../sharechain/*.[ch] ../stratum/*.[ch])
-add_custom_command(OUTPUT vocabulary.c DEPENDS ${script} ${worded} VERBATIM
-  COMMAND ${CMAKE_COMMAND} -DOUT=vocabulary.c -DTOP=${CMAKE_SOURCE_DIR} -P ${script})
-target_sources(shoal_api PRIVATE vocabulary.c)
+add_custom_command(OUTPUT vocabulary.stamp BYPRODUCTS vocabulary.c DEPENDS ${script} ${worded}
+  COMMAND ${CMAKE_COMMAND} -DOUT=vocabulary.c -DTOP=${CMAKE_SOURCE_DIR} -P ${script}
+  COMMAND ${CMAKE_COMMAND} -E touch vocabulary.stamp VERBATIM)
+target_sources(shoal_api PRIVATE vocabulary.stamp vocabulary.c)
 
 # Only the program has the commit, so that a commit links nothing else again.
 set(commit ${CMAKE_CURRENT_BINARY_DIR}/commit.c)

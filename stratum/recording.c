@@ -15,6 +15,7 @@
 // A worker's name arrives only with its login. Until then each new connection keeps its messages.
 struct recorded_session {
     uint32_t connection; // 0 before the login
+    bool has_key;        // a private key is its user name, which its shares would repeat
     struct transcript early;
 };
 
@@ -38,6 +39,7 @@ static bool is_running(const struct stratum *stratum)
     return stratum->recording != NULL && stratum->now.mono.ms < stratum->recording->until.ms;
 }
 
+// The first entry starts the time limit, and one that does not fit ends the recording.
 static void keep(struct stratum *stratum, struct transcript_entry entry, struct text_span text)
 {
     struct recording *recording = stratum->recording;
@@ -160,6 +162,8 @@ static struct text_span note_login(struct session *session, const struct line_va
     }
     bool is_key = address_typed_is_secret(fields.name.text, fields.name.address_size) ||
                   address_typed_is_secret(fields.aux, strlen(fields.aux));
+    if (is_key && session->recorded != NULL)
+        session->recorded->has_key = true;
     return is_key ? text_span_of("(a private key)") : (struct text_span){user->text, user->size};
 }
 
@@ -168,7 +172,7 @@ static void write_options(const struct stratum_config *config, const struct line
 {
     const struct aux_chain *aux = config->aux_chain;
     struct login_fields fields;
-    login_fields_parse(&(struct line_value){LINE_ABSENT}, password,
+    login_fields_parse(&(struct line_value){.kind = LINE_ABSENT}, password,
                        (struct login_chains){config->chain, aux}, (struct login_cuts){0}, &fields);
     bool has_aux = aux != NULL && (strcasecmp(fields.aux, "none") == 0 ||
                                    address_decode(&aux->params, fields.aux, strlen(fields.aux),
@@ -176,7 +180,7 @@ static void write_options(const struct stratum_config *config, const struct line
     size_t begin = out->size;
     write_u8(out, ',');
     miner_options_write(&fields.options, has_aux ? aux : NULL, out);
-    if (out->size == begin + strlen(",x"))
+    if (fields.fault != LOGIN_FIELDS_OK || out->size == begin + strlen(",x"))
         out->size = begin;
 }
 
@@ -210,7 +214,8 @@ void recording_note_line(struct session *session, const char *text, size_t size)
     int id_size = id == line.id.text ? line.id.size : 4;
     if (!is_request) {
         write_shape(text, size, &out);
-    } else if (!v1_may_have_password(&line.method)) {
+    } else if (!v1_may_have_password(&line.method) && session->recorded != NULL &&
+               !session->recorded->has_key) {
         write_bytes(&out, text, size - (text[size - 1] == '\r'));
     } else if (line_text_is(&line.method, login) && line.params_count > 0 &&
                line.params[0].kind == LINE_TEXT) {

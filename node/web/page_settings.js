@@ -197,8 +197,9 @@ function makeReport({ csrf }) {
         make('h3', {}, 'Record the messages of a device'),
         makeForm({ label: 'Start recording', path: () => 'miners/record', csrf,
                    fields: [{ name: 'device', label: 'Worker name or IP address' }],
-                   done: 'Now restart the device. The report will include up to ten minutes of ' +
-                       'its messages.' }),
+                   done: ({ device }) => `Waiting for “${device}”: restart the device. The report ` +
+                       'will include up to ten minutes of its messages.' }),
+        make('p', { class: 'after' }, 'The whole recording has your addresses. Do not publish it.'),
         download('Download private recording', 'recording', 'shoal-recording-PRIVATE.txt'));
     return card;
 }

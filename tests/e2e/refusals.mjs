@@ -305,6 +305,9 @@ async function savedFailure(good, taken, free) {
     check('a wrong setting is reported without its value',
           broken.code === 0 && /configuration_error: .*coin-price/.test(broken.out) &&
           !(broken.out + broken.error).includes('61234'), broken.out);
+    writeFileSync(file, `data = ${data}-new\n`);
+    check('so is the failure of a first start',
+          /reason: pool: /.test((await shoal('report', '--config', file)).out));
     const start = [...good, '--rendezvous=0', '--peer-listen=', '--stratum-listen', free];
     const node = new Process('port-node', join(BIN, 'shoal'), start);
     await waitFor('the node', WAIT_S, async () => await status() === '');

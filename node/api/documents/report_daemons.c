@@ -84,6 +84,8 @@ static const struct column daemon_columns[] = {
                                    "Height of the daemon's tip; NaN if unknown.")),
     COLUMN("tip", daemon_row, view.tip, BLOCK_ID, "Hash of its best block; null: unknown.",
            .null = IF_ZERO),
+    COLUMN("version", daemon_row, view.version, COUNT,
+           "As getnetworkinfo reports it, such as 270100; null: unknown.", .null = IF_ZERO),
     COLUMN("latency_ms", daemon_row, view.latency_ms, INTEGER,
            "Duration of the last small call; -1: unknown.", .unit = UNIT_MS, .head = "latency",
            .metric =

@@ -6,7 +6,7 @@
 #include "stratum/line.h"
 
 #define LINE_SIZE_MAX 1000  // in the report
-#define SIZE_MAX_ALL  80000 // the same
+#define SIZE_MAX_ALL  40000 // the same
 
 // The values that a report may show, by their names. Of all others it has only the length: a
 // share's nonce, time or rolled version would find its owner in the public share-chain.
@@ -118,16 +118,47 @@ static void write_public(const struct transcript_entry *entry, struct labels *la
         labels_write_text(labels, entry->text);
 }
 
+// The intervals between jobs place a recording in the public share-chain. There, the time of an
+// accepted share would name its owner. True if the entry is a share that was not rejected; that
+// also marks its answer.
+static bool hide_share(const struct transcript *list, size_t i, bool is_hidden[])
+{
+    static const char v2_submit[] = "{\"message\":\"SubmitShares";
+    const struct transcript_entry *entry = &list->entries[i];
+    const char *job = strstr(entry->text, "\"job_id\""), *channel = strchr(entry->text, ',');
+    char answer[160];
+    struct line line;
+    is_hidden[i] |= strstr(entry->text, "SubmitShares.Success") != NULL;
+    if (entry->kind != RECORDED_RECEIVED || !line_parse(entry->text, strlen(entry->text), &line))
+        return false;
+    if (line_text_is(&line.method, "mining.submit"))
+        snprintf(answer, sizeof(answer), "{\"id\":%.*s,\"result\"", line.id.size, line.id.text);
+    else if (strncmp(entry->text, v2_submit, strlen(v2_submit)) == 0 && job != NULL &&
+             channel != NULL)
+        snprintf(answer, sizeof(answer), "%s.Error\"%.*s", v2_submit, (int)(job - channel),
+                 channel);
+    else
+        return false;
+    for (size_t k = i + 1; k < list->count; k++) {
+        const struct transcript_entry *later = &list->entries[k];
+        if (!is_hidden[k] && later->connection == entry->connection &&
+            strncmp(later->text, answer, strlen(answer)) == 0)
+            return is_hidden[i] = is_hidden[k] = strstr(later->text, "\"result\":true") != NULL;
+    }
+    return is_hidden[i] = true;
+}
+
 void conversation_write(const struct recording *recording, struct now now, struct labels *labels,
                         struct buffer *out)
 {
-    static const char *const kinds[] = {"device:", "node:  ", "device, not understood:", "--"};
+    static const char *const kinds[] = {"device:", "node:  ", "device, masked:", "--"};
     if (recording == NULL) {
-        write_text(out, "No device has been recorded since the node's start.\n");
+        write_text(out, "There is no recording.\n");
         return;
     }
     const struct transcript *list = &recording->transcript;
-    size_t begin = out->size, i = 0;
+    size_t begin = out->size, i = 0, shares = 0, first_share = 0;
+    bool is_hidden[RECORDING_ENTRIES_MAX] = {0};
     char date[32];
     // The time of day would identify a share, too.
     strftime(date, sizeof(date), ", from %Y-%m-%d %H:%M:%S UTC",
@@ -138,10 +169,14 @@ void conversation_write(const struct recording *recording, struct now now, struc
     else
         text_write_safe(out, recording->device);
     write_format(out, "%s: %s.\n%s\n", labels == NULL ? date : "",
-                 now.mono.ms < recording->until.ms ? "running" : "ended",
+                 now.mono.ms < recording->until.ms ? "running" : "ended by its time or size",
                  list->count == 0 ? "No such device has connected." : "  seconds  connection");
     for (; i < list->count && (labels == NULL || out->size - begin < SIZE_MAX_ALL); i++) {
         const struct transcript_entry *entry = &list->entries[i];
+        if (labels != NULL && hide_share(list, i, is_hidden) && shares++ == 0)
+            first_share = i;
+        if (is_hidden[i])
+            continue;
         write_format(out, "%9.3f  #%u %s ",
                      (double)(entry->at.ms - recording->begun.mono.ms) / 1000, entry->connection,
                      kinds[entry->kind]);
@@ -153,4 +188,11 @@ void conversation_write(const struct recording *recording, struct now now, struc
     }
     if (i < list->count)
         write_format(out, "(%zu more lines)\n", list->count - i);
+    if (shares > 0) {
+        write_format(out,
+                     "Shares that were not rejected: %zu. Their times are private. The first:\n",
+                     shares);
+        write_public(&list->entries[first_share], labels);
+        write_u8(out, '\n');
+    }
 }

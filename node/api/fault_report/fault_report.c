@@ -27,7 +27,7 @@ static const char labelled_settings[] =
     " data seed proxy daemon daemon-cookie aux-daemon aux-daemon-cookie lender peer-listen "
     "peer-public stratum-listen stratum-listen-proxied stratum-address upstream-url http-listen ";
 
-#define DAEMON "url state is_active height tip latency_ms answered_ms_ago failures error warning"
+#define DAEMON "url version state is_active height tip answered_ms_ago failures error warning"
 #define WORK   "has_work template_height template_age_ms confirmed_ms_ago warning notice"
 #define CHECK  "state program reason payouts is_solo"
 #define LOAN   "state source text daemon_height wanted_height sync_percent lender lenders_left"
@@ -37,13 +37,14 @@ static const char labelled_settings[] =
 static const struct fault_section {
     const char *title, *path, *members;
 } sections[] = {
-    {"The node does not answer", "unreached",
+    {"The node gives no report", "unreached",
      "configuration_error failed_start reason is_starting waits_for_setup"},
     {"Verdict", "status.verdict", "code severity title text"},
     {"Problems", "status.alerts", "code severity title text"},
     {"Pool", "pool", "is_public version"},
     {"Node", "status",
-     "uptime_s pool.name pool.chain pool.aux_chain store.health store.problem upgrade.state "
+     "uptime_s pool.name pool.chain pool.aux_chain store.health store.problem store.pending_bytes "
+     "upgrade.state "
      "upgrade.problem proxy.is_up proxy.problem notifications.failing"},
     {"Work", "status",
      "choice.code choice.source choice.aux_source choice.jobs choice.reason job.is_stale "
@@ -62,7 +63,7 @@ static const struct fault_section {
      "is_away reason problem warning miners shares_sent shares_lost"},
     {"Fall-back pools", "status.upstream.pools",
      "url is_in_use shares_accepted shares_rejected difficulty problem"},
-    {"Network", "status",
+    {"Network and share-chain", "status",
      "network.peers network.inbound network.sync network.is_first network.problem tip.height"},
     {"Search for peers", "dht",
      "is_joined is_private seeds nodes_ipv4 nodes_ipv6 own.is_reachable own.is_on_internet "
@@ -125,8 +126,11 @@ static void write_row(struct labels *labels, const char *members, struct json_va
         write_value(labels, name, find_member(row, path, name));
         if (out->size == value_at)
             out->size = at;
-        else if (out->size - line > WIDTH && at > begin)
-            memcpy(out->data + (line = at), (char[]){'\n', ' ', ' '}, 3);
+        if (out->size > at && at > begin && out->size - line > WIDTH) {
+            out->data[at] = '\n'; // in place of " |"
+            out->data[at + 1] = ' ';
+            line = at;
+        }
         path += size;
     }
     write_u8(out, '\n');
@@ -155,10 +159,11 @@ static void write_section(struct labels *labels, const struct fault_section *sec
 // An error text can repeat a value, or a part such as the password of a URL.
 static void hide_setting(struct labels *labels, const struct config_row *row, const char *value)
 {
-    const char *ends = row->kind == CONFIG_SECRET || row->kind == CONFIG_PATH || row->is_price ? ""
-                       : row->kind == CONFIG_TEXT ? "{}."
-                                                  : ",:@/?=&";
-    for (size_t size; *value != '\0'; value += size + (value[size] != '\0')) {
+    const char *ends = row->kind == CONFIG_TEXT ? "{}." : ",;:@/?=&";
+    if (!config_row_is_list(row))
+        labels_hide(labels, text_span_of(value));
+    for (size_t size; row->kind != CONFIG_PATH && *value != '\0';
+         value += size + (value[size] != '\0')) {
         size = strcspn(value, ends);
         labels_hide(labels, plain_text_trim((struct text_span){value, size}));
     }
@@ -200,7 +205,10 @@ static void write_head(struct labels *labels, const struct config *config)
         sysconf(_SC_PHYS_PAGES) / (1048576 / sysconf(_SC_PAGESIZE)));
     for (size_t i = 0; (row = config_row(i)) != NULL; i++) {
         buffer_init(&value, sizeof(*config));
-        (row->kind == CONFIG_PATH ? config_row_write : config_row_write_whole)(row, config, &value);
+        if (row->kind == CONFIG_PATH) // as messages have it
+            config_row_write(row, config, &value);
+        else
+            config_row_write_whole(row, config, &value);
         write_u8(&value, '\0');
         const char *text = (const char *)value.data;
         if (config->given[i] != CONFIG_LAYER_DEFAULT && strcmp(text, row->default_text) != 0)

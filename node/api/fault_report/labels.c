@@ -17,19 +17,24 @@
 #define DIGITS_MAX  7 // a longer number can be an account, a time or a nonce
 #define KNOWN_MIN   4 // a shorter value would hide unrelated numbers
 #define WORD_SIZE   256
-#define LABELS_MAX  2000 // bounds the time of a search
+// After these words, shoal quotes a daemon's warning, consensus rule or chain, and no value.
+#define PUBLIC_QUOTES " reports rule chain "
 
 struct label {
-    char *text;
+    struct label *next; // in its bucket
+    size_t number;      // 0 until it is written
     size_t size;
-    size_t number; // 0 until it is written
+    char text[];
 };
 
 bool labels_is_listed(const char *list, struct text_span name)
 {
-    char word[64];
-    return snprintf(word, sizeof(word), " %.*s ", (int)name.size, name.at) < (int)sizeof(word) &&
-           memchr(name.at, ' ', name.size) == NULL && strcasestr(list, word) != NULL;
+    for (size_t size; *++list != '\0'; list += size) {
+        size = strcspn(list, " ");
+        if (size == name.size && strncasecmp(list, name.at, size) == 0)
+            return true;
+    }
+    return false;
 }
 
 static int compare_words(const void *word, const void *entry)
@@ -49,43 +54,54 @@ static bool is_short_number(const char *word)
            strlen(word + strspn(word, "0.")) <= DIGITS_MAX;
 }
 
+// Only the first word counts, so that a value of several words is found from its beginning.
+static size_t bucket_of(const char *text, size_t size)
+{
+    size_t hash = 0;
+    for (size_t i = 0; i < size && strchr(SEPARATORS, text[i]) == NULL; i++)
+        hash = 31 * hash + (size_t)tolower((unsigned char)text[i]);
+    return hash % LABELS_BUCKETS;
+}
+
 static struct label *find(const struct labels *labels, struct text_span text)
 {
-    for (size_t i = 0; i < labels->count; i++) {
-        struct label *label = &labels->items[i];
-        if (label->size == text.size && strncasecmp(label->text, text.at, text.size) == 0)
-            return label;
-    }
-    return NULL;
+    struct label *label = labels->buckets[bucket_of(text.at, text.size)];
+    while (label != NULL &&
+           (label->size != text.size || strncasecmp(label->text, text.at, text.size) != 0))
+        label = label->next;
+    return label;
 }
 
 void labels_hide(struct labels *labels, struct text_span value)
 {
-    if (labels->count == LABELS_MAX || value.size == 0 || find(labels, value) != NULL)
+    if (find(labels, value) != NULL)
         return;
-    labels->items =
-        memory_grow(labels->items, labels->count, &labels->capacity, sizeof(struct label));
-    char *text = memcpy(memory_new(value.size + 1, 1), value.at, value.size);
-    labels->items[labels->count++] = (struct label){text, value.size, 0};
+    struct label **bucket = &labels->buckets[bucket_of(value.at, value.size)];
+    struct label *label = memory_new(1, sizeof(*label) + value.size + 1);
+    *label = (struct label){.next = *bucket, .size = value.size};
+    memcpy(label->text, value.at, value.size);
+    *bucket = label;
 }
 
 void labels_clear(struct labels *labels)
 {
-    for (size_t i = 0; i < labels->count; i++) {
-        explicit_bzero(labels->items[i].text, labels->items[i].size);
-        free(labels->items[i].text);
+    for (size_t i = 0; i < LABELS_BUCKETS; i++) {
+        for (struct label *label; (label = labels->buckets[i]) != NULL; free(label)) {
+            labels->buckets[i] = label->next;
+            explicit_bzero(label->text, label->size);
+        }
     }
-    free(labels->items);
 }
 
 static void write_label(struct labels *labels, const char *kind, struct text_span text)
 {
+    if (text.size == 0)
+        return;
     labels_hide(labels, text);
     struct label *label = find(labels, text);
-    if (label != NULL && label->number == 0)
-        label->number = ++labels->numbered;
-    if (text.size > 0)
-        write_format(labels->out, "<%s-%.0zu>", kind, label != NULL ? label->number : 0);
+    if (label->number == 0)
+        label->number = ++labels->count;
+    write_format(labels->out, "<%s-%zu>", kind, label->number);
 }
 
 static const char *kind_of(const char *text)
@@ -159,6 +175,7 @@ void labels_write_value(struct labels *labels, struct text_span value)
                (url_read_port(&url, &number) && !ip_parse(text, &(struct ip){0}))) {
         if (labels_is_listed(SCHEMES, url.scheme))
             write_format(labels->out, "%.*s://", (int)url.scheme.size, url.scheme.at);
+        write_text(labels->out, url.has_login ? "***@" : "");
         write_part(labels, url.host);
         snprintf(port, sizeof(port), ":%.*s", (int)url.port.size, url.port.at);
         bool is_usual = url_read_port(&url, &number) && is_allowed(port + 1);
@@ -171,69 +188,70 @@ void labels_write_value(struct labels *labels, struct text_span value)
     }
 }
 
-// `before` is the previous word. The height of a block that a miner has found identifies its share.
+// `before` is the previous word, and `sign` the previous character.
 static bool may_stay(const struct labels *labels, struct text_span word, struct text_span before,
-                     bool is_quoted)
+                     char sign)
 {
     char text[WORD_SIZE];
     snprintf(text, sizeof(text), "%.*s", (int)word.size, word.at);
     bool is_known = find(labels, word) != NULL;
-    bool is_code = strpbrk(text, "-_./") != NULL && !isdigit((unsigned char)text[0]);
-    if ((is_quoted && !is_code) || (labels_is_listed(" team ", before) && word.at[-1] == '=') ||
-        (is_known && labels_is_listed(" worker user account password ", before)))
-        return false;
+    bool is_name = labels_is_listed(" worker user username account password pool ", before);
+    bool is_quoted = (sign == '"' && !labels_is_listed(PUBLIC_QUOTES, before)) ||
+                     (sign == '\'' && word.at[word.size] == '\'');
+    // The height of a block that a miner has found identifies its share.
     if (is_short_number(text))
-        return !labels_is_listed(" block height link ", before) &&
+        return !is_name && !is_quoted && !labels_is_listed(" team block height link ", before) &&
                (!is_known || word.size < KNOWN_MIN || is_allowed(text));
-    if (is_known && strpbrk(text, DIGITS ".") != NULL)
+    // In quotes, only a command, or a key or code such as "bad-cb-amount", is no value.
+    if (is_quoted && strpbrk(text, "-_.") == NULL && strncmp(word.at, "shoal ", 6) != 0)
+        return false;
+    if ((is_known && (is_name || strpbrk(text, DIGITS ".") != NULL)) ||
+        (sign == '=' && labels_is_listed(" team ", before)))
         return false;
     if (!is_allowed(text) && text[strlen(text) - 1] == 's') // a plural that printf makes
         text[strlen(text) - 1] = '\0';
     return is_allowed(text);
 }
 
-// The size of the longest hidden value of several words that begins here; at least `size`.
-static size_t find_phrase(const struct labels *labels, const char *at, size_t size)
+// A URL, a quoted value and a hidden value each count as one word. 0: punctuation comes next.
+static size_t measure_word(const struct labels *labels, const char *at, bool is_quoted_value)
 {
-    for (size_t i = 0; i < labels->count; i++) {
-        const struct label *label = &labels->items[i];
-        if (label->text[0] == at[0] && label->size > size && label->size >= KNOWN_MIN &&
-            strncmp(label->text, at, label->size) == 0 && strpbrk(label->text, SEPARATORS) != NULL)
-            size = label->size;
+    size_t scheme = strspn(at, "abcdefghijklmnopqrstuvwxyz+5");
+    bool is_url = (scheme > 0 && strncmp(at + scheme, "://", 3) == 0) ||
+                  (*at == '[' && strncmp(at + strspn(at, "[:abcdef" DIGITS), "]:", 2) == 0);
+    const char *ends = is_url ? " \n\",;)" : *at == '/' ? ":" SEPARATORS : SEPARATORS; // FILE:LINE
+    size_t size = strspn(at, PUNCTUATION) > 0 ? 0 : strcspn(at, ends);
+    while (size > 0 && strchr(PUNCTUATION, at[size - 1]) != NULL)
+        size--;
+    if (is_quoted_value)
+        size = strcspn(at, "\"");
+    for (struct label *x = labels->buckets[bucket_of(at, SIZE_MAX)]; x != NULL; x = x->next) {
+        if (x->size > size && x->size >= KNOWN_MIN && strncmp(x->text, at, x->size) == 0)
+            size = x->size;
     }
     return size;
 }
 
-// 0 if a separator or punctuation comes next.
-static size_t measure_word(const char *at)
-{
-    size_t scheme = strspn(at, "abcdefghijklmnopqrstuvwxyz+5");
-    bool is_url = scheme > 0 && strncmp(at + scheme, "://", 3) == 0;
-    size_t size = strspn(at, PUNCTUATION) > 0 ? 0 : strcspn(at, is_url ? " \n\",;)" : SEPARATORS);
-    while (size > 0 && strchr(PUNCTUATION, at[size - 1]) != NULL)
-        size--;
-    return size;
-}
-
-// A quotation is one value, unless it is a command, or a daemon's warning, rule or chain.
 void labels_write_text(struct labels *labels, const char *text)
 {
-    struct text_span before = text_span_of(""), word;
-    bool is_in_quotes = false;
-    for (const char *at = text; *at != '\0'; at += word.size > 0 ? word.size : 1) {
-        bool is_value = is_in_quotes && at[-1] == '"' && strncmp(at, "shoal ", 6) != 0 &&
-                        !labels_is_listed(" reports rule chain ", before);
-        word.at = at;
-        word.size = find_phrase(labels, at, is_value ? strcspn(at, "\"") : measure_word(at));
-        is_value |= at > text && at[-1] == '\'' && at[word.size] == '\'';
-        is_in_quotes ^= word.size == 0 && *at == '"';
-        if (word.size == 0)
-            write_u8(labels->out, isspace((unsigned char)*at) ? ' ' : (uint8_t)*at);
-        else if (may_stay(labels, word, before, is_value))
-            write_bytes(labels->out, at, word.size);
+    struct text_span before = text_span_of("");
+    size_t quotes = 0;
+    for (char sign = ' '; *text != '\0'; sign = text[-1]) {
+        bool is_value = sign == '"' && quotes % 2 == 1 && strncmp(text, "shoal ", 6) != 0 &&
+                        !labels_is_listed(PUBLIC_QUOTES, before);
+        struct text_span word = {text, measure_word(labels, text, is_value)};
+        if (word.size == 0) {
+            quotes += *text == '"';
+            write_u8(labels->out, isspace((unsigned char)*text) ? ' ' : (uint8_t)*text);
+            text++;
+            continue;
+        }
+        if (may_stay(labels, word, before, sign))
+            write_bytes(labels->out, word.at, word.size);
         else
             labels_write_value(labels, word);
-        before = word.size > 0 ? word : before;
+        before = word;
+        text += word.size;
     }
 }
 
@@ -241,7 +259,7 @@ void labels_write_text(struct labels *labels, const char *text)
 // In their shapes, "a" is a letter and "9" up to four digits: too few for a serial number.
 static void write_product(struct labels *labels, const char *text)
 {
-    static const char shapes[] = " a9 a9a aa9 9.9 9.9.9 a9.9 a9.9.9 a9.9.9a9 ";
+    static const char shapes[] = " 9 a9 a9a aa9 9.9 9.9.9 a9.9 a9.9.9 a9.9.9a9 ";
     for (size_t size; *text != '\0'; text += size + (text[size] != '\0')) {
         char word[WORD_SIZE], shape[WORD_SIZE] = "";
         size = strcspn(text, " /|()+");
@@ -258,18 +276,31 @@ static void write_product(struct labels *labels, const char *text)
     }
 }
 
+// Each part of a user name is a value, unless it is an option.
+static void write_user(struct labels *labels, const char *text)
+{
+    for (size_t size; *text != '\0'; text += size + (text[size] != '\0')) {
+        char part[WORD_SIZE];
+        size = strcspn(text, "+,;");
+        snprintf(part, sizeof(part), "%.*s", (int)size, text);
+        if (labels_is_listed(" d sd md solo team doge ",
+                             (struct text_span){part, strcspn(part, "=")}))
+            labels_write_text(labels, part);
+        else
+            labels_write_value(labels, text_span_of(part));
+        write_format(labels->out, "%.1s", text + size);
+    }
+}
+
 void labels_write_member(struct labels *labels, const char *name, const char *text)
 {
-    struct text_span key = text_span_of(name), value = text_span_of(text);
-    bool is_user = labels_is_listed(" user user_identity ", key);
-    // Options can follow a user name. One with spaces may be a wallet's recovery phrase.
-    if (is_user && strchr(text, ' ') == NULL)
-        value.size = strcspn(text, "+,;");
-    if (labels_is_listed(" user_agent program vendor hardware_version firmware ", key))
+    struct text_span key = text_span_of(name);
+    if (labels_is_listed(" user_agent vendor hardware_version firmware ", key))
         write_product(labels, text);
-    else if (is_user || labels_is_listed(" name address aux_address peer url daemon lender ", key))
-        labels_write_value(labels, value);
+    else if (labels_is_listed(" user user_identity ", key))
+        write_user(labels, text);
+    else if (labels_is_listed(" name address aux_address peer url daemon lender ", key))
+        labels_write_value(labels, text_span_of(text));
     else
-        value.size = 0;
-    labels_write_text(labels, text + value.size);
+        labels_write_text(labels, text);
 }

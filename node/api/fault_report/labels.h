@@ -11,11 +11,13 @@
 extern const char *const vocabulary[];
 extern const size_t vocabulary_count;
 
+#define LABELS_BUCKETS 1021
+
 // Begins zeroed, except for `out`.
 struct labels {
     struct buffer *out;
-    struct label *items;
-    size_t count, capacity, numbered;
+    struct label *buckets[LABELS_BUCKETS];
+    size_t count;
 };
 void labels_clear(struct labels *labels);
 

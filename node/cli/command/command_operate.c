@@ -26,7 +26,7 @@ static const struct operator_command rows[] = {
     {"forget", false, "workers/remove", "address", NULL},
     {"record", false, "miners/record", "device",
      "recording begins with the device's next connection: restart the device, or use \"shoal "
-     "disconnect\". \"shoal recording\" shows the messages"},
+     "disconnect WORKER\". \"shoal recording\" shows the messages"},
     {"log-level", false, "log-level", "level", "log level set until the next reload or restart"},
     {"reload", false, "config/reload", NULL, NULL},
     {"drain", false, "drain", NULL, NULL},

@@ -38,6 +38,10 @@ int command_report(struct command_line *line)
     bool knows_data = !error_is_set(&reason);
     if (knows_data && print_document(line, &reason) == EXIT_OK)
         return EXIT_OK;
+    // A first start has had no data directory in which to save its failure.
+    if (knows_data && access(line->config.data, F_OK) != 0 && line->config.config_file[0] != '\0' &&
+        line->argc > 0 && !config_read(line->argc, line->argv, &line->config, &failure))
+        reason = failure;
     buffer_init(&facts, SIZE_MAX);
     buffer_init(&text, SIZE_MAX);
     json_writer_init(&writer, &facts);

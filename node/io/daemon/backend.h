@@ -207,6 +207,7 @@ struct daemon_view {
     int64_t latency_ms;      // of the last small call; -1 unknown
     int64_t answered_ms_ago; // -1: never
     uint64_t failures_count;
+    uint32_t version;     // of getnetworkinfo; 0: unknown
     struct error error;   // the problem and its remedy; empty without one
     struct error warning; // why it is too old and what to do; empty if it is not
     struct error notice;  // any other warning that it reports

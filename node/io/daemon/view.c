@@ -75,6 +75,7 @@ static void view_daemon(const struct coin_daemon *daemon, struct now now, struct
     view->latency_ms = daemon->latency_ms;
     view->answered_ms_ago = age_ms(daemon->answered_at, now);
     view->failures_count = daemon->failures_count;
+    view->version = daemon->version;
     view->error = daemon->error;
     if (view->is_slow && !error_is_set(&view->error))
         coin_daemon_describe_slow(daemon, &view->error);

@@ -192,7 +192,7 @@ WORLD_TEST_V1(no_planted_value_is_in_the_report, OWN_PROTOCOL)
     for (size_t i = 0; i < COUNT(planted_later); i++)
         shoal_configure(scene.node, "%s", planted_later[i]);
     reports[2] = shoal_run(scene.node, "report --config %s.conf", shoal_data(scene.node));
-    assert_contains(reports[2], "\nproxy = socks5://<name-");
+    assert_contains(reports[2], "\nproxy = socks5://***@<name-");
     assert_contains(reports[2], "\nnotify = (left out)\n");
     for (size_t i = 0; i < 3; i++) {
         assert_nothing_planted(world, reports[i]);
@@ -266,11 +266,13 @@ WORLD_TEST(report_names_a_full_node_that_refuses_the_blocks)
 {
     struct scene scene = scene_prepare(world);
     coin_daemon_break(scene.daemon, FAULT_OVERPAY, NULL);
+    coin_daemon_set_version(scene.daemon, 270100);
     scene_start(&scene);
     rig_submit(scene.rig, SHARE_PLAIN);
     world_advance(world, 3 * MINUTE);
     const char *report = report_of(scene.node, "overpay");
     assert_contains(report, "state: stopped");
+    assert_contains(report, "version: 270100");
     assert_contains(report, "reason: bad-cb-amount");
 }
 

@@ -90,7 +90,10 @@ static void no_form_of_a_login_leaves_a_password_or_a_key(void **state)
         LOGIN("[\"" RIG_ADDRESS "\",[\"hunter2\"],\"hunter2\"]"),
         LOGIN("{\"user\":\"a\",\"pass\":\"hunter2\"}"),
         LOGIN("[null,\"hunter2\"]"),
-        LOGIN("[\"" PRIVATE_KEY ".rig\",\"x\"]"),
+        LOGIN("[\"" PRIVATE_KEY
+              ".rig\",\"x\"]") "\n{\"method\":\"mining.suggest_target\",\"params\":[\"" PRIVATE_KEY
+                               "\"]}",
+        LOGIN("[\"a\",\"solo=hunter2\"]"),
         LOGIN("[\"a\",\"hunter2"),
         "{\"id\":2,\"method\":\"mining.authorize(a,hunter2)\"}",
         "{\"id\":2,\"method\":\"login\",\"params\":{\"pass\":\"hunter2\"}}",
@@ -101,7 +104,8 @@ static void no_form_of_a_login_leaves_a_password_or_a_key(void **state)
         log_in(rig, "192.0.2.7", lines[i]);
     for (enum form form = WHOLE; form <= PUBLIC; form++) {
         assert_count(rig, form, "***,solo=20,d=512\"", 1);
-        assert_count(rig, form, " device", 2 * COUNT(lines));
+        assert_count(rig, form, " device", 2 * COUNT(lines) + 1);
+        assert_count(rig, form, "solo=100", 0);
         assert_count(rig, form, "hunter", 0);
         assert_count(rig, form, PRIVATE_KEY, 0);
     }
@@ -141,10 +145,33 @@ static void report_has_only_the_lengths_of_a_share(void **state)
     rig_v2_send(v2, &share);
     assert_count(rig, WHOLE, "#2 device: {\"message\":\"SetupConnection\",\"protocol\":0,", 1);
     assert_count(rig, PUBLIC, "#2 node:   {message:\"SubmitShares.Error\"", 1);
+    assert_count(rig, PUBLIC, "#2 device: {message:\"SubmitSharesExtended\"", 1);
     assert_only_private(rig, share.submit.nonce);
     assert_only_private(rig, share.submit.version);
     assert_only_private(rig, share.submit.ntime);
     assert_count(rig, PUBLIC, RIG_ADDRESS, 0);
+    rig_v2_free(v2);
+    rig_free(rig);
+}
+
+static void report_has_no_time_of_an_accepted_share(void **state)
+{
+    (void)state;
+    struct rig *rig = begin("rig");
+    struct rig_miner miner = rig_miner_open(rig, "test/1");
+    struct rig_v2 *v2 = rig_v2_open(rig, "test", 0);
+    struct rig_v2_channel channel =
+        rig_v2_channel(v2, V2_OPEN_STANDARD_CHANNEL, RIG_ADDRESS ".rig");
+    struct v2_message share = rig_v2_mine(&channel, 1e-6);
+    rig_pass_ms(rig, 1234);
+    rig_miner_share(&miner);
+    rig_v2_send(v2, &share);
+    assert_int_equal(rig_totals(rig).shares[STRATUM_ACCEPTED], 2);
+    assert_count(rig, WHOLE, "1.234", 4);
+    assert_count(rig, PUBLIC, "1.234", 0);
+    assert_count(rig, PUBLIC, "mining.submit", 1);
+    assert_count(rig, WHOLE, "UTC", 1);
+    assert_count(rig, PUBLIC, "UTC", 0);
     rig_v2_free(v2);
     rig_free(rig);
 }
@@ -214,6 +241,7 @@ int main(void)
         cmocka_unit_test(further_worker_of_a_proxy_is_recorded_from_its_login),
         cmocka_unit_test(no_form_of_a_login_leaves_a_password_or_a_key),
         cmocka_unit_test(report_has_only_the_lengths_of_a_share),
+        cmocka_unit_test(report_has_no_time_of_an_accepted_share),
         cmocka_unit_test(recording_ends_after_its_time),
         cmocka_unit_test(recording_ends_at_its_size_and_the_report_stays_small),
         cmocka_unit_test(ends_and_refusals_of_connections_are_recorded_with_their_reasons),

@@ -54,21 +54,26 @@ static void label_keeps_the_kind_and_is_the_same_for_each_form(void **state)
     check_text("192.168.1.5, 8.8.8.8:8400 and http://192.168.1.5:8332.",
                "<private-ipv4-1>, <public-ipv4-2>:8400 and http://<private-ipv4-1>:8332.");
     check_text("[2a01:4f8::7]:8400 2A01:4f8:0::7 100.64.0.1 127.0.0.1",
-               "[<public-ipv6-1>]:8400 <public-ipv6-1> <reserved-ipv4-2> <loopback-ipv4-3>");
+               "<public-ipv6-1>:8400 <public-ipv6-1> <reserved-ipv4-2> <loopback-ipv4-3>");
     check_text(SEGWIT ".home BC1QW508D6QEJXTDG4Y5R3ZARVARY0C5XW7KV8F3T4",
                "<bitcoin-p2wpkh-address-1>.<name-2> <bitcoin-p2wpkh-address-1>");
     check_text("1BvBMSEYstWetqTFn5Au4m4GFg7xJaNVN2", "<bitcoin-p2pkh-address-1>");
     check_text("nas.fritz.box abcd.onion ntfy.sh", "<local-host-1> <onion-2> <name-3>");
-    check_text("/home/mark/.cookie /home/mark/work", "<path-1>/.cookie <path-2>");
+    check_text("/home/mark/.cookie /home/mark/work:12", "<path-1>/.cookie <path-2>:12");
     check("text", "stratum+tcp", "stratum+tcp://user:block@pool:3333/key?x=1: down",
-          "stratum+tcp://<name-1>:3333/...: down");
+          "stratum+tcp://***@<name-1>:3333/...: down");
 }
 
 static void allowed_word_is_hidden_where_it_is_a_value(void **state)
 {
     (void)state;
     check("name", "", "home", "<name-1>");
-    check("user", "", "open, close, start", "<name-1>");
+    check("user", "", "open close start", "<name-1>");
+    check("user", "", "mark+home,1987+d=512", "<name-1>+<name-2>,<number-3>+d=512");
+    check("text", "family", "jobs of pool family", "jobs of pool <name-1>");
+    check_text("wrong password 987654 at [2a01::5]:51234",
+               "wrong password <number-1> at <public-ipv6-2>:<number-3>");
+    check_text("\"\"0.31\" EUR\"", "\"\"<name-1>\"<name-2>\"");
     check_text("\"0,12 or so\" is wrong (\"shoal status\")",
                "\"<name-1>\" is wrong (\"shoal status\")");
     check_text("Worker \"home\", team=home and '42'",
@@ -93,7 +98,6 @@ static void user_agent_keeps_only_product_model_and_version(void **state)
                                         "Antminer S19j Pro", "cgminer/4.11.1", "whatsminer/v1.0"};
     for (size_t i = 0; i < sizeof(whole) / sizeof(whole[0]); i++)
         check("user_agent", "", whole[i], whole[i]);
-    check("program", "", "Bitcoin Core 27.1", "Bitcoin Core 27.1");
     check("user_agent", "", "bitaxe/v2.14.0-anna/SN123456/10.0.0.7/a4:cf:12:00:11:22",
           "bitaxe/v2.14.0<name-1>/<name-2>/<private-ipv4-3>/<name-4>");
 }

@@ -1,0 +1,58 @@
+// The report takes only the listed members of documents, and stays small whatever these contain.
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <cmocka.h>
+#include "node/api/fault_report/fault_report.h"
+
+static const char *report_of(struct buffer *facts)
+{
+    static char text[200000];
+    static const struct config defaults;
+    struct buffer out;
+    buffer_init(&out, SIZE_MAX);
+    fault_report_write(&defaults, facts, NULL, (struct now){0}, &out);
+    assert_in_range(out.size, 1, sizeof(text) / 2); // the rest is for a recording
+    memcpy(text, out.data, out.size);
+    text[out.size] = '\0';
+    buffer_clear(&out);
+    buffer_clear(facts);
+    return text;
+}
+
+static void unlisted_members_and_names_of_later_sections_are_hidden(void **state)
+{
+    (void)state;
+    struct buffer facts;
+    buffer_init(&facts, SIZE_MAX);
+    write_text(&facts, "{\"status\":{\"verdict\":{\"text\":\"unknown 777001\"}},"
+                       "\"workers\":{\"workers\":[{\"name\":\"777001\",\"best_difficulty\":777002,"
+                       "\"last_share_at\":777003}]},\"warnings\":[{\"height\":777004,"
+                       "\"link_height\":777005,\"who\":\"admin\",\"occurrences\":3}]}");
+    const char *text = report_of(&facts);
+    assert_non_null(strstr(text, "text: unknown <number-1>"));
+    assert_non_null(strstr(text, "- occurrences: 3\n"));
+    assert_null(strstr(text, "77700"));
+}
+
+static void long_list_is_cut_and_leaves_room_for_the_warnings(void **state)
+{
+    (void)state;
+    struct buffer facts;
+    buffer_init(&facts, SIZE_MAX);
+    write_text(&facts, "{\"warnings\":[{\"occurrences\":3}],\"peers\":{\"peers\":[");
+    for (unsigned i = 0; i < 10000; i++)
+        write_format(&facts, "{\"address\":\"10.0.%u.%u\"},", i / 256, i % 256);
+    write_text(&facts, "{}]}}");
+    assert_non_null(strstr(report_of(&facts), "- occurrences: 3\n"));
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(unlisted_members_and_names_of_later_sections_are_hidden),
+        cmocka_unit_test(long_list_is_cut_and_leaves_room_for_the_warnings),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
