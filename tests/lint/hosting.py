@@ -1,5 +1,5 @@
 """Rules for the places where a node is hosted: below a path of a proxy, and on the platforms of
-node/packaging. tests/package/platforms.py tests the packages with the platforms' own programs."""
+node/packaging. tests/package tests the packages with the platforms' own programs."""
 
 import re
 from collections.abc import Iterator

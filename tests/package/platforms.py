@@ -1,8 +1,7 @@
-"""Tests the packages for Kubernetes, StartOS and Umbrel with the programs of these platforms, as
-far as that needs no cluster and no server. Called by tests/package/run.
+"""Tests the packages for Kubernetes, StartOS and Umbrel, as far as that needs no cluster and no
+server. Called by tests/package/run; tests/package/chart tests the Helm chart.
 
-helm, kubectl, kube-apiserver and etcd are in conda-forge: kubernetes-helm, kubernetes-client,
-kubernetes-server and etcd. The SDK of StartOS comes from npm.
+The SDK of StartOS comes from npm.
 """
 
 import contextlib
@@ -52,7 +51,7 @@ def has(*tools: str) -> bool:
     missing = [tool for tool in tools if not shutil.which(tool)]
     if missing:
         print(f"skipped: the checks with {' '.join(missing)}: not installed; "
-              "see tests/package/platforms.py")
+              "see docs/development/testing.md")
     return not missing
 
 
@@ -146,116 +145,6 @@ def umbrel_for_cash(check: Check) -> None:
           manifest)
 
 
-def key_files(check: Check, folder: pathlib.Path) -> None:
-    """Runs the chart's init container on one volume, before and after a change of the values."""
-    chart = (PACKAGING / "helm/templates/node.yaml").read_text()
-    script = re.findall(r"^            - \|\n((?:              .*\n)+)", chart, re.MULTILINE)[0]
-    data = folder / "key-files"
-    data.mkdir()
-    for name, certificate in (("miners-v2.key", "c"), ("authority.key", "")):
-        run("sh", "-ec", script.replace("/var/lib/shoal", "."), cwd=data,
-            env={**os.environ, "KEY": "k", "KEY_FILE": name, "CERTIFICATE": certificate})
-        files = sorted(path.name for path in data.iterdir())
-        check(f"a pod with {name} has a certificate only if the values have one",
-              name in files and ("miners-v2.cert" in files) == bool(certificate), files)
-
-
-def render(folder: pathlib.Path, values: object) -> subprocess.CompletedProcess[str]:
-    path = folder / "values.json"
-    path.write_text(json.dumps(values))
-    return run("helm", "template", "shoal", PACKAGING / "helm", "--set", "pool=x", "--values", path)
-
-
-def helm(check: Check, folder: pathlib.Path) -> None:
-    said = run("helm", "lint", "--strict", "--set", "pool=x", PACKAGING / "helm")
-    check("helm lint finds nothing", said.returncode == 0, said.stdout)
-    said = render(folder, {"config": {"A": 1000000, "B": 0.25, "C": "x y"}})
-    check("the chart keeps numbers as they are written",
-          'A: "1000000"\n  B: "0.25"\n  C: "x y"' in said.stdout, said.stdout)
-    said = render(folder, {"replicas": 2, "authorityKey": "k", "config": {"SHOAL_FIRST_NODE": 1}})
-    check("it refuses several first nodes", said.returncode != 0 and "SHOAL_SEED" in said.stdout,
-          said.stdout)
-    said = render(folder, {"replicas": 2})
-    check("it refuses replicas with different keys for Stratum V2",
-          said.returncode != 0 and "authorityKey" in said.stdout, said.stdout)
-    said = render(folder, {"replicas": 2, "serverKey": "k", "certificate": "c"})
-    check("it gives replicas a certificate instead of the authority key",
-          'CERTIFICATE: "c"' in said.stdout and "authority.key" not in said.stdout, said.stdout)
-    said = render(folder, {"certificate": "c"})
-    check("it refuses a certificate without its server key",
-          said.returncode != 0 and "serverKey" in said.stdout, said.stdout)
-
-
-def helm_replicas(check: Check, folder: pathlib.Path) -> None:
-    def site(**config: str) -> str:
-        return render(folder, {"replicas": 3, "authorityKey": "k", "config": config}).stdout
-
-    alone, seeded = site(), site(SHOAL_SEED="a,b")
-    check("replicas are seeds for each other, beside the operator's",
-          'SEED: "shoal-peers:8400"' in alone and 'SEED: "shoal-peers:8400,a,b"' in seeded, seeded)
-    check("they have names, avoid each other, and leave one by one",
-          all(word in alone for word in ("NODE_NAME", "podAntiAffinity", "DisruptionBudget")),
-          alone)
-    single = render(folder, {"replicas": 1}).stdout
-    check("a single one has no name, which would silence alarms",
-          "StatefulSet" in single and "NODE_NAME" not in single, single)
-    sums = re.findall(r"checksum/settings: \w+", alone + seeded + site())
-    check("only changed settings restart them", sums[0] == sums[2] != sums[1], sums)
-    said = site(SHOAL_NODE_NAME="a", SHOAL_NOTIFY="owners http://127.0.0.1")
-    check("values that earlier charts accepted still render", "kind: StatefulSet" in said, said)
-
-
-def helm_upgrade(check: Check, folder: pathlib.Path, kubectl: list[str], port: str) -> None:
-    """The manifest has the immutable fields of earlier charts."""
-    def upgrade(chart: pathlib.Path, replicas: int) -> subprocess.CompletedProcess[str]:
-        return run("helm", "upgrade", "--install", "shoal", chart, "--kubeconfig=/dev/null",
-                   f"--kube-apiserver=https://{port}", "--kube-token=test", "--namespace=default",
-                   f"--kube-ca-file={folder}/certs/apiserver.crt",
-                   f"--set=pool=x,authorityKey=k,replicas={replicas}",
-                   env={"PATH": os.environ["PATH"], "HOME": str(folder)})
-
-    old, new = folder / "old-chart", PACKAGING / "helm"
-    (old / "templates").mkdir(parents=True)
-    shutil.copy(new / "Chart.yaml", old)
-    shutil.copy(PACKAGING / "kubernetes/statefulset.yaml", old / "templates")
-    said = [upgrade(old, 1), upgrade(new, 1), upgrade(new, 3)]
-    check("helm upgrades an earlier installation, and says how it gets replicas",
-          [one.returncode for one in said] == [0, 0, 1] and "=orphan" in said[2].stdout, said)
-    run(*kubectl, "delete", "statefulset", "shoal")  # "orphan" would wait for a controller
-    said = [upgrade(new, 1), upgrade(new, 3)]
-    check("a new StatefulSet grows to three replicas", not any(one.returncode for one in said),
-          said)
-
-
-def api_server(check: Check, folder: pathlib.Path) -> None:
-    store, peers, port = (f"127.0.0.1:{free_port()}" for _ in range(3))
-    key, tokens = folder / "accounts.key", folder / "tokens"
-    run("openssl", "genrsa", "-out", key, "2048")
-    tokens.write_text("test,admin,1,system:masters\n")
-    kubectl = ["kubectl", f"--server=https://{port}", "--token=test", "--kubeconfig=/dev/null",
-               f"--certificate-authority={folder}/certs/apiserver.crt",
-               f"--cache-dir={folder}/cache"]
-    replicas = {"replicas": 2, "authorityKey": "k", "config": {"SHOAL_FIRST_NODE": 0}}
-    objects = {"the manifest": (PACKAGING / "kubernetes/statefulset.yaml").read_text(),
-               "the chart": render(folder, {}).stdout,
-               "the chart with two replicas": render(folder, replicas).stdout}
-    with running("etcd", f"--data-dir={folder}/etcd", f"--listen-client-urls=http://{store}",
-                 f"--advertise-client-urls=http://{store}", f"--listen-peer-urls=http://{peers}"), \
-         running("kube-apiserver", f"--etcd-servers=http://{store}", f"--cert-dir={folder}/certs",
-                 "--bind-address=127.0.0.1", f"--secure-port={port.partition(':')[2]}",
-                 "--advertise-address=127.0.0.1", "--endpoint-reconciler-type=none",
-                 "--service-cluster-ip-range=10.96.0.0/24", f"--token-auth-file={tokens}",
-                 "--service-account-issuer=test", f"--service-account-key-file={key}",
-                 f"--service-account-signing-key-file={key}") as server:
-        label = ["label", "namespace", "default", "pod-security.kubernetes.io/warn=restricted"]
-        is_up = wait_for(server, lambda: run(*kubectl, *label).returncode == 0)
-        for name, text in objects.items():
-            said = run(*kubectl, "apply", "--dry-run=server", "--validate=strict",
-                       "--warnings-as-errors", "-f", "-", input=text)
-            check(f"the API server accepts {name}", is_up and said.returncode == 0, said.stdout)
-        helm_upgrade(check, folder, kubectl, port)
-
-
 def start_os(check: Check, folder: pathlib.Path) -> None:
     package = folder / "start9"
     shutil.copytree(PACKAGING / "start9", package, ignore=shutil.ignore_patterns("node_modules"))
@@ -282,11 +171,5 @@ def test(check: Check, shoal: pathlib.Path, folder: pathlib.Path) -> None:
     second_pod(check, shoal, folder)
     umbrel(check, shoal, folder)
     umbrel_for_cash(check)
-    key_files(check, folder)
-    if has("helm"):
-        helm(check, folder)
-        helm_replicas(check, folder)
-    if has("helm", "kubectl", "kube-apiserver", "etcd", "openssl"):
-        api_server(check, folder)
     if has("npm", "make"):
         start_os(check, folder)

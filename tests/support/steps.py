@@ -147,6 +147,7 @@ FULL = [
          packages=["build", "lint"]),
     Step("scripts", [], [["tests/package/scripts"]], is_patient=True, packages=["build", "lint"]),
     Step("publish", [], [["tests/package/publish"]], is_patient=True, packages=["lint"]),
+    Step("chart", [], [["tests/package/chart"]]),
     Step("tools-build", ["build"], build_more("dev", "tests/all", "unit_tests"), count_one),
     ctest("unit-slow", "tools-build", "dev", "-L", "slow"),
     Step("second", [], [[SECOND, CASES]], count_again, is_patient=True),

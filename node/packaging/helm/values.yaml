@@ -3,7 +3,7 @@
 pool: ""
 
 # Configuration keys as environment variables. They are stored in a Secret. A change restarts the
-# pods, one by one.
+# pods, one by one. The value null removes a key, except with --reuse-values.
 config: {}
   # SHOAL_POOL: bitcoin # or bitcoincash, litecoin
   # SHOAL_DAEMON: http://user:password@bitcoind:8332
@@ -18,12 +18,15 @@ image: shoal:0.4.0
 # needs authorityKey or certificate. The pods are seeds for each other.
 replicas: 1
 # Secret key for Stratum V2, the same on all pods: the content of the file authority.key in the data
-# directory of a node. Empty: the node creates one.
+# directory of a node. Empty: the node keeps the keys on its volume, or creates one.
 authorityKey: ""
 # Instead, with an offline authority key: the content of the files miners-v2.key and miners-v2.cert
-# (docs/farms/authority-key.md).
+# (docs/farms/authority-key.md). The pods then delete authority.key from their volumes.
 serverKey: ""
 certificate: ""
+# Certificate and key for miners that use TLS, the same on all pods: the content of the file
+# miners-tls.pem of a node. Empty: each node keeps the file on its volume, or creates one.
+minersTls: ""
 # Service for miners: LoadBalancer or NodePort.
 minersServiceType: LoadBalancer
 # For a pool with the default parameters. One of version 1 or 2 needs up to 20Gi and 4Gi.

@@ -1,6 +1,6 @@
 // Three replicas of the Helm chart start from cold, without a peer outside. Each pod is a real node
 // in a network namespace, with the settings that helm renders. A hosts file stands in for the
-// cluster's DNS. tests/package/platforms.py gives the chart to a real API server.
+// cluster's DNS. tests/package/chart gives the chart to a real API server.
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -35,8 +35,9 @@ function renderedSettings(pool, daemon) {
     const text = execFileSync('helm',
         ['template', 'site', join(TOP, 'node/packaging/helm'), '--values', '-'],
         { input: JSON.stringify(values), encoding: 'utf8' });
-    return Object.fromEntries([...text.matchAll(/(SHOAL_\w+)(?:, value)?: "?([^"\n]+)/g)]
-        .map(([, name, value]) => [name, value]));
+    return Object.fromEntries(text.split('\n---\n').flatMap((object) =>
+        [...object.matchAll(/(SHOAL_\w+)(?:, value)?: "?([^"\n]+)/g)].map(([, name, value]) =>
+            [name, object.includes('kind: Secret') ? `${Buffer.from(value, 'base64')}` : value])));
 }
 
 async function forAll(path, isRight) {

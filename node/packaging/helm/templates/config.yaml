@@ -25,19 +25,23 @@ apiVersion: v1
 kind: Secret
 metadata:
   name: {{ .Release.Name }}-config
-stringData:
+{{- /* A key that is removed from stringData would stay in the Secret. */}}
+data:
   {{- range $key, $value := $config }}
+  {{- if not (kindIs "invalid" $value) }}{{/* null removes a key */}}
   {{- /* Numbers of a values file are floats, which Helm writes as 1e+06. */}}
-  {{ $key }}: {{ kindIs "float64" $value | ternary (toJson $value) $value | quote }}
+  {{ $key }}: {{ kindIs "float64" $value | ternary (toJson $value) $value | toString | b64enc | quote }}
   {{- end }}
-{{- if or .Values.authorityKey .Values.certificate }}
+  {{- end }}
+{{- if or .Values.authorityKey .Values.certificate .Values.minersTls }}
 ---
 apiVersion: v1
 kind: Secret
 metadata:
   name: {{ .Release.Name }}-authority
-stringData:
-  KEY: {{ or .Values.authorityKey .Values.serverKey | trim | quote }}
-  KEY_FILE: {{ empty .Values.certificate | ternary "authority.key" "miners-v2.key" }}
-  CERTIFICATE: {{ .Values.certificate | quote }}
+data:
+  KEY: {{ or .Values.authorityKey .Values.serverKey "" | trim | b64enc | quote }}
+  KEY_FILE: {{ empty .Values.certificate | ternary "authority.key" "miners-v2.key" | b64enc | quote }}
+  CERTIFICATE: {{ or .Values.certificate "" | toString | b64enc | quote }}
+  MINERS_TLS: {{ or .Values.minersTls "" | trim | b64enc | quote }}
 {{- end }}

@@ -92,7 +92,7 @@ spec:
         fsGroup: 101
         fsGroupChangePolicy: OnRootMismatch # else each start gives the group access to the keys
         seccompProfile: {type: RuntimeDefault}
-      {{- if or .Values.authorityKey .Values.certificate }}
+      {{- if or .Values.authorityKey .Values.certificate .Values.minersTls }}
       initContainers:
         - name: authority-key
           image: {{ .Values.image }}
@@ -102,8 +102,10 @@ spec:
             - |
               umask 077
               cd /var/lib/shoal
+              [ -z "$MINERS_TLS" ] || echo "$MINERS_TLS" >miners-tls.pem
+              [ -n "$KEY" ] || exit 0
+              rm -f authority.key miners-v2.cert # only the one in the values may stay
               echo "$KEY" >"$KEY_FILE"
-              rm -f miners-v2.cert # an earlier one would take the place of authorityKey
               [ -z "$CERTIFICATE" ] || echo "$CERTIFICATE" >miners-v2.cert
           envFrom:
             - secretRef: {name: {{ .Release.Name }}-authority}
@@ -132,6 +134,11 @@ spec:
             - {name: dashboard, containerPort: 8080}
             - {name: peers, containerPort: 8400}
             - {name: peers-udp, containerPort: 8400, protocol: UDP}
+          {{- if gt (int .Values.replicas) 1 }}
+          # The Service must drop the pod before the node asks its miners to reconnect.
+          lifecycle:
+            preStop: {exec: {command: [sleep, "10"]}}
+          {{- end }}
           # The node reads its share-chain before it answers.
           startupProbe:
             httpGet: {path: /livez, port: dashboard}
