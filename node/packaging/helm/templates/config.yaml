@@ -1,8 +1,8 @@
-{{- $config := deepCopy .Values.config }}
+{{- $config := deepCopy (.Values.config | default dict) }}
 {{- if gt (int .Values.replicas) 1 }}
 {{- $seeds := list (printf "%s-peers:8400" .Release.Name) $config.SHOAL_SEED }}
 {{- $_ := set $config "SHOAL_SEED" (compact $seeds | uniq | join ",") }}
-{{- if ne (.Values.config.SHOAL_FIRST_NODE | default 0 | toString) "0" }}
+{{- if ne ($config.SHOAL_FIRST_NODE | default 0 | toString) "0" }}
 {{- fail "with SHOAL_FIRST_NODE, each pod would start a share-chain of its own: set it to 0. The chart adds the other pods to SHOAL_SEED" }}
 {{- end }}
 {{- if not (or .Values.authorityKey .Values.certificate) }}
@@ -17,7 +17,7 @@ kind: ConfigMap
 metadata:
   name: {{ .Release.Name }}-pool
 data:
-  {{- if not .Values.config.SHOAL_POOL }}
+  {{- if not $config.SHOAL_POOL }}
   pool: {{ required "pool is missing: add --set-file pool=FILE" .Values.pool | quote }}
   {{- end }}
 ---
