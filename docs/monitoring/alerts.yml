@@ -3,8 +3,12 @@
 groups:
   - name: shoal
     rules:
+      # A pod of Kubernetes gets four more minutes to restart while another pod serves the miners.
       - alert: ShoalNodeDown
-        expr: up{job="shoal"} == 0
+        expr: |
+          up{job="shoal"} == 0
+            unless (max_over_time(up{pod!=""}[4m]) == 1
+              and on (job, namespace) (shoal_miners_served == 1 and up{pod!=""}))
         for: 1m
         labels: {severity: critical}
         annotations:

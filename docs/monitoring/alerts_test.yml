@@ -19,6 +19,51 @@ tests:
         eval_time: 8m
         exp_samples: [{value: 1}]
 
+  - name: a pod gets five minutes to restart, and another node does not
+    interval: 1m
+    input_series:
+      - series: 'up{instance="restarted",job="shoal",pod="a-0"}'
+        values: 1x5 0x2 1x5
+      - series: 'up{instance="dead",job="shoal",pod="a-1"}'
+        values: 1x5 0x10
+      - series: 'up{instance="machine",job="shoal"}'
+        values: 1x5 0x10
+      - series: 'up{instance="serving",job="shoal",pod="a-2"}'
+        values: 1x15
+      - series: 'shoal_miners_served{instance="serving",job="shoal",pod="a-2"}'
+        values: 1x15
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="ShoalNodeDown",alertstate="firing"})
+        eval_time: 8m
+        exp_samples: [{labels: '{instance="machine"}', value: 1}]
+      - expr: count by (instance) (ALERTS{alertname="ShoalNodeDown",alertstate="firing"})
+        eval_time: 11m
+        exp_samples:
+          - {labels: '{instance="machine"}', value: 1}
+          - {labels: '{instance="dead"}', value: 1}
+
+  - name: a pod gets no time if no other pod of its namespace serves miners
+    interval: 1m
+    input_series:
+      - series: 'up{instance="dead",job="shoal",pod="a-0"}'
+        values: 1x5 0x10
+      - series: 'up{instance="unready",job="shoal",pod="a-1"}'
+        values: 1x15
+      - series: 'shoal_miners_served{instance="unready",job="shoal",pod="a-1"}'
+        values: 0x15
+      - series: 'up{instance="machine",job="shoal"}'
+        values: 1x15
+      - series: 'shoal_miners_served{instance="machine",job="shoal"}'
+        values: 1x15
+      - series: 'up{instance="other",job="shoal",namespace="b",pod="b-0"}'
+        values: 1x15
+      - series: 'shoal_miners_served{instance="other",job="shoal",namespace="b",pod="b-0"}'
+        values: 1x15
+    promql_expr_test:
+      - expr: count(ALERTS{alertname="ShoalNodeDown",alertstate="firing"})
+        eval_time: 7m
+        exp_samples: [{value: 1}]
+
   - name: any alert of the node, unless it is calm or intended
     interval: 1m
     input_series:
