@@ -86,7 +86,14 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     struct pool pool = {.job = 0};
     const struct upstream_events events = {&pool,      on_send,      on_job,  on_answered,
                                            on_message, on_reconnect, on_ended};
-    const struct upstream_options options = {"u", "x", "fuzz", 0x1fffe000, 1, 30000, 60000, 600000};
+    const struct upstream_options options = {.user = "u",
+                                             .password = "x",
+                                             .agent = "fuzz",
+                                             .version_mask = 0x1fffe000,
+                                             .number = 1,
+                                             .answer_ms = 30000,
+                                             .first_job_ms = 60000,
+                                             .job_ms = 600000};
     struct now now = {{1000}, {1700000000000}};
     size_t submitted = 0;
     struct upstream *upstream = upstream_new(&events, &options, now);
