@@ -129,10 +129,10 @@ enum block_verdict daemon_submit(struct daemon *daemon, const uint8_t *bytes, si
                   LOG_TEXT("reason", verdict_log_text(verdict)), LOG_U64("bytes", size));
     if (tip == old_tip)
         return verdict;
-    log_tip(daemon, old_tip);
     mempool_follow(daemon->mempool, daemon->chain, old_tip);
     if (tip->parent != old_tip)
         generator_find_funds(daemon->generator, daemon->chain, daemon->mempool);
+    log_tip(daemon, old_tip); // last, because node_bench takes its time as that of the announcement
     return verdict;
 }
 

@@ -18,6 +18,9 @@
 #define NO_PURSE         GENESIS_PURSES
 #define UNPADDED_SIZE    73 // of a transaction from a bare purse to itself, with padding's amount
 #define OP_RETURN        0x6a
+// A second input adds the ancestors of another purse. If that went on beyond this size of the
+// mempool, all purses would reach MEMPOOL_ANCESTORS_MAX after about 3,000 transactions.
+#define JOINS_UNTIL 1000
 
 // An unspent output that the generator spends next.
 struct purse {
@@ -260,6 +263,8 @@ static bool add_one(struct generator *generator, const struct chain *chain, stru
     struct plan plan;
     if (!make_plan(generator, &plan))
         return false;
+    if (mempool_count(mempool) >= JOINS_UNTIL)
+        plan.purses_count = 1;
     uint8_t bytes[TX_SIZE_MAX];
     struct buffer out;
     buffer_init_fixed(&out, bytes, sizeof bytes);

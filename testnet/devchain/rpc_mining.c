@@ -274,7 +274,8 @@ void rpc_getblocktemplate(struct rpc_call *call)
     if (bip54 == BIP54_STARTED && has_rule(request, BIP54_RULE))
         template.version |= 1u << BIP54_BIT;
     write_template(call, &template);
-    log_plain(call->daemon->env->log, LOG_DEBUG, "rpc", "template sent");
+    log_event(call->daemon->env->log, LOG_DEBUG, "rpc", "template sent",
+              LOG_U64("transactions", template.txs_count));
     template_clear(&template);
 }
 

@@ -31,7 +31,7 @@ static void traffic_stops_where_all_chains_are_full_and_goes_on_after_a_block(vo
     struct fixture f;
     set_up(&f);
     size_t added = generator_add(f.generator, f.test.chain, f.mempool, 100000);
-    assert_in_range(added, 1000, 256 * MEMPOOL_ANCESTORS_MAX);
+    assert_in_range(added, 4500, 256 * MEMPOOL_ANCESTORS_MAX);
     struct template template;
     struct buffer block;
     struct mine_options mine = {(const uint8_t *)"\x51", 1, 10000};
