@@ -30,7 +30,7 @@ shoal_bench(stratum_bench
 shoal_bench(transport_bench SOURCES transport_bench.c LINKS shoal_dht PkgConfig::SODIUM)
 shoal_bench(v2_bench SOURCES v2_bench.c LINKS shoal_stratum)
 shoal_bench(handshakes_bench SOURCES handshakes_bench.c LINKS shoal_node)
-shoal_bench(node_bench SOURCES node_bench.c LINKS node_load)
+shoal_bench(node_bench SOURCES node_bench.c node_bench_rounds.c LINKS node_load)
 add_dependencies(node_bench shoal devchain)
 shoal_bench(flood_bench SOURCES flood_bench.c LINKS node_load)
 add_dependencies(flood_bench shoal devchain)

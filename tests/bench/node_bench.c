@@ -13,15 +13,16 @@
 // Thousands of grains in a second are a surge, so the node drops most of them; sharechain_bench
 // measures those that are stored. Blocks are found without transactions, so that the daemon accepts
 // them at once and has 4,000 for the next.
+//
+// The variable NODE_BENCH_ONLY selects measures by their names, for example "own,submit".
 #include <stdio.h>
 #include <stdlib.h>
-#include "tests/bench/bench.h"
-#include "tests/bench/node_bench_scene.h"
+#include <string.h>
+#include "tests/bench/node_bench_rounds.h"
 #include "tests/bench/supervise.h"
 
-#define ROUNDS_DEFAULT 5
-#define ROUNDS_MAX     35 // a session may send so many lines at once and no more
-#define SECONDS_MAX    420
+#define ROUNDS_DEFAULT 15
+#define SECONDS_MAX    1500
 
 #define STARTS       3
 #define MEMORY_FEW   1000
@@ -31,6 +32,8 @@
 #define GRAINS_EACH  4
 #define TURN_MS      20000
 #define FARM         9000
+#define SHARERS      25   // of one address
+#define SETTLE_MS    500  // until a server has finished what follows its turn
 #define REFILL_MS    9000 // after that the node takes as many new connections again
 
 #define START_BAR_MS     2000
@@ -39,24 +42,42 @@
 #define BLOCK_BAR_MS     15
 // Multiples of the echo server's time.
 #define BLOCK_BAR  1.3
-#define RETURN_BAR 1.4
+#define RETURN_BAR 1.2
 #define SUBMIT_BAR 1.4
 
-static void measure_start(struct bench *bench, struct scene *scene)
+static void restart_node(struct scene *scene)
 {
-    double times[STARTS];
-    for (size_t i = 0; i < STARTS; i++) {
-        scene_stop_node(scene);
-        double begin = bench_now_ns();
-        scene_start_node(scene);
-        load_open(&scene->node, 1, false, TURN_MS);
-        times[i] = (bench_now_ns() - begin) / 1e6;
+    // Most miners here send no shares. At this rate, they get no control during a measure.
+    static const char *const flags[] = {"--stratum-shares-per-minute", "1", NULL};
+    scene->flags = flags;
+    scene_stop_node(scene);
+    scene_start_node(scene);
+    load_open(&scene->node, 1, false, TURN_MS);
+}
+
+static void time_start(struct scene *scene, struct sample *samples)
+{
+    scene_stop_node(scene);
+    double begin = bench_now_ns();
+    restart_node(scene);
+    samples->node = (bench_now_ns() - begin) / 1e6;
+}
+
+// Leaves the first connection, which finds links and blocks, in a pool that has run for a while.
+static void prepare_pool(struct scene *scene)
+{
+    if (!scene->node.never_sleeps) {
+        restart_node(scene);
+        process_pin(scene->node_pid, true);
+        process_pin(scene->echo_pid, true);
+        process_pin(0, false);
+        scene->node.never_sleeps = scene->echo.never_sleeps = true;
+        scene_fill_window(scene);
     }
-    struct bench_row row = {.what = "start to the first job",
-                            .unit = "ms",
-                            .ours = bench_median(times, STARTS),
-                            .most = START_BAR_MS};
-    bench_row_print(bench, &row);
+    scene->node.users_per_address = 1;
+    load_close(&scene->node, 1);
+    load_close(&scene->echo, 0);
+    load_idle(&scene->node, SETTLE_MS);
 }
 
 struct memory {
@@ -88,123 +109,100 @@ static double take_memory(const struct memory *memory)
     return (memory_grown(memory) - few) / (MEMORY_MANY - MEMORY_FEW);
 }
 
-static void measure_memory(struct bench *bench, struct scene *scene)
+static void count_memory(struct scene *scene, struct sample *samples)
 {
     struct memory node = memory_begin(scene->node_pid, &scene->node);
     struct memory echo = memory_begin(scene->echo_pid, &scene->echo);
-    double baseline = take_memory(&echo);
-    load_close(&scene->echo, 0);
-    double ours = take_memory(&node);
-    // A session keeps its last eight jobs, so that no work of a slow miner is lost.
+    samples->echo = take_memory(&echo);
+    samples->node = take_memory(&node);
     double before = memory_grown(&node);
+    // A session keeps its last eight jobs, so that no work of a slow miner is lost.
     for (size_t i = 1; i < LIMIT_SESSION_JOBS; i++)
         scene_find_link(scene);
-    double jobs = (memory_grown(&node) - before) / (double)scene->node.count;
-    struct bench_row row = {.what = "memory of a miner with eight jobs",
-                            .unit = "bytes",
-                            .ours = ours + jobs,
-                            .baseline_name = "echo server",
-                            .baseline = baseline,
-                            .most = MEMORY_BAR_BYTES};
-    bench_row_print(bench, &row);
+    samples->node += (memory_grown(&node) - before) / (double)scene->node.count;
 }
 
-// The echo server sends a line as long as a job to all. Returns the time of the trigger.
-static double broadcast_echo(struct scene *scene)
+static void prepare_template(struct scene *scene)
+{
+    prepare_pool(scene);
+    scene_find_block(scene, 1); // renews the empty job of the first connection
+    scene_fill_template(scene);
+    scene_check_job(scene);
+}
+
+enum block_figure { ANY_JOB, FULL_JOB, BLOCK_CPU, FIRST_FULL_JOB };
+
+// The echo server sends a line as long as a job to all.
+static void time_broadcast(struct scene *scene, struct sample *samples)
 {
     char line[32];
     int size = snprintf(line, sizeof line, "%c%zu\n", ECHO_BROADCAST, scene->node.job_line_size);
     load_mark(&scene->echo);
-    double begin = bench_now_ns();
+    double cpu = process_cpu_ns(scene->echo_pid), begin = bench_now_ns();
     load_send(&scene->echo, 0, line, (size_t)size);
-    return begin;
+    load_await_told(&scene->echo, FARM, TURN_MS);
+    samples[ANY_JOB].echo = samples[FULL_JOB].echo = (scene->echo.told_last_ns - begin) / 1e6;
+    samples[BLOCK_CPU].echo = (process_cpu_ns(scene->echo_pid) - cpu) / 1e6;
 }
 
-static void print_ms(struct bench *bench, const char *what, double ours, double echo, double most)
-{
-    struct bench_row row = {.what = what,
-                            .unit = "ms",
-                            .ours = ours,
-                            .baseline_name = echo > 0 ? "echo server" : NULL,
-                            .baseline = echo,
-                            .most = most};
-    bench_row_print(bench, &row);
-}
-
-// Milliseconds of each round.
-struct block_times {
-    double any_last[ROUNDS_MAX];   // from the share that is a block
-    double full_first[ROUNDS_MAX]; // from the daemon's answer
-    double full_last[ROUNDS_MAX];  // from the first
-    double echo[ROUNDS_MAX];
-};
-
-static void time_block(struct scene *scene, struct block_times *times, size_t round)
+static void time_block(struct scene *scene, struct sample *samples)
 {
     struct load *node = &scene->node;
     struct work_lines block = {.count = 0};
+    load_idle(node, SETTLE_MS);
     scene_search_empty_block(scene, &block);
     load_mark(node);
-    double begin = bench_now_ns();
+    double cpu = process_cpu_ns(scene->node_pid), begin = bench_now_ns();
     load_send(node, 0, block.text, block.ends[0]);
     while (node->full_count < node->count && bench_now_ns() < begin + TURN_MS * 1e6)
         load_poll(node, 1);
     if (node->full_count < node->count || !scene_has_full_job(scene))
         process_fail("%zu of %zu miners have a job with transactions, or it has too few",
                      node->full_count, node->count);
-    times->any_last[round] = (node->told_last_ns - begin) / 1e6;
-    times->full_first[round] = (node->full_first_ns - scene_template_sent_ns(scene)) / 1e6;
-    times->full_last[round] = (node->full_last_ns - node->full_first_ns) / 1e6;
+    samples[BLOCK_CPU].node = (process_cpu_ns(scene->node_pid) - cpu) / 1e6;
+    const struct daemon_times daemon = scene_daemon_times(scene);
+    samples[ANY_JOB].node = (node->told_last_ns - daemon.block_ns) / 1e6;
+    samples[FULL_JOB].node = (node->full_last_ns - daemon.template_ns) / 1e6;
+    samples[FIRST_FULL_JOB].node = (node->full_first_ns - daemon.template_ns) / 1e6;
     work_lines_clear(&block);
+    scene_check_job(scene);
+    load_idle(node, SETTLE_MS);
+    time_broadcast(scene, samples);
 }
 
-static void measure_new_block(struct bench *bench, struct scene *scene)
+// Each job of a farm that has run for a while replaces an old one.
+static void prepare_farm(struct scene *scene, size_t users_per_address)
 {
-    struct block_times times;
-    scene_find_block(scene, scene->node.count); // renews the empty job of the first connection
+    prepare_template(scene);
+    scene->node.users_per_address = users_per_address;
     load_open(&scene->node, FARM, false, TURN_MS);
     load_open(&scene->echo, FARM, false, TURN_MS);
-    for (size_t i = 0; i < bench->rounds; i++) {
-        time_block(scene, &times, i);
-        double begin = broadcast_echo(scene);
-        load_await_told(&scene->echo, FARM, TURN_MS);
-        times.echo[i] = (scene->echo.told_last_ns - begin) / 1e6;
+    for (size_t i = 1; i < LIMIT_SESSION_JOBS; i++) {
+        load_idle(&scene->node, SETTLE_MS);
+        scene_find_empty_block(scene);
     }
-    load_close(&scene->echo, 0);
-    double echo = bench_median(times.echo, bench->rounds);
-    print_ms(bench, "new block: any job, last of 9000 miners",
-             bench_median(times.any_last, bench->rounds), echo, BLOCK_BAR * echo + BLOCK_BAR_MS);
-    print_ms(bench, "job with transactions: first miner, after the daemon's answer",
-             bench_median(times.full_first, bench->rounds), 0, TEMPLATE_BAR_MS);
-    print_ms(bench, "job with transactions: last of 9000, after the first",
-             bench_median(times.full_last, bench->rounds), echo, BLOCK_BAR * echo);
 }
 
-static void measure_return(struct bench *bench, struct scene *scene)
+static void prepare_own_addresses(struct scene *scene)
 {
-    double node[ROUNDS_MAX], echo[ROUNDS_MAX];
-    for (size_t i = 0; i < bench->rounds; i++) {
-        load_close(&scene->node, 1); // the first connection finds links and blocks
-        load_idle(&scene->node, REFILL_MS);
-        node[i] = load_return(&scene->node, 1 + FARM, TURN_MS);
-        echo[i] = load_return(&scene->echo, FARM, TURN_MS);
-        load_close(&scene->echo, 0);
-    }
-    struct bench_row row = {.what = "9000 miners reconnect",
-                            .unit = "s",
-                            .ours = bench_median(node, bench->rounds),
-                            .baseline_name = "echo server",
-                            .baseline = bench_median(echo, bench->rounds)};
-    row.most = RETURN_BAR * row.baseline;
-    bench_row_print(bench, &row);
+    prepare_farm(scene, 1);
 }
 
-struct submits {
-    const char *what;
-    const struct work_band *band;
-    size_t each; // in one turn
-    double bar;  // 0: none
-};
+static void prepare_shared_addresses(struct scene *scene)
+{
+    prepare_farm(scene, SHARERS);
+}
+
+static void time_return(struct scene *scene, struct sample *samples)
+{
+    double cpu = process_cpu_ns(scene->node_pid);
+    samples[0].node = load_return(&scene->node, 1 + FARM, TURN_MS);
+    samples[1].node = (process_cpu_ns(scene->node_pid) - cpu) / 1e3 / FARM;
+    cpu = process_cpu_ns(scene->echo_pid);
+    samples[0].echo = load_return(&scene->echo, FARM, TURN_MS);
+    samples[1].echo = (process_cpu_ns(scene->echo_pid) - cpu) / 1e3 / FARM;
+    prepare_pool(scene);
+}
 
 static double turn_us(struct load *load, pid_t pid, const struct load_turn *turn)
 {
@@ -214,87 +212,95 @@ static double turn_us(struct load *load, pid_t pid, const struct load_turn *turn
     return passed / 1e3 / (double)(turn->count * turn->each);
 }
 
-static void rewind_lines(struct work_lines *lines, const struct load_turn *turn)
+// The same lines go to both servers.
+static struct sample time_shares(struct scene *scene, const struct work_band *band, size_t each)
 {
-    for (size_t i = 0; i < turn->count; i++)
-        lines[i].next -= turn->each;
-}
-
-// The same lines go to both, in turns; the first turn is not counted.
-static void run_submits(struct bench *bench, struct scene *scene, const struct submits *submits,
-                        struct work_lines *lines)
-{
-    double node[ROUNDS_MAX], echo[ROUNDS_MAX];
-    struct load_turn turn = {
-        .count = SUBMITTERS, .lines = lines, .each = submits->each, .wait_ms = TURN_MS};
-    struct load_turn node_turn = turn;
-    node_turn.first = 1; // the first connection finds links and blocks
-    for (size_t i = 0; i <= bench->rounds; i++) {
-        size_t at = i == 0 ? 0 : i - 1;
-        echo[at] = turn_us(&scene->echo, scene->echo_pid, &turn);
-        rewind_lines(lines, &turn);
-        node[at] = turn_us(&scene->node, scene->node_pid, &node_turn);
-    }
-    struct bench_row row = {.what = submits->what,
-                            .unit = "us",
-                            .ours = bench_median(node, bench->rounds),
-                            .baseline_name = "echo server",
-                            .baseline = bench_median(echo, bench->rounds)};
-    row.most = submits->bar * row.baseline;
-    bench_row_print(bench, &row);
-}
-
-static void measure_submits(struct bench *bench, struct scene *scene, const struct submits *submits)
-{
-    load_close(&scene->node, 1);
-    load_open(&scene->node, 1 + SUBMITTERS, true, TURN_MS);
-    load_open(&scene->echo, SUBMITTERS, false, TURN_MS);
     struct work_lines *lines = memory_new(SUBMITTERS, sizeof *lines);
-    size_t count = (bench->rounds + 1) * submits->each;
-    for (size_t i = 0; i < SUBMITTERS; i++)
-        scene_search_many(scene, 1 + i, submits->band, count, &lines[i]);
+    struct load_turn turn = {.count = SUBMITTERS, .lines = lines, .each = each, .wait_ms = TURN_MS};
     uint64_t found_before = scene_shares_found(scene);
-    run_submits(bench, scene, submits, lines);
+    while (load_poll(&scene->node, 0))
+        continue;
+    for (size_t i = 0; i < SUBMITTERS; i++)
+        scene_search_many(scene, 1 + i, band, each, &lines[i]);
+    struct sample sample = {.echo = turn_us(&scene->echo, scene->echo_pid, &turn)};
+    for (size_t i = 0; i < SUBMITTERS; i++)
+        lines[i].next = 0;
+    turn.first = 1;
+    sample.node = turn_us(&scene->node, scene->node_pid, &turn);
     uint64_t found = scene_shares_found(scene) - found_before;
-    if ((found > 0) != (submits->band == &scene->grain_band))
-        process_fail("%s: %llu shares were for the share-chain", submits->what,
-                     (unsigned long long)found);
+    if (band != &scene->grain_band && found > 0)
+        process_fail("%llu shares were for the share-chain", (unsigned long long)found);
     for (size_t i = 0; i < SUBMITTERS; i++)
         work_lines_clear(&lines[i]);
     free(lines);
-    load_close(&scene->echo, 0);
+    return sample;
 }
 
-static void measure_all_submits(struct bench *bench, struct scene *scene)
+static void time_submits(struct scene *scene, struct sample *samples)
 {
-    const struct submits all[] = {
-        {"CPU of a submit, 1000 connections", &scene->statistics_band, SUBMITS_EACH, SUBMIT_BAR},
-        {"CPU of a submit that is a grain, in a surge", &scene->grain_band, GRAINS_EACH, 0},
-    };
-    load_close(&scene->node, 1);
-    scene_fill_template(scene);
-    scene_say_job(scene);
-    for (size_t i = 0; i < sizeof all / sizeof all[0]; i++)
-        measure_submits(bench, scene, &all[i]);
+    *samples = time_shares(scene, &scene->statistics_band, SUBMITS_EACH);
 }
+
+static void time_grains(struct scene *scene, struct sample *samples)
+{
+    *samples = time_shares(scene, &scene->grain_band, GRAINS_EACH);
+}
+
+static void open_submitters(struct scene *scene)
+{
+    prepare_template(scene);
+    load_open(&scene->node, 1 + SUBMITTERS, true, TURN_MS);
+    load_open(&scene->echo, SUBMITTERS, false, TURN_MS);
+}
+
+// The first turn of a connection is not counted.
+static void prepare_submits(struct scene *scene)
+{
+    open_submitters(scene);
+    scene_say_job(scene);
+    time_shares(scene, &scene->statistics_band, SUBMITS_EACH);
+}
+
+static void prepare_grains(struct scene *scene)
+{
+    open_submitters(scene);
+    uint64_t found_before = scene_shares_found(scene);
+    time_shares(scene, &scene->grain_band, GRAINS_EACH);
+    if (scene_shares_found(scene) == found_before)
+        process_fail("no grain has reached the share-chain");
+}
+
+static const struct measure measures[] = {
+    {"start", STARTS, .round = time_start,
+     .figures = {{"start to the first job", "ms", 0, START_BAR_MS}}},
+    {"memory", 1, prepare_pool, .round = count_memory,
+     .figures = {{"memory of a miner with eight jobs", "bytes", 0, MEMORY_BAR_BYTES}}},
+    {"own", .prepare = prepare_own_addresses, .round = time_block,
+     .figures = {{"9000 addresses: last job for a new block", "ms", BLOCK_BAR, BLOCK_BAR_MS},
+                 {"9000 addresses: last job with transactions", "ms", BLOCK_BAR, BLOCK_BAR_MS},
+                 {"9000 addresses: CPU of a block", "ms", 0, 0},
+                 {"first job with transactions", "ms", 0, TEMPLATE_BAR_MS}}},
+    {"shared", .prepare = prepare_shared_addresses, .round = time_block,
+     .figures = {{"360 addresses: last job for a new block", "ms", BLOCK_BAR, BLOCK_BAR_MS},
+                 {"360 addresses: last job with transactions", "ms", BLOCK_BAR, BLOCK_BAR_MS},
+                 {"360 addresses: CPU of a block", "ms", 0, 0}}},
+    {"reconnect", .prepare = prepare_template, .rest_ms = REFILL_MS, .round = time_return,
+     .figures = {{"9000 miners reconnect", "s", RETURN_BAR, 0}, {"CPU of a login", "us", 0, 0}}},
+    {"submit", .prepare = prepare_submits, .round = time_submits,
+     .figures = {{"CPU of a submit, 1000 connections", "us", SUBMIT_BAR, 0}}},
+    {"grain", .prepare = prepare_grains, .round = time_grains,
+     .figures = {{"CPU of a submit that is a grain, in a surge", "us", 0, 0}}},
+};
 
 static int measure_all(struct bench *bench, const char *folder)
 {
-    struct scene scene;
-    scene_open(&scene, folder);
-    // Most miners here send no shares. At this rate, they get no control within SECONDS_MAX.
-    scene.flags = (const char *const[]){"--stratum-shares-per-minute", "1", NULL};
-    measure_start(bench, &scene);
-    process_pin(scene.node_pid, true);
-    process_pin(scene.echo_pid, true);
-    process_pin(0, false);
-    scene.node.never_sleeps = scene.echo.never_sleeps = true;
-    scene_fill_window(&scene);
-    measure_memory(bench, &scene);
-    measure_new_block(bench, &scene);
-    measure_return(bench, &scene);
-    measure_all_submits(bench, &scene);
-    scene_close(&scene);
+    const char *only = getenv("NODE_BENCH_ONLY");
+    struct rounds *rounds = rounds_open(bench, folder);
+    for (size_t i = 0; i < sizeof measures / sizeof measures[0]; i++) {
+        if (only == NULL || strstr(only, measures[i].name) != NULL)
+            rounds_run(rounds, &measures[i]);
+    }
+    rounds_close(rounds);
     return bench_finish(bench);
 }
 

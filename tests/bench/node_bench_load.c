@@ -28,6 +28,7 @@
 void load_init(struct load *load, uint16_t port, bool is_echo)
 {
     *load = (struct load){.port = port, .is_echo = is_echo, .epoll = epoll_create1(EPOLL_CLOEXEC)};
+    load->users_per_address = 1;
     load->connections = memory_new(CONNECTIONS_MAX, sizeof *load->connections);
     if (load->epoll < 0)
         process_fail("epoll: %s", strerror(errno));
@@ -246,7 +247,8 @@ static void name_user(struct load *load, struct load_connection *connection)
     uint8_t key_hash[20] = {0x62, 0x65, 0x6e, 0x63, 0x68};
     struct script script;
     size_t number = load->users_named++;
-    memcpy(key_hash + 8, &number, sizeof number);
+    size_t owner = number - number % load->users_per_address;
+    memcpy(key_hash + 8, &owner, sizeof owner);
     if (!script_witness(0, key_hash, sizeof key_hash, &script) ||
         !address_encode(chain_params_by_name(CHAIN), &script, address))
         process_fail("no address for connection %zu", number);

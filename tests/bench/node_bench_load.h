@@ -40,7 +40,8 @@ struct load {
     struct load_connection *connections;
     size_t count;
     size_t users_named;
-    uint64_t answers; // since load_mark: "true" to a submit
+    size_t users_per_address; // of new connections; 1 at first
+    uint64_t answers;         // since load_mark: "true" to a submit
     uint64_t bytes_received;
     size_t told_count; // since load_mark: connections with a job for a new block
     double told_first_ns;
@@ -54,7 +55,7 @@ struct load {
 void load_init(struct load *load, uint16_t port, bool is_echo);
 void load_clear(struct load *load);
 
-// Opens connections until there are `count`, each with an address and a worker's name of its own,
+// Opens connections until there are `count`, each with a worker's name of its own,
 // and waits until each has a job. A server that is full for the moment is asked again, for at most
 // `wait_ms` altogether.
 void load_open(struct load *load, size_t count, bool keeps_jobs, int wait_ms);

@@ -18,6 +18,7 @@
 #define PAYEES          64
 #define GRAINS_EACH     6
 #define OUTPUTS         48 // of the pool file, and more payees than these
+#define TRANSACTIONS    4000
 #define BRANCHES        12 // of 2049 transactions or more
 #define BLOCKS_LATE     7  // credits enter payouts six blocks late
 #define ARGUMENTS_MAX   40 // of the node
@@ -61,7 +62,7 @@ static void start_daemon(struct scene *scene, char anchor[TEXT_SIZE])
     snprintf(port, sizeof port, "%u", scene->daemon_port);
     // Traffic stops when three times this many wait: enough for a template of 4,000 transactions.
     const char *argv[] = {
-        program,  "--bits", "1e0fffff",  "--transactions", "1400",  "--spacing", "1",
+        program,  "--bits", "1e0fffff",  "--transactions", "1334",  "--spacing", "1",
         "--port", port,     "--no-auth", "--log-level",    "debug", NULL,        NULL};
     scene->daemon_pid = process_start(argv, log);
     argv[12] = "--print-anchor";
@@ -221,11 +222,12 @@ void scene_find_block(struct scene *scene, size_t told)
 static void find_grains(struct scene *scene)
 {
     struct work_lines lines[PAYEES] = {{.count = 0}};
-    struct load_turn turn = {
-        .count = PAYEES, .lines = lines, .each = GRAINS_EACH, .wait_ms = PATIENCE_MS};
+    struct load_turn turn = {.count = PAYEES, .lines = lines, .each = 1, .wait_ms = PATIENCE_MS};
     for (size_t i = 0; i < PAYEES; i++)
         scene_search_many(scene, i, &scene->grain_band, GRAINS_EACH, &lines[i]);
-    load_run(&scene->node, &turn);
+    // One at a time, so that each payee has a grain before the surge begins.
+    for (size_t i = 0; i < GRAINS_EACH; i++)
+        load_run(&scene->node, &turn);
     for (size_t i = 0; i < PAYEES; i++)
         work_lines_clear(&lines[i]);
 }
@@ -243,10 +245,19 @@ void scene_fill_window(struct scene *scene)
 
 void scene_search_empty_block(struct scene *scene, struct work_lines *lines)
 {
-    load_idle(&scene->node, FILL_MS);
     struct work_search search = search_of(scene, 0, &scene->node.connections[0].first_job);
     work_find(&search, &scene->block_band, 1, lines);
     scene->nonce = search.nonce;
+}
+
+void scene_find_empty_block(struct scene *scene)
+{
+    struct work_lines lines = {.count = 0};
+    scene_search_empty_block(scene, &lines);
+    load_mark(&scene->node);
+    load_send(&scene->node, 0, lines.text, lines.ends[0]);
+    work_lines_clear(&lines);
+    load_await_told(&scene->node, scene->node.count, PATIENCE_MS);
 }
 
 bool scene_has_full_job(const struct scene *scene)
@@ -257,12 +268,8 @@ bool scene_has_full_job(const struct scene *scene)
 void scene_fill_template(struct scene *scene)
 {
     for (size_t i = 0; i < FILL_TRIES; i++) {
-        struct work_lines lines = {.count = 0};
-        scene_search_empty_block(scene, &lines);
-        load_mark(&scene->node);
-        load_send(&scene->node, 0, lines.text, lines.ends[0]);
-        work_lines_clear(&lines);
-        load_await_told(&scene->node, scene->node.count, PATIENCE_MS);
+        load_idle(&scene->node, FILL_MS);
+        scene_find_empty_block(scene);
         // The first job on a new block is empty; the template follows.
         for (int ms = 0; ms < FILL_MS && !scene_has_full_job(scene); ms += POLL_MS)
             load_idle(&scene->node, POLL_MS);
@@ -274,23 +281,32 @@ void scene_fill_template(struct scene *scene)
 
 // A line of the log begins with its time, 2026-01-31T12:00:59.999Z, which is less than a minute
 // ago.
-double scene_template_sent_ns(const struct scene *scene)
+static double logged_ns(const char *line)
+{
+    double second = strtod(line + strlen("2026-01-31T12:00:"), NULL);
+    int64_t ago_ms = (net_wall_clock(NULL).ms - (int64_t)(second * 1000 + 0.5)) % 60000;
+    return bench_now_ns() - (double)ago_ms * 1e6;
+}
+
+struct daemon_times scene_daemon_times(const struct scene *scene)
 {
     char path[PROCESS_PATH_SIZE], line[512];
-    double second = -1;
+    struct daemon_times times = {0};
+    unsigned long transactions = 0;
     scene_path(scene, "devchain.log", path);
     FILE *log = fopen(path, "r");
     while (log != NULL && fgets(line, sizeof line, log) != NULL) {
-        if (strstr(line, "new block") != NULL)
-            second = -1;
-        else if (second < 0 && strstr(line, "template sent") != NULL)
-            second = strtod(line + strlen("2026-01-31T12:00:"), NULL);
+        if (strstr(line, "new block") != NULL) {
+            times = (struct daemon_times){.block_ns = logged_ns(line)};
+        } else if (times.template_ns <= 0 && strstr(line, "template sent") != NULL) {
+            times.template_ns = logged_ns(line);
+            transactions = strtoul(strrchr(line, '=') + 1, NULL, 10);
+        }
     }
-    if (second < 0)
-        process_fail("%s names no template", path);
+    if (transactions < TRANSACTIONS)
+        process_fail("the template has %lu transactions, not %d", transactions, TRANSACTIONS);
     fclose(log);
-    int64_t ago_ms = (net_wall_clock(NULL).ms - (int64_t)(second * 1000 + 0.5)) % 60000;
-    return bench_now_ns() - (double)ago_ms * 1e6;
+    return times;
 }
 
 static struct json *ask_status(const struct scene *scene)
@@ -321,7 +337,7 @@ uint64_t scene_shares_found(const struct scene *scene)
     return found;
 }
 
-void scene_say_job(const struct scene *scene)
+void scene_check_job(const struct scene *scene)
 {
     struct json *json = ask_status(scene);
     uint64_t outputs = number_at(json, "job", "outputs");
@@ -330,8 +346,14 @@ void scene_say_job(const struct scene *scene)
     if (outputs != OUTPUTS || job->branches_count < BRANCHES)
         process_fail("the job has %llu outputs and %zu branches, not %d and %d",
                      (unsigned long long)outputs, job->branches_count, OUTPUTS, BRANCHES);
-    printf("submits are for jobs of %llu outputs, a coinbase of %zu bytes and %zu branches\n",
-           (unsigned long long)outputs,
+}
+
+void scene_say_job(const struct scene *scene)
+{
+    const struct device_job *job = &scene->node.connections[0].job;
+    scene_check_job(scene);
+    printf("submits are for jobs of %d outputs, a coinbase of %zu bytes and %zu branches\n",
+           OUTPUTS,
            job->coinbase1_size + scene->node.connections[0].extranonce.first_size +
                scene->node.connections[0].extranonce.second_size + job->coinbase2_size,
            job->branches_count);

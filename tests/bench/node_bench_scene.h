@@ -58,20 +58,26 @@ void scene_find_link(struct scene *scene);
 void scene_find_block(struct scene *scene, size_t told);
 // Mines until the pool pays as many scripts as a coinbase takes, as one that has run for a while.
 void scene_fill_window(struct scene *scene);
-// Waits until the coin daemon has 4,000 transactions, and finds a block without any of them, so
-// that the next one has all. It is not sent yet.
+// Finds a block without transactions, so that the next one has all. It is not sent yet.
 void scene_search_empty_block(struct scene *scene, struct work_lines *lines);
+// Also sends it, and waits until all connections have a job for the next block.
+void scene_find_empty_block(struct scene *scene);
 // Whether the first connection has a job with thousands of transactions.
 bool scene_has_full_job(const struct scene *scene);
 // Waits and mines until the jobs have the branches of a full block.
 void scene_fill_template(struct scene *scene);
 
-// When the daemon had the first template on its tip ready: a time of bench_now_ns, to a
-// millisecond.
-double scene_template_sent_ns(const struct scene *scene);
+// Times of bench_now_ns, to a millisecond.
+struct daemon_times {
+    double block_ns;    // it had accepted its tip, and no client knew that yet
+    double template_ns; // it had the first template on that tip ready to send
+};
+struct daemon_times scene_daemon_times(const struct scene *scene);
 // How many shares the node has given to its share-chain.
 uint64_t scene_shares_found(const struct scene *scene);
-// Prints what the jobs are like, as a note; ends the program if they are not what they should be.
+// Ends the program if the jobs lack payouts or transactions.
+void scene_check_job(const struct scene *scene);
+// The same, and prints their size as a note.
 void scene_say_job(const struct scene *scene);
 
 #endif

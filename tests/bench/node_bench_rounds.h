@@ -1,0 +1,48 @@
+// The rounds of node_bench: the program of this build and, if the variable SHOAL_BESIDE names one,
+// another release take turns. Each has its own scene in its own process, because the connections of
+// both exceed the usual limit of open files.
+//
+// The speed of a shared machine drifts, so only values of the same round are divided. A row has the
+// median of these ratios, and their quartiles in brackets.
+#ifndef SHOAL_TESTS_BENCH_NODE_BENCH_ROUNDS_H
+#define SHOAL_TESTS_BENCH_NODE_BENCH_ROUNDS_H
+
+#include "tests/bench/bench.h"
+#include "tests/bench/node_bench_scene.h"
+
+#define ROUNDS_MAX         35 // a session may send so many lines at once and no more
+#define ROUNDS_FIGURES_MAX 4
+
+// One figure in one round.
+struct sample {
+    double node;
+    double echo; // 0: none
+};
+
+// The goal is `factor` times the echo server's value plus `allowance`; there is none if both are 0.
+struct figure {
+    const char *what;
+    const char *unit;
+    double factor;
+    double allowance;
+};
+
+// Must be static, because other processes get its address.
+struct measure {
+    const char *name;
+    size_t rounds;                                              // 0: those of the command line
+    void (*prepare)(struct scene *scene);                       // may be NULL
+    int rest_ms;                                                // before each round
+    void (*round)(struct scene *scene, struct sample *samples); // one for each figure
+    struct figure figures[ROUNDS_FIGURES_MAX];
+};
+
+struct rounds;
+
+// Each scene gets a folder within `folder`.
+struct rounds *rounds_open(struct bench *bench, const char *folder);
+void rounds_close(struct rounds *rounds);
+// Prints a row for each figure, and another one beside the release.
+void rounds_run(struct rounds *rounds, const struct measure *measure);
+
+#endif
