@@ -126,7 +126,13 @@ void share_info_hash(const struct share_info *info, struct hash256 *hash)
     if (info->version >= 3)
         write_bytes(&out, info->pool_id.bytes, sizeof(info->pool_id.bytes));
     share_info_encode(info, &out);
-    sha256_tagged("shoal/share", out.data, out.size, hash);
+    // The state after sha256_init_tagged with "shoal/share". Each job needs this hash.
+    static const struct sha256_midstate tagged = {{0x76012c31, 0x24e145e5, 0xff90c218, 0xca9d52eb,
+                                                   0x157a5e13, 0x1767e293, 0xa0058877, 0x417b532c}};
+    struct sha256 sha;
+    sha256_init_from_midstate(&sha, &tagged, 1);
+    sha256_update(&sha, out.data, out.size);
+    sha256_final(&sha, hash);
 }
 
 static bool read_aux_work(struct reader *reader, struct aux_work *aux)

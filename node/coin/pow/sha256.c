@@ -92,7 +92,8 @@ void sha256_update(struct sha256 *sha, const void *data, size_t size)
         bytes += taken;
         size -= taken;
     }
-    engine->blocks(sha->state.words, bytes, size / 64);
+    if (size >= 64)
+        engine->blocks(sha->state.words, bytes, size / 64);
     if (size % 64 > 0)
         memcpy(sha->block, bytes + size / 64 * 64, size % 64);
 }

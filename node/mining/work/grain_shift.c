@@ -3,7 +3,6 @@
 #include <stdlib.h>
 #include "node/base/map.h"
 #include "node/base/memory.h"
-#include "node/coin/pow/sha256.h"
 #include "node/coin/pow/target.h"
 #include "sharechain/trail.h"
 
@@ -17,6 +16,7 @@
 #define RECENT_LINKS 120
 
 struct address_part {
+    uint64_t key; // must be first, for the map
     double of_window, of_recent;
 };
 
@@ -27,12 +27,12 @@ struct parts_read {
 
 static struct address_part *part_get(struct address_parts *parts, const struct script *script)
 {
-    struct hash256 key;
-    sha256_once(script->bytes, script->size, &key);
-    struct address_part *part = map_find(parts->parts, &key);
+    uint64_t key = map_number_of(parts->parts, script->bytes, script->size);
+    struct address_part *part = map_find_number(parts->parts, key);
     if (part == NULL) {
         part = memory_new(1, sizeof(*part));
-        map_set(parts->parts, &key, part);
+        part->key = key;
+        map_set_number(parts->parts, key, part);
     }
     return part;
 }
@@ -92,7 +92,7 @@ void address_parts_update(struct address_parts *parts, const struct env *env,
         !sharechain_link(chain, &mint->info.anchor, &anchor))
         return;
     address_parts_clear(parts);
-    parts->parts = map_new(env);
+    parts->parts = map_new_of_numbered(env);
     parts->anchor = anchor.id;
     read_window(parts, chain, mint, anchor);
     read_recent(parts, chain, anchor);
@@ -110,11 +110,10 @@ void address_parts_clear(struct address_parts *parts)
 
 double address_parts_get(const struct address_parts *parts, const struct script *script)
 {
-    struct hash256 key;
     if (parts->parts == NULL)
         return 0;
-    sha256_once(script->bytes, script->size, &key);
-    const struct address_part *part = map_find(parts->parts, &key);
+    uint64_t key = map_number_of(parts->parts, script->bytes, script->size);
+    const struct address_part *part = map_find_number(parts->parts, key);
     return part == NULL ? 0 : fmax(part->of_window, part->of_recent);
 }
 
