@@ -2,7 +2,6 @@
 
 #include <assert.h>
 #include <endian.h>
-#include <math.h>
 #include <string.h>
 #include "node/base/hex.h"
 
@@ -261,15 +260,19 @@ uint64_t u256_low_u64(const struct u256 *value)
 
 double u256_to_double(const struct u256 *value)
 {
-    unsigned length = u256_bit_length(value);
-    if (length <= 64)
+    static const double units[] = {0x1p1, 0x1p65, 0x1p129};
+    unsigned used = limbs_used(value);
+    if (used <= 1)
         return (double)value->limbs[0];
     // The top 64 bits round like the whole number if the lowest of them also represents all bits
     // below.
-    struct u256 top = u256_shift_right(value, length - 64);
-    struct u256 back = u256_shift_left(&top, length - 64);
-    uint64_t sticky = u256_compare(&back, value) != 0;
-    return ldexp((double)(top.limbs[0] | sticky), (int)length - 64);
+    unsigned zeros = (unsigned)__builtin_clzll(value->limbs[used - 1]);
+    u128 top = ((u128)value->limbs[used - 1] << 64 | value->limbs[used - 2]) << zeros;
+    uint64_t below = (uint64_t)top;
+    for (unsigned i = 0; i + 2 < used; i++)
+        below |= value->limbs[i];
+    double scale = units[used - 2] * (double)(UINT64_C(1) << (63 - zeros));
+    return (double)((uint64_t)(top >> 64) | (below != 0)) * scale;
 }
 
 void u256_to_decimal(const struct u256 *value, char out[80])

@@ -92,7 +92,7 @@ static uint64_t mantissa_of_one(const struct pow_algorithm *algorithm)
 
 double target_to_difficulty(const struct u256 *target, const struct pow_algorithm *algorithm)
 {
-    return ldexp((double)mantissa_of_one(algorithm), DIFFICULTY_SHIFT) / u256_to_double(target);
+    return (double)mantissa_of_one(algorithm) * ldexp(1, DIFFICULTY_SHIFT) / u256_to_double(target);
 }
 
 // floor(value * 2^shift / divisor), limited to 2^256 - 1; value below 2^48, divisor 2^52 to 2^53.

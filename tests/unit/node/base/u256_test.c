@@ -306,6 +306,22 @@ static void numbers_wrap_around_at_both_ends(void **state)
     }
 }
 
+static void double_is_rounded_up_by_any_bit_below_a_tie(void **state)
+{
+    (void)state;
+    const struct u256 one = u256_from_u64(1), halfway = u256_from_u64((UINT64_C(1) << 53) + 1);
+    double unit = 1;
+    for (unsigned shift = 0; shift <= 256 - 54; shift++) {
+        const struct u256 tie = u256_shift_left(&halfway, shift);
+        assert_true(u256_to_double(&tie) == 0x1p53 * unit);
+        for (unsigned place = 0; place < shift; place++) {
+            const struct u256 bit = u256_shift_left(&one, place), above = u256_add(&tie, &bit);
+            assert_true(u256_to_double(&above) == (0x1p53 + 2) * unit);
+        }
+        unit *= 2;
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -321,6 +337,7 @@ int main(void)
         cmocka_unit_test(bit_length_counts_up_to_the_highest_bit),
         cmocka_unit_test(bytes_are_little_endian),
         cmocka_unit_test(numbers_wrap_around_at_both_ends),
+        cmocka_unit_test(double_is_rounded_up_by_any_bit_below_a_tie),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
