@@ -238,11 +238,12 @@ static void add_to_chain(struct job *job)
     *chain = job;
 }
 
+// The steps are large, because each one reads all jobs while miners wait for theirs.
 static void grow_table(struct workbase *work)
 {
     struct job **chains = work->jobs;
     uint32_t count = work->chains_count;
-    work->chains_count = count == 0 ? CHAINS_FIRST : 2 * count;
+    work->chains_count = count == 0 ? CHAINS_FIRST : 4 * count;
     work->jobs = memory_new(work->chains_count, sizeof(struct job *));
     for (size_t i = 0; i < count; i++) {
         for (struct job *job = chains[i], *next; job != NULL; job = next) {

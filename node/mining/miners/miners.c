@@ -173,6 +173,7 @@ static void log_refused(struct node_miners *miners, const struct stratum_peer *p
 
 static void add_socket(struct miner_socket *socket)
 {
+    socket->miners->recent[socket->session % MINERS_RECENT] = socket;
     map_set_number(socket->miners->sockets, socket->session, socket);
 }
 

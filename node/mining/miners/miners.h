@@ -11,7 +11,7 @@
 #include "node/mining/core.h"
 #include "stratum/stratum.h"
 
-#define MINERS_RECENT 256
+#define MINERS_RECENT 16384
 
 struct books;
 struct devices;
@@ -51,7 +51,7 @@ struct node_miners {
     struct net_addresses addresses; // of this machine
     struct mono_time addresses_until;
     struct map *sockets;                        // session id -> struct miner_socket
-    struct miner_socket *recent[MINERS_RECENT]; // read last, by session id; saves look-ups
+    struct miner_socket *recent[MINERS_RECENT]; // used last, by session id; saves look-ups
     struct net_timer *timer;                    // next deadline of the engine
     struct hasher *hasher;
     struct handshakes *handshakes;    // NULL before miners_open
