@@ -1,5 +1,6 @@
 #include "node/coin/header.h"
 
+#include "node/coin/pow/sha256.h"
 #include "tests/unit/node/coin/support.h"
 
 static const char genesis[] =
@@ -56,12 +57,36 @@ static void encoding_gives_back_every_byte(void **state)
     assert_memory_equal(bytes, again, sizeof bytes);
 }
 
+static void large_trees_have_the_root_of_hashing_pair_by_pair(void **state)
+{
+    (void)state;
+    static const size_t counts[] = {127, 128, 129, 255, 256, 257, 383, 384, 385, 4003};
+    static struct hash256 nodes[4004];
+    for (size_t n = 0; n < sizeof counts / sizeof counts[0]; n++) {
+        struct hash256 root, by_branch;
+        struct merkle_branch branch;
+        for (size_t i = 0; i < counts[n]; i++)
+            sha256_once(&i, sizeof i, &nodes[i]);
+        merkle_root(nodes, counts[n], &root);
+        assert_true(merkle_branch_build(nodes + 1, counts[n] - 1, &branch));
+        merkle_branch_root(&branch, nodes, &by_branch);
+        for (size_t count = counts[n]; count > 1; count = (count + 1) / 2) {
+            nodes[count] = nodes[count - 1];
+            for (size_t i = 0; i < count; i += 2)
+                sha256d(&nodes[i], 2 * sizeof *nodes, &nodes[i / 2]);
+        }
+        assert_hash_equal(&root, nodes);
+        assert_hash_equal(&by_branch, nodes);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(genesis_and_block_1_have_their_known_ids),
         cmocka_unit_test(fields_of_block_1_are_found),
         cmocka_unit_test(encoding_gives_back_every_byte),
+        cmocka_unit_test(large_trees_have_the_root_of_hashing_pair_by_pair),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
