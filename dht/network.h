@@ -24,13 +24,13 @@
 
 #define NETWORK_ALONE_MS     120000 // `alone` is reported after this time without a peer
 #define NETWORK_CLOCK_MS     30000  // larger clock errors are reported; other nodes accept 60 s
-#define NETWORK_CLOCK_LOG_MS 60000  // between two `clock_wrong`
-#define NETWORK_SWITCH_MS    5000   // between two counts of the votes for `rules_change`
-#define NETWORK_SILENT_MS    30000  // without a share from any peer; then connect to more peers
-#define NETWORK_SAVE_MS      300000 // between two `save`
+#define NETWORK_CLOCK_LOG_MS 60000  // interval of `clock_wrong` events
+#define NETWORK_SWITCH_MS    5000   // interval of counting the votes for `rules_change`
+#define NETWORK_SILENT_MS    30000  // if no peer sends a share for this long, dial more peers
+#define NETWORK_SAVE_MS      300000 // interval of `save` events
 #define NETWORK_TWIN_MS      PEERS_RETRY_MAX_MS
-#define NETWORK_PROXY_MS     60000 // for a proxy to open a connection; Tor builds a circuit first
-#define NETWORK_BLOCK_DEPTH  6     // levels above the block that topic keys depend on
+#define NETWORK_PROXY_MS     60000      // time for a proxy to connect; Tor builds a circuit first
+#define NETWORK_BLOCK_DEPTH  6          // depth, in levels, of the block that topic keys depend on
 #define NETWORK_WRITE_QUEUED (32 << 10) // a connection with more queued gets no more data
 
 struct network;
@@ -71,8 +71,8 @@ struct network_events {
     void (*alone)(void *context, struct now now);
     // network_clock_ahead_ms is not 0. Repeated every NETWORK_CLOCK_LOG_MS.
     void (*clock_wrong)(void *context, int64_t ahead_ms, struct now now);
-    // Most peers know a change of rules at this coin level, and this node does not. 0: the last
-    // such warning is withdrawn. May be NULL.
+    // Most peers announce a change of rules at this coin level that this node does not implement.
+    // Level 0 withdraws the last such warning. May be NULL.
     void (*rules_change)(void *context, uint32_t level, struct now now);
     // Enough nodes report this as our public address; is_reachable: another node connected to it.
     void (*address_learned)(void *context, const struct endpoint *endpoint, bool is_reachable,
@@ -110,9 +110,9 @@ struct network_config {
     bool is_entry_point; // advertise this node as an entry point
     bool serves_miners;  // advertise that this node gives work to miners of others
     bool is_first_node;  // --first-node: first node of a new pool, synced without peers
-    bool was_synced;     // a moment ago, by another process
-    bool needs_peers;    // from `alone` on, it is not synced until it has synced with a peer again
-    // Coin level of the newest change of rules that this node knows; 0: none
+    bool was_synced;     // the previous process was synced a moment ago
+    bool needs_peers;    // after an `alone` event, the node must sync with a peer again
+    // Coin level of the newest change of rules that this node implements; 0: none.
     uint32_t switch_level;
     uint32_t switch_ahead_max; // levels; a peer's claim of a later change is ignored
     size_t inbound_max;        // 0: default of peers.h; same for the next one
@@ -124,7 +124,7 @@ struct network_config {
 // Damaged `saved` bytes are ignored, with a warning in the log.
 struct network *network_new(const struct env *env, const struct network_config *config,
                             struct now now);
-// Calls `save` now, instead of at its time.
+// Calls `save` now, ahead of its schedule.
 void network_save(struct network *network, struct now now);
 // Sends BYE to all peers. Bytes written by this call are sent before the streams close.
 void network_stop(struct network *network, struct now now);
@@ -138,7 +138,7 @@ void network_received(struct network *network, uint32_t stream, const void *data
 void network_drained(struct network *network, uint32_t stream, struct now now);
 // The stream was closed by the other side, or could not be opened.
 void network_closed(struct network *network, uint32_t stream, struct now now);
-// Instead of network_closed: the proxy has failed, so the dial says nothing about the other node.
+// Call instead of network_closed if the proxy failed. The dial does not count against the node.
 void network_postponed(struct network *network, uint32_t stream, struct now now);
 void network_datagram(struct network *network, const struct endpoint *from, const void *data,
                       size_t size, struct now now);
@@ -149,8 +149,8 @@ struct mono_time network_next_deadline(struct network *network);
 // functions of network_chain: the bytes are copied and wait for the end of the current call,
 // network_flush or the next tick, which is then due. In a flood they wait longer (relay_queue.h).
 void network_share_became_valid(struct network *network, const struct new_share *share);
-// Sends the shares that wait and the news of network_chain_moved. The caller does this at the end
-// of each turn of its loop, after the answers to miners.
+// Sends the shares that wait, and acts on network_chain_moved. The caller does this at the end of
+// each turn of its loop, after the answers to miners.
 void network_flush(struct network *network, struct now now);
 // A miner of this node found a block. It is sent at once.
 void network_block_found(struct network *network, const struct new_share *share,
@@ -158,12 +158,12 @@ void network_block_found(struct network *network, const struct new_share *share,
 // The best link or the waiting objects changed. May be called at any time, like
 // network_share_became_valid.
 void network_chain_moved(struct network *network);
-// Late reads of the share-chain have arrived: continues the answers that wait for them.
+// Pending disk reads of the share-chain have finished. Continues the answers that wait for them.
 void network_disk_answered(struct network *network, struct now now);
 // A seed that was not in the configuration, or whose address changed. It is queried at once.
 void network_add_seed(struct network *network, const struct network_seed *seed, struct now now);
-// What came from the address of a seed lately. Valid if the seed was queried in the last half
-// minute, as it is while the node has no peer.
+// The latest response from a seed's address. Valid if the seed was queried in the last half minute,
+// as it is while the node has no peer.
 enum network_seed_state {
     NETWORK_SEED_UNKNOWN, // the first knock over TCP has not ended
     NETWORK_SEED_SILENT,
@@ -199,11 +199,11 @@ void network_offer_block(struct network *network, const struct loan_offer *offer
 void network_withdraw_block(struct network *network, const struct hash256 *id);
 // Asks some peers for newer headers of the coin. Neither side needs to borrow or lend.
 void network_poll_headers(struct network *network);
-// Begins or ends the borrowing of a coin.
+// Starts or stops borrowing templates for a coin.
 void network_borrow(struct network *network, enum coin coin, bool is_wanted);
-// Sends a found block to the lender of its template, until that answers.
+// Sends a found block to the lender of its template, repeatedly until the lender answers.
 void network_hand_over(struct network *network, const struct loan_block *block);
-// A present or former lender has not delivered a block: it is left, and avoided.
+// Leaves and avoids a present or former lender that has failed to deliver a block.
 void network_leave_lender(struct network *network, enum coin coin, const struct node_id *id);
 // The template to lend from now on, of 1 to LOAN_TEMPLATE_MAX bytes. NULL ends all loans.
 void network_lend(struct network *network, enum coin coin, const struct bytes_view *bytes);
@@ -218,8 +218,8 @@ size_t network_ban(struct network *network, const struct ip *address, int64_t ms
 // Whether mining may start as far as peers are concerned (docs/protocol/protocol.md, section 9,
 // Synced).
 bool network_is_synced(const struct network *network);
-// Whether enough peers have announced for long enough that no change of rules is unknown here.
-// The absence of `rules_change` does not show that.
+// Whether enough peers have confirmed, for long enough, that this node lacks no change of rules.
+// The mere absence of a `rules_change` event does not prove that.
 bool network_has_current_rules(const struct network *network, struct now now);
 // Whether a record has proven, within NETWORK_TWIN_MS, that another node runs with our identity.
 bool network_has_twin(const struct network *network, struct now now);
@@ -228,7 +228,7 @@ bool network_has_twin(const struct network *network, struct now now);
 // negative if behind. 0 if the difference is below NETWORK_CLOCK_MS or too few peers report it.
 // Without peers, the difference comes from records that were refused because of it.
 int64_t network_clock_ahead_ms(const struct network *network, struct now now);
-// The same for any number of peers. Use it only to explain a problem, never to raise one.
+// The clock difference, however few peers report it. Use it to explain a problem, not to raise one.
 int64_t network_clock_hint_ms(const struct network *network, struct now now);
 
 // The wall clock was set, manually or by NTP. A node that could not join because of it retries at
@@ -272,19 +272,19 @@ void network_stats(const struct network *network, struct network_stats *stats);
 // Estimated number of reachable nodes, this one included.
 size_t network_population(const struct network *network);
 
-// What rendezvous has achieved. The last three states tell why a node has no peer.
+// The state of rendezvous. The last three states explain why a node has no peer.
 enum rendezvous_state {
     RENDEZVOUS_OFF,
     RENDEZVOUS_CONNECTED,      // the node has a peer
     RENDEZVOUS_LOOKING,        // the first look-ups or the first knocks are under way
     RENDEZVOUS_NO_DHT,         // no DHT node answered the latest look-ups
     RENDEZVOUS_NONE_FOUND,     // no node answers; the DHT may still name addresses, also false ones
-    RENDEZVOUS_NONE_REACHABLE, // nodes answer knocks, but no connection comes of it
+    RENDEZVOUS_NONE_REACHABLE, // nodes answer knocks, but no connection succeeds
 };
 struct rendezvous_view {
     enum rendezvous_state state;
     bool is_searching; // it has reachable outbound peers in fewer than three networks
-    bool has_address;  // of IPv4, in its record
+    bool has_address;  // this node's record has an IPv4 address
     struct mainline_stats stats;
 };
 void network_rendezvous(const struct network *network, struct rendezvous_view *view);

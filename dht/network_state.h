@@ -25,22 +25,22 @@
 #include "node/base/token_bucket.h"
 
 #define STREAMS_MAX     640   // enough for half-open streams, connections and dials together
-#define CONNECT_MS      5000  // to open a TCP connection
-#define GREETING_MS     10000 // from the handshake to HELLO
-#define HALF_OPEN_MS    1000  // after it, a new handshake may replace an old one
-#define HELLO_AGAIN_MS  10000 // between two HELLO to one peer
+#define CONNECT_MS      5000  // time to open a TCP connection
+#define GREETING_MS     10000 // time allowed between handshake and HELLO
+#define HALF_OPEN_MS    1000  // a handshake of this age may be replaced by a new one
+#define HELLO_AGAIN_MS  10000 // interval between two HELLOs to one peer
 #define ASSEMBLY_MS     120000
 #define WRITE_STUCK_MS  120000 // a peer that does not read its data for this long is disconnected
 #define WRITE_PIECE     (16u << 10)  // passed to a connection at once
 #define WRITE_TURN      (128u << 10) // per connection, before others get their turn
 #define PEER_QUEUE_MAX  (160u << 10) // bytes queued for one peer: one answer, and shares
 #define REQUESTS_MAX    (52u << 10)  // bytes of waiting requests of one peer
-#define BLOCKS_ARRIVING 2            // largest blocks of a coin that fit into memory as they arrive
-#define ANSWERS_TURN    (1u << 20)   // bytes of answers per turn
-#define ANSWERS_MAX     (16u << 20)  // bytes of outgoing answers to all peers
-#define UPLOAD_GUESSED  (512 << 10)  // initial rate of answers, in bytes per second
-#define VOTES_MAX       16           // per address family
-#define VOTERS_MIN      3            // networks that must agree; fewer are only a hint
+#define BLOCKS_ARRIVING 2 // memory for arriving blocks of a coin, in blocks of maximum size
+#define ANSWERS_TURN    (1u << 20)  // bytes of answers per turn
+#define ANSWERS_MAX     (16u << 20) // bytes of outgoing answers to all peers
+#define UPLOAD_GUESSED  (512 << 10) // initial rate of answers, in bytes per second
+#define VOTES_MAX       16          // per address family
+#define VOTERS_MIN      3           // networks that must agree; fewer are only a hint
 #define PUNCHES_MAX     16   // nodes to be dialled from the listening port, including waiting ones
 #define PUNCH_LISTEN_MS 1000 // the node with the larger key waits for handshake message 1
 #define DISCOVERIES_MAX 8    // parallel searches
@@ -68,7 +68,7 @@ struct stream_end {
     bool is_gone; // the caller reported it closed
     bool is_banned;
     bool is_postponed; // see network_postponed
-    bool is_replaced;  // a dial that the stream of a knock continues
+    bool is_replaced;  // the stream of a knock has taken over this dial
 };
 
 // The first bytes of an accepted stream: a knock, or else handshake message 1.
@@ -109,14 +109,14 @@ struct stream {
     bool is_admitted;     // known to network->peers
     bool has_clock;       // the peer has sent its time
     bool is_punch;        // dialled from the listening port, not for network->peers
-    bool lets_peer_begin; // of such a stream: it waits PUNCH_LISTEN_MS for the first bytes
-    bool has_address;     // in the record that the peer sent about itself
-    bool knows_loans;     // by its HELLO, like the next
+    bool lets_peer_begin; // with is_punch: waits PUNCH_LISTEN_MS for the peer's first bytes
+    bool has_address;     // the peer's own record contains an address
+    bool knows_loans;     // its HELLO has PEER_CAN_LOAN
     bool takes_empty_blocks;
     size_t queued;             // bytes in the connection's queue, as last reported by the caller
-    size_t answer_size;        // of the last answer, until the connection has taken all of it
+    size_t answer_size;        // size of the last answer, until all of it is written
     struct mono_time answered; // time of the last answer
-    uint64_t turn; // number of the last answer, over all peers; for a new peer, that before it came
+    uint64_t turn; // answers_count at its last answer or when it connected; lowest is served first
     struct mono_time unsent_since; // MONO_NEVER: nothing is waiting
     struct mono_time since;        // start of the phase
     struct mono_time hello_sent;
@@ -139,7 +139,7 @@ struct stream {
     struct token_bucket blocks[COINS_COUNT];
     struct peer_lender_budget loan_budget;
     struct token_bucket empty_blocks;
-    struct throttle throttle; // of what we send
+    struct throttle throttle; // limits what we send
 
     struct stored_request *requests; // owned, oldest first
     size_t requests_count;
@@ -147,10 +147,10 @@ struct stream {
     struct serve serve;
     struct mono_time disk_until; // the first request waits for the disk, at most until then
     struct work_claim {
-        bool is_late; // it is checked again when the disk answers
+        bool is_late; // the check waits for the disk and is then repeated
         struct hash256 share;
         uint8_t node_tag[16];
-    } work_claim;                                   // of the record that the peer sent about itself
+    } work_claim; // from the record that the peer sent about itself
     unsigned expected[PEER_TYPES_END - PEER_HELLO]; // outstanding answers to our requests, by type
     struct chain_tip tip;                           // from the peer's last HELLO
     int64_t ahead_ms;      // how far our clock was ahead of the peer's at its last HELLO
@@ -161,7 +161,7 @@ struct stream {
     uint64_t ticket;            // of a dial-back
     struct stream_knock *knock; // owned; only in STREAM_KNOCKING
     struct stream_opening opening;
-    struct mono_time records_requested; // last asked for, or sent with its greeting
+    struct mono_time records_requested; // when we last asked it for records, or greeted it
 };
 
 struct address_vote {
@@ -196,14 +196,14 @@ struct address_check {
 // Votes of peers on a change of rules, see network_switch.c.
 struct switch_votes {
     bool has_majority;
-    uint32_t level;         // that the majority names; 0: no change that this node lacks
-    struct mono_time since; // of that majority
+    uint32_t level;         // level that the majority announces; 0: this node lacks no change
+    struct mono_time since; // when that majority formed
     uint32_t warned;        // level of the last `rules_change`
 };
 
 struct discovery {
     struct mono_time at;
-    int64_t wait_ms;                    // after the latest round; 0: begin anew
+    int64_t wait_ms;                    // back-off after the latest round; 0: start again
     uint64_t searches[DISCOVERIES_MAX]; // 0: free
 };
 
@@ -220,7 +220,7 @@ struct punch {
 
 struct punches {
     size_t count;
-    struct mono_time wake_at; // of a pause between two attempts; valid if count > 0
+    struct mono_time wake_at; // end of a pause between two attempts; valid if count > 0
     uint64_t failed;
     struct punch items[PUNCHES_MAX]; // oldest first
 };
@@ -236,7 +236,7 @@ struct seed_answer {
 struct seed_door {
     struct network_seed seed;
     uint32_t stream;               // of the last knock; 0: none yet
-    struct mono_time knocked;      // when that ended
+    struct mono_time knocked;      // when the last knock ended
     struct mono_time first_at;     // no knock before this time
     enum network_seed_state state; // the result of the last knock
     struct transport_key key;      // from its answer; zeros: none yet
@@ -249,12 +249,12 @@ struct upload {
     int64_t rate; // bytes per second
     struct token_bucket bytes;
     struct mono_time looked; // last evaluation of the pings
-    bool is_late;            // result of the last evaluation
+    bool is_late;            // the up-link was saturated at the last evaluation
     bool was_full;           // the up-link has been saturated at least once
     bool was_short;          // the rate held back answers since the last evaluation
 };
 
-// What each call needs to know about all other streams.
+// The few fields of a stream that each call reads for all streams.
 struct stream_summary {
     struct stream *stream;
     struct mono_time deadline; // valid unless is_touched
@@ -268,7 +268,7 @@ struct network {
     struct peers *peers;
     struct gossip *gossip;
     struct sync *sync;
-    struct mono_time seeds_retry_at; // for a borrower without a lender
+    struct mono_time seeds_retry_at; // earliest retry of the seeds when no lender is found
     struct peer_borrower *borrower;
     struct peer_lender *lender;
     struct mainline *mainline; // NULL: no rendezvous
@@ -296,10 +296,10 @@ struct network {
     struct mono_time clock_at;    // next comparison of clocks
     struct mono_time switch_at;   // next count of the claims of a change of rules, or MONO_NEVER
     struct mono_time publish_at;  // when to publish our record under new topic keys
-    struct mono_time knock_at;    // next look at the doors of the seeds
+    struct mono_time knock_at;    // when to check whether a seed needs a knock over TCP
     struct mono_time request_at;  // earliest next request for records
-    struct mono_time standing_at; // from then on, a tick updates the standing for rendezvous
-    // Without a peer: the latest answer to a knock, and the first of its series. Zero: none.
+    struct mono_time standing_at; // earliest next update of mainline_standing
+    // While there is no peer: when knocks were last answered, and since when. Zero: no answer.
     struct mono_time answered_at, answered_since;
     struct switch_votes switch_votes;
     struct discovery discovery;
@@ -361,7 +361,7 @@ void network_streams_free(struct network *network);
 void network_count_sent(struct network *network, enum peer_message_type type, size_t size);
 bool network_send(struct stream *stream, enum transport_lane lane,
                   const struct peer_message *message);
-// The same for gossip and sync; `context` is the network.
+// Like network_send, as a callback for gossip and sync; `context` is the network.
 bool network_send_shared(void *context, uint32_t peer, enum transport_lane lane,
                          enum peer_message_type type, struct shared_bytes *bytes);
 
@@ -371,7 +371,7 @@ void network_fault(void *context, uint32_t peer, enum peer_fault fault, struct n
 // Starts the exchange after the handshake. `record` is that of the initiator; NULL if we dialled.
 void network_greet(struct stream *stream, const struct node_record *record, struct now now);
 void network_send_hello(struct stream *stream, struct now now);
-// Repeats the checks of work whose share was late.
+// Repeats the checks of work claims that had to wait for the disk.
 void network_check_late_work(struct network *network);
 // Opens the peer after its first HELLO.
 void network_open_peer(struct stream *stream, struct now now);
@@ -380,7 +380,7 @@ void network_receive_records(struct stream *stream, const struct peer_message *m
 // Also an event of the DHT; `context` is the network.
 void network_add_record_bytes(void *context, const struct node_record *record, const uint8_t *bytes,
                               size_t size, struct now now);
-// The same for a decoded record.
+// Like network_add_record_bytes, for a record without its encoded bytes.
 void network_add_record(struct network *network, const struct node_record *record, struct now now);
 // Verifies a record that another node has sent, and adds it. False if it is not valid.
 bool network_receive_record(struct network *network, struct bytes_view bytes,
@@ -459,14 +459,14 @@ void network_knock_connected(struct stream *stream, struct now now);
 void network_knock_received(struct stream *stream, struct bytes_view data, struct now now);
 void network_knock_ended(const struct stream *stream, struct now now);
 // Takes the first bytes of an accepted stream, and answers them if they are a knock. Returns the
-// rest of the data.
+// remaining data.
 struct bytes_view network_receive_opening(struct stream *stream, struct bytes_view data,
                                           struct now now);
 
 // network_twin.c.
 // Passes the record of an inbound handshake to an older connection with the same key.
 void network_notify_twin(struct network *network, const struct node_record *record, struct now now);
-// False unless this PEERS is such a notice: its first record has our own key.
+// Handles a PEERS message from network_notify_twin. False unless its first record has our key.
 bool network_receive_twin(struct stream *stream, const struct peer_message *message,
                           struct now now);
 

@@ -1,6 +1,6 @@
 // What the network needs from the share-chain, as a table of functions. node/mining/chain_port
-// implements it, because dht/ does not depend on sharechain/ and knows of shares only ids and
-// verdicts.
+// implements it, because dht/ does not depend on sharechain/. It handles shares only by their ids
+// and verdicts.
 //
 // These functions must not call back into the network, except network_share_became_valid and
 // network_chain_moved. Ids are header ids (docs/protocol/protocol.md, section 2).
@@ -37,30 +37,30 @@ struct chain_tip {
     struct u256 work;
     uint32_t oldest; // height of the oldest link that the node serves; 0: not stated
     uint32_t level;  // c: the level of the coin at which recent work is counted
-    // Of the own tip only.
-    struct u256 link_work; // of that link alone
-    bool is_damaged;       // the store has lost part of the chain, so an equal one is better
+    // These two are set only for this node's own tip.
+    struct u256 link_work; // work of the tip link alone
+    bool is_damaged;       // the store lost part of the chain, so a chain of equal work is better
 };
 
-// Whether a chain with this work is better than the own one. Both works count from the same cut.
+// Whether a chain with `work` beats this node's chain. Both sums must begin at the same cut.
 static inline bool chain_is_outdone(const struct chain_tip *own, const struct u256 *work,
                                     const struct u256 *own_work)
 {
     return u256_compare(work, own_work) >= (own->is_damaged ? 0 : 1);
 }
 
-// A whole block. Of the auxiliary chain only the transactions behind the coinbase, preceded by
-// their number: the share has the rest.
+// A whole block. For the auxiliary chain, `data` holds only the transactions after the coinbase,
+// preceded by their number. The share contains the other parts.
 struct chain_block {
     enum coin coin;
     const uint8_t *data;
     size_t size;
 };
 
-// What the check of a relayed block shows.
+// Result of checking a relayed block.
 enum chain_copy {
     CHAIN_COPY_WRONG,   // not the block of its share: a fault of the sender
-    CHAIN_COPY_ALTERED, // the same, but in a part that earlier releases relay unchecked: no fault
+    CHAIN_COPY_ALTERED, // wrong only in a part that earlier releases relay unchecked: no fault
     CHAIN_COPY_LIKELY,  // only a daemon can check some parts, so another copy may be the true one
     CHAIN_COPY_FINAL,   // no other copy is needed: this one is the true one, or the daemon has it
     CHAIN_COPY_LATER,   // the disk has not returned the share yet
@@ -76,7 +76,6 @@ enum chain_proof_result {
     CHAIN_PROOF_AGAIN,        // repeat the call: the disk has not answered yet
 };
 
-// State of a proof.
 struct chain_proof_state {
     struct chain_tip tip;  // the last proven link, with cumulative work; at first the start
     struct hash256 header; // for CHAIN_PROOF_LACKS_HEADER
@@ -85,21 +84,21 @@ struct chain_proof_state {
 
 // How to fetch a proven chain.
 struct chain_plan {
-    // The chain that takes its shares and bodies, if that is not the own one. Valid until
-    // proof_fetched returns neither of its first two results, or the next proof_accept.
+    // The chain to add the shares and bodies to, if it is not the own chain. Valid until
+    // proof_fetched returns DONE, REFUSED or CONTRADICTED, or until the next proof_accept.
     const struct network_chain *chain;
     uint32_t height;         // the first link to fetch
     uint32_t bodies_only_to; // links up to this height need no grains
-    // Of a refusal: the proof is too short or out of date, which says nothing against its tip.
+    // Set on refusal if the proof is too short or out of date. Its tip may still be valid.
     bool needs_other_proof;
 };
 
 enum chain_fetch {
     CHAIN_FETCH_LACKS_LINKS,
-    CHAIN_FETCH_WAITS,        // it is complete; ask again
-    CHAIN_FETCH_DONE,         // the own chain is as good now
-    CHAIN_FETCH_REFUSED,      // it is complete, but not followed
-    CHAIN_FETCH_CONTRADICTED, // some peer has altered a share; all of them were discarded
+    CHAIN_FETCH_WAITS,        // all links are fetched; call again for the result
+    CHAIN_FETCH_DONE,         // the own chain is now as good as the proven one
+    CHAIN_FETCH_REFUSED,      // all links are fetched, but the node does not follow them
+    CHAIN_FETCH_CONTRADICTED, // a peer altered a share; all fetched shares were discarded
 };
 
 struct network_chain {
@@ -108,9 +107,9 @@ struct network_chain {
     uint32_t checked_links;
 
     void (*tip)(void *context, struct chain_tip *tip);
-    bool (*has_share)(void *context, const struct hash256 *id); // valid
+    bool (*has_share)(void *context, const struct hash256 *id); // true for a valid share
     bool (*has_link)(void *context, const struct hash256 *id);  // valid as a link, or the pool id
-    // Whether it is a link of the best chain below `oldest`. NULL: none is known.
+    // Whether the id is a link of the best chain below chain_tip.oldest. If NULL, no id is.
     MUST_USE enum found (*is_old_link)(void *context, const struct hash256 *id);
     bool (*has_header)(void *context, const struct hash256 *id);
     // Append the bytes of a valid stored object. Only links have a body.
@@ -125,8 +124,8 @@ struct network_chain {
     // to the transactions. Checked before megabytes are relayed and submitted.
     enum chain_copy (*check_block)(void *context, const struct hash256 *share_id,
                                    const struct chain_block *block);
-    // Whether a block without a share should go to our daemon now: it is empty, recent, has its
-    // work, and has not just gone there. *id is then its id. May be NULL.
+    // Whether to submit a block without a share to our daemon now: it is empty, recent, has enough
+    // work, and was not submitted a moment ago. If so, sets *id to its id. May be NULL.
     bool (*admit_empty_block)(void *context, const struct chain_block *block, struct hash256 *id,
                               struct now now);
     // Whether a valid share is a block of this coin that our daemon may lack. Other blocks are not
@@ -150,25 +149,25 @@ struct network_chain {
     void (*forget_fetched)(void *context);
 
     // Up to CHAIN_LOCATOR_MAX ids of the best chain of links, or of headers: newest first, with
-    // growing distances. The last one is the pool id or the anchor header's id. Links that
-    // are of no use with a peer of this `oldest` are left out.
+    // growing distances. The last one is the pool id or the anchor header's id. `oldest` comes from
+    // the peer's chain_tip; links that are too old for that peer are left out.
     size_t (*link_locator)(void *context, uint32_t oldest, struct hash256 *ids);
     size_t (*header_locator)(void *context, struct hash256 *ids);
     // Headers after the newest locator id on the branch that ends in `wanted`, or on the best chain
     // if it is NULL, oldest first. Without a common header, they begin at the anchor. None if
     // `wanted` is unknown; it may be stale, as shares on it are still credited. After FOUND_LATER,
-    // out has the first ones.
+    // out has the headers read so far.
     MUST_USE enum found (*headers_after)(void *context, const struct hash256 *wanted,
                                          const struct locator *locator, size_t count_max,
                                          struct buffer *out);
     // Skeletons of the best chain after the newest locator link on it, each as u16 size || bytes,
     // oldest first, as many as fit into out. *from is that link, or the anchor of the oldest one.
-    // After FOUND_LATER, out has the first ones; without any, *from means nothing.
+    // After FOUND_LATER, out has the skeletons read so far. If there are none, *from is undefined.
     MUST_USE enum found (*links_after)(void *context, const struct locator *locator,
                                        size_t count_max, struct hash256 *from, struct buffer *out);
 
-    // Ids of valid shares that no link of the best chain credits, but one still may, each after
-    // those that it refers to; returns their number. NULL: there are none.
+    // Writes the ids of valid shares that the best chain has not credited but still can, and
+    // returns their number. Each share follows the shares that it refers to. May be NULL.
     size_t (*loose)(void *context, struct hash256 *ids, size_t count_max);
 
     // Begins a proof after this link, in answer to the last locator. NULL if none can begin there.
@@ -180,35 +179,35 @@ struct network_chain {
     // (docs/protocol/protocol.md, section 9). FOUND_NO: do not follow it.
     MUST_USE enum found (*proof_accept)(void *context, const struct chain_proof *proof,
                                         struct chain_plan *plan, struct now now);
-    // The state of an accepted chain. One that is fetched beside the own chain replaces it in this
-    // call. NULL: it is done when the own tip has its work.
+    // The state of the fetch. A chain that was fetched beside the own chain replaces it in this
+    // call. If NULL, the fetch is done when the own tip has the proven work.
     enum chain_fetch (*proof_fetched)(struct chain_proof *proof, struct now now);
     // The proven link at a height, from < height <= tip's. False outside this range.
     bool (*proof_link)(const struct chain_proof *proof, uint32_t height, struct hash256 *id);
 
-    // Sets *id to the anchor of a share if that is not a link of the proven chain. Its body is
-    // needed too. NULL: never.
+    // If the share's anchor is not a link of the proven chain, sets *id to it and returns true. The
+    // anchor's body must then be fetched too. May be NULL.
     bool (*side_anchor)(const struct chain_proof *proof, const struct bytes_view *share,
                         struct hash256 *id);
-    // Most peers serve the proven link at this height, but it does not become valid here. So what
-    // this node has may be wrong or too short: the next fetch starts from the base. False if that
-    // would not help. NULL: it never does.
+    // Reports that the proven link at this height does not become valid, although most peers serve
+    // it. This node's data may be wrong or incomplete, so the next fetch starts from the base.
+    // Returns false if that would not help. NULL counts as false.
     bool (*proof_stuck)(struct chain_proof *proof, uint32_t height, struct now now);
-    // False while the chain takes shares whose coinbases it cannot check, or has not yet confirmed
-    // them by later ones. NULL: it never does.
+    // False while the chain accepts shares whose coinbases it cannot check, and until later shares
+    // have confirmed them. NULL counts as true.
     bool (*is_confirmed)(void *context);
 
     // The recent work of an own tip, counted at another level of the coin. NULL: work is
     // cumulative.
     void (*work_at)(void *context, const struct chain_tip *tip, uint32_t level, struct u256 *work);
-    // The same of the last proven link. False if the proof does not reach back far enough to tell.
+    // Like work_at, for the last proven link. False if the proof does not reach back far enough.
     bool (*proof_work)(const struct chain_proof *proof, uint32_t level, struct u256 *work);
 
     // Starts to compute the proof of work of a header that will be added soon. Returns a number for
-    // is_ready. NULL: neither is needed.
+    // is_ready. NULL if the chain needs neither function.
     uint64_t (*hash_ahead)(void *context, const uint8_t *header);
     // Whether the hashes up to this number are computed, the disk keeps up with more data, and no
-    // added object waits for it.
+    // added object waits for the disk.
     bool (*is_ready)(void *context, uint64_t hashes);
 
     // Whether the share was credited recently and carries this node_tag, which proves that the node
@@ -221,8 +220,8 @@ struct network_chain {
     // source can displace the ids of the others.
     size_t (*lacking)(void *context, enum missing_kind kind, struct hash256 *ids, uint32_t *sources,
                       size_t count_max);
-    // The same for a link that was added with is_sync, and for all that was added so and waits.
-    // NULL: nothing waits.
+    // Like `lacking`, but for a link that was added with is_sync, and for all waiting objects that
+    // were added with is_sync. May be NULL if nothing ever waits.
     size_t (*link_lacking)(void *context, const struct link_lack *wanted, struct hash256 *ids,
                            uint32_t *sources, size_t count_max);
 };

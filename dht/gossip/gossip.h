@@ -8,8 +8,8 @@
 //
 // The engine does no I/O. The caller decodes messages, sends what the engine returns, and owns
 // peers and connections. Peer numbers are never reused; they are the `source` of what a peer sends.
-// Of a share, the engine knows only the version byte and the 80-byte header that the id is the hash
-// of (docs/protocol/protocol.md, section 2).
+// The engine reads only two parts of a share: the version byte, and the 80-byte header whose hash
+// is the id (docs/protocol/protocol.md, section 2).
 #ifndef SHOAL_DHT_GOSSIP_GOSSIP_H
 #define SHOAL_DHT_GOSSIP_GOSSIP_H
 
@@ -29,19 +29,19 @@
 #define GOSSIP_STEPS_MAX        3   // hops after the finder that push a share to all peers
 #define GOSSIP_YOUNG_PART       16  // a share is young while at most one node in this many has it
 #define GOSSIP_YOUNG_EVERY      8   // at most one in this many shares of others is treated as young
-#define GOSSIP_HEDGE_MS         150 // or 3 round trips, if longer, but at most:
+#define GOSSIP_HEDGE_MS         150 // wait before asking another peer; 3 round trips if longer
 #define GOSSIP_HEDGE_MAX_MS     2000
-#define GOSSIP_BROKEN_MAX       3 // unanswered WANTs within GOSSIP_RANK_SHARES shares, then:
+#define GOSSIP_BROKEN_MAX       3 // unanswered WANTs in GOSSIP_RANK_SHARES shares to ignore a peer
 #define GOSSIP_IGNORE_MS        600000
 #define GOSSIP_WANTS_PEER_MAX   128 // outstanding requests per peer
-// Tokens per peer and second, and at once, for announced ids and unrequested copies
-// (peer_message_tokens). More are dropped without a fault: an honest node can cause them.
+// Each peer's limit for announced ids and unrequested copies, in tokens per second and as a burst
+// (peer_message_tokens). The excess is dropped without a fault: an honest node can cause it.
 #define GOSSIP_HAVE_RATE 200
 #define GOSSIP_BURST     2000
 
 struct gossip;
 
-// The latest ping of a connection, compared with its fastest one. An unanswered ping can be late.
+// State of a connection's latest ping. LATE: much slower than its fastest ping, answered or not.
 enum gossip_pong { GOSSIP_PONG_AWAITED, GOSSIP_PONG_QUICK, GOSSIP_PONG_LATE };
 enum gossip_pong gossip_pong_of(const struct transport *transport, struct now now);
 
@@ -112,7 +112,7 @@ struct mono_time gossip_next_deadline(const struct gossip *gossip);
 struct gossip_peer_view {
     bool we_choke;
     bool is_choking_us;
-    bool is_ignored; // its announcements are
+    bool is_ignored; // its announcements are ignored
     uint64_t first_deliveries;
     uint64_t duplicates;
     uint64_t wants_broken;

@@ -13,11 +13,11 @@
 
 struct seen_entry {
     uint64_t fingerprint;
-    struct peer_set has;     // sent or announced it, or got it from us
-    struct peer_set offered; // got our announcement and may request it once
+    struct peer_set has;     // peers that sent or announced it, or got it from us
+    struct peer_set offered; // peers that got our announcement and may request it once
     uint32_t sequence;       // number among the shares received from peers; 0: not one of them
     bool is_announced;
-    uint8_t copies; // of an ignored id: the number of peers that sent one
+    uint8_t copies; // for an ignored id: the number of peers that sent a copy
     uint8_t steps;  // number of further hops that push it to all peers
 };
 
@@ -32,7 +32,7 @@ static inline void seen_entry_has(struct seen_entry *entry, unsigned slot)
 
 // Keeps at least 16 entries, whatever entries_max is.
 struct gossip_seen *gossip_seen_new(const struct env *env, size_t entries_max);
-// The same with the key of another table.
+// Like gossip_seen_new, but uses the hash key of `other`.
 struct gossip_seen *gossip_seen_new_like(const struct gossip_seen *other, size_t entries_max);
 void gossip_seen_free(struct gossip_seen *seen);
 // NULL if not found. Valid until the next gossip_seen_add.

@@ -15,14 +15,14 @@
 #include "node/base/token_bucket.h"
 
 #define GOSSIP_ANNOUNCED_MS  30000 // lifetime of an announced id
-#define GOSSIP_COPIES_MAX    3     // unvalidated copies of an id, quickly; then one in:
+#define GOSSIP_COPIES_MAX    3     // unvalidated copies of an id before requests slow down
 #define GOSSIP_DOUBT_MS      3000
-#define GOSSIP_LAST_WAIT_MS  50  // before asking an unreliable peer
+#define GOSSIP_LAST_WAIT_MS  50  // wait before asking an unreliable peer
 #define GOSSIP_ROUND_TRIP_MS 200 // assumed if not known
-#define GOSSIP_SILENT_MS     250 // delay of a peer that sent nothing
+#define GOSSIP_SILENT_MS     250 // delay assumed for a peer that sent nothing
 #define GOSSIP_FRESH_MAX     16  // relayed ids that wait for a common announcement
 #define GOSSIP_BLOCKS_MAX    4   // blocks remembered, of each coin
-#define GOSSIP_LATE_MAX      32  // WANTs that wait for the disk; the peers of others ask elsewhere
+#define GOSSIP_LATE_MAX      32  // WANTs that may wait for the disk; further ones get no answer
 
 // A request for an id, stored with the peer it was sent to.
 struct want {
@@ -49,19 +49,19 @@ struct gossip_peer {
     uint32_t broken_at[GOSSIP_BROKEN_MAX];
     uint32_t broken_count;
     struct mono_time broken_last;
-    bool is_ignored; // its announcements are ignored, until:
+    bool is_ignored; // its announcements are ignored until ignored_until
     struct mono_time ignored_until;
     struct want *wants;
     uint32_t wants_count;
     size_t wants_capacity;
-    uint32_t unsent_count;    // the last ones of wants
+    uint32_t unsent_count;    // entries at the end of `wants` that are not sent yet
     uint32_t announced_count; // ids charged to it
     uint64_t first_deliveries;
     uint64_t duplicates;
     uint64_t wants_broken;
 };
 
-// One of the latest shares from peers, while delays are measured.
+// A recent share, for which the delay of each peer's copy is being measured.
 struct recent {
     uint32_t sequence; // 0: none, or settled
     struct mono_time first;
@@ -83,7 +83,7 @@ struct gossip_block;
 
 // Frequently used fields come first, as the simulator runs thousands of nodes.
 struct gossip {
-    struct mono_time deadline; // nothing is due before
+    struct mono_time deadline; // nothing is due before this time
     const struct network_chain *chain;
     struct gossip_seen *seen;
     struct map *announced;       // id -> struct announced of gossip_want.c

@@ -39,9 +39,9 @@
 #include "node/base/hash.h"
 
 #define PEER_VERSION          1
-#define PEER_IDS_MAX          64   // of HAVE and WANT
-#define PEER_GET_IDS_MAX      128  // of GET_BODIES and GET_SHARES; answers bring those that fit
-#define PEER_LOOSE_IDS_MAX    4096 // of LOOSE
+#define PEER_IDS_MAX          64   // ids in HAVE or WANT
+#define PEER_GET_IDS_MAX      128  // ids in GET_BODIES or GET_SHARES; answers may hold fewer
+#define PEER_LOOSE_IDS_MAX    4096 // ids in LOOSE
 #define PEER_RECORDS_MAX      16
 #define PEER_ANSWER_BYTES_MAX (130u << 10) // of one answer to a GET_; fits the largest body
 #define PEER_ANSWER_OVERHEAD  32           // array, request and the heads of two byte strings
@@ -49,8 +49,8 @@
 #define PEER_AUX_SIZE_MAX     1000000 // transactions of an auxiliary block
 #define PEER_TEMPLATE_MAX     2048
 #define PEER_HAND_OVER_MAX    (128u << 10) // a found block without its transactions
-#define PEER_CAN_LOAN         1u           // a capability: the node knows BORROW to RECEIPT
-#define PEER_CAN_EMPTY_BLOCK  2u           // the node knows EMPTY_BLOCK
+#define PEER_CAN_LOAN         1u // capability: supports the messages from BORROW to RECEIPT
+#define PEER_CAN_EMPTY_BLOCK  2u // capability: supports EMPTY_BLOCK
 
 struct shared_bytes;
 
@@ -119,7 +119,7 @@ struct peer_message {
     uint32_t capabilities; // PEER_CAN_...; other bits are ignored
     uint16_t port;         // the sender's listening port; 0: none
     uint32_t time;         // the sender's clock, see above
-    uint32_t switch_level; // of the newest change of rules that the sender knows; 0: none
+    uint32_t switch_level; // coin level of the sender's newest change of rules; 0: none
     struct chain_tip tip;
     enum peer_bye bye;       // of BYE
     struct hash256 from;     // of LINKS
@@ -127,7 +127,7 @@ struct peer_message {
     struct bytes_view ids;   // 32 bytes each; in GET_LINKS and GET_HEADERS the locator
     struct bytes_view share; // of SHARE, LINK, BLOCK, AUX_BLOCK
     uint32_t steps;          // of SHARE, LINK
-    struct bytes_view body;  // of LINK; a block; of AUX_BLOCK only the transactions
+    struct bytes_view body;  // LINK: the body; AUX_BLOCK: the transactions; else a block
     struct bytes_view items; // headers, skeletons, bodies, shares or records, well-formed
     uint32_t coin;      // of BORROW, TEMPLATE and HAND_OVER: enum coin, or one of a later version
     uint32_t is_wanted; // of BORROW; 0 ends the loan
@@ -137,15 +137,15 @@ struct peer_message {
 
 // Appends the payload of a message, which must respect the limits above.
 void peer_message_encode(const struct peer_message *message, struct buffer *out);
-// The same as new bytes that several connections can send. NULL if the message is too large.
+// Encodes a message into new bytes that several connections can send. NULL if it is too large.
 struct shared_bytes *peer_message_pack(const struct peer_message *message);
 // False if the message is malformed or of unknown type. Checks every item of its sequences.
 bool peer_message_decode(uint8_t type, const void *data, size_t size, struct peer_message *message);
 // Largest payload of this type; 0 for unknown types. Used before memory is allocated.
 size_t peer_message_size_max(uint8_t type);
 
-// What a message of gossip with this payload counts in the rate limits: one token for each id or
-// choke, and for each share or block, where large ones count more. 0 for other types.
+// The cost of a gossip message with this payload size in the rate limits: one token for each id,
+// choke, share or block. Large shares and blocks cost more. 0 for other types.
 size_t peer_message_tokens(enum peer_message_type type, size_t size);
 
 // The coin of BLOCK or AUX_BLOCK.

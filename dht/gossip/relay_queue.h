@@ -24,9 +24,9 @@ enum relay_rank { RELAY_GRAIN, RELAY_LINK, RELAY_OWN, RELAY_BLOCK, RELAY_RANKS_C
 // The bytes of share, body and block follow.
 struct relay_item {
     struct relay_item *next;
-    uint64_t number; // counts the items of all ranks
+    uint64_t number; // order of arrival, across all ranks
     struct new_share share;
-    struct chain_block block; // without data: only the share
+    struct chain_block block; // has no data if only the share is relayed
     size_t size;              // of the whole allocation
     uint8_t data[];
 };
@@ -34,7 +34,7 @@ struct relay_item {
 // A zeroed queue is empty.
 struct relay_queue {
     size_t bytes;
-    uint64_t items_count; // ever added
+    uint64_t items_count; // number of items ever added
     struct token_bucket tokens;
     struct relay_list {
         struct relay_item *first;

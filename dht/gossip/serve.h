@@ -25,8 +25,8 @@ struct serve {
 // Whether an answer may be made now. If not, *when is the earliest time for it.
 bool serve_is_allowed(struct serve *serve, struct now now, struct mono_time *when);
 // Appends the payload of the answer to *out and charges it; *type is set to the answer's type.
-// FOUND_NO: the message is not a GET_ request. FOUND_LATER: a read is late, and nothing is charged.
-// The next call must have the same request, and continues where this one has stopped.
+// FOUND_NO: the message is not a GET_ request. FOUND_LATER: a read waits for the disk, and nothing
+// is charged. The next call must have the same request, and continues where this one has stopped.
 MUST_USE enum found serve_answer(const struct network_chain *chain,
                                  const struct peer_message *request, struct serve *serve,
                                  enum peer_message_type *type, struct buffer *out);

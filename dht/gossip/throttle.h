@@ -1,5 +1,5 @@
 // Keeps what one connection sends below the limits of its receiver (docs/protocol/p2p.md, Limits).
-// Earlier releases give points for every message above them, and later ones drop it.
+// Earlier releases penalise each message above these limits; later releases drop it.
 //
 // A rate alone is not enough: a connection can stall for a minute and then deliver everything at
 // once. So tokens come back only after the peer is known to have read their messages, which it
@@ -18,8 +18,8 @@
 // A zeroed throttle is that of a new connection.
 struct throttle {
     uint32_t unread;          // tokens of messages that the peer may not have read
-    uint32_t pinged;          // of these, the tokens before the ping in flight
-    struct token_bucket read; // tokens of the other messages
+    uint32_t pinged;          // the part of `unread` that was sent before the ping in flight
+    struct token_bucket read; // tokens of messages that the peer has read
     struct token_bucket records;
     struct token_bucket blocks[COINS_COUNT];
 };

@@ -17,15 +17,15 @@
 
 #define DHT_SEEDS_MAX            16
 #define DHT_SAVED_ASKED          64 // saved nodes queried at the start
-#define DHT_KNOCKS_MAX           64 // waiting for an answer, without those at seeds
+#define DHT_KNOCKS_MAX           64 // unanswered knocks, not counting those at seeds
 #define DHT_SEARCHES_MAX         32
 #define DHT_RECORDS_MAX          16 // returned by one search
 #define DHT_TOPIC_KEYS           4
 #define DHT_PATHS_ROUTINE        1
-#define DHT_PATHS_CAREFUL        4 // joining, records
+#define DHT_PATHS_CAREFUL        4 // paths of a look-up for joining or for records
 #define DHT_SAVED_SIZE_MAX       90000
 #define DHT_DIAL_BACK_GIVE_UP_MS 10000
-#define DHT_CLOCK_JUMP_MS        1000 // against the monotonic clock: the wall clock was set
+#define DHT_CLOCK_JUMP_MS        1000 // a larger jump against monotonic time: the clock was set
 
 struct dht;
 
@@ -40,7 +40,7 @@ struct dht_found {
     const struct node_record *records; // verified; the newest of each node
     size_t records_count;
     size_t kept;   // DHT_SEARCH_PUBLISH: number of nodes that stored the record
-    unsigned hops; // to the nearest node: 1 if it was known, 2 if such a node returned it, ...
+    unsigned hops; // hops to the nearest node: 1 if it was known, 2 if a known node returned it
     uint32_t nearest_ms; // time until the nearest node had answered
     size_t queries;      // queries sent, without the PUTs of DHT_SEARCH_PUBLISH
 };
@@ -71,7 +71,7 @@ struct dht_events {
     // The node at a knocked address has proven the keys of this record. May be NULL.
     void (*knock_answered)(void *context, const struct endpoint *knocked,
                            const struct node_record *record, bool is_seed, struct now now);
-    // Answer to dht_request_key; nothing proves it. May be NULL.
+    // Answer to dht_request_key. The key is not authenticated. May be NULL.
     void (*key_reported)(void *context, const struct endpoint *knocked, const struct dht_key *key,
                          struct now now);
     // A knock at this address has arrived at this node itself. May be NULL.
@@ -115,7 +115,7 @@ struct mono_time dht_next_deadline(const struct dht *dht);
 // this node to their tables, and its record is published. An endpoint of no family: no longer
 // reachable.
 void dht_set_endpoint(struct dht *dht, const struct endpoint *endpoint, struct now now);
-// Whether the record has this flag: RECORD_ENTRY_POINT or RECORD_MINERS.
+// Sets or clears RECORD_ENTRY_POINT or RECORD_MINERS in our record.
 void dht_set_flag(struct dht *dht, enum record_flag flag, bool is_set, struct now now);
 // Adds a credited share of ours to the record as proof of work (record.h).
 void dht_set_work(struct dht *dht, const struct hash256 *share_id,
@@ -127,10 +127,10 @@ void dht_set_block(struct dht *dht, const struct hash256 *block);
 void dht_topic_key(const struct dht *dht, unsigned i, struct hash256 *key);
 // Appends our own encoded record, at most RECORD_SIZE_MAX bytes.
 void dht_own_record(struct dht *dht, struct buffer *out, struct now now);
-// Has the record signed again at its next use, unless that was done a moment ago.
+// Signs our record again at its next use, unless it was signed a moment ago.
 void dht_refresh_own(struct dht *dht, struct now now);
-// Whether the record has our sign key, and was signed after all that this engine and its
-// predecessors have signed. The caller checks the signature.
+// Whether another node runs with our identity: the record has our sign key, and is newer than every
+// record that this node has signed, even in earlier runs. The caller checks the signature.
 bool dht_is_of_twin(const struct dht *dht, const struct node_record *record, struct now now);
 
 // Starts a search for nodes or records over `paths` disjoint paths. Returns its number, or 0 if
@@ -152,14 +152,14 @@ void dht_request_key(struct dht *dht, const struct endpoint *to, struct now now)
 void dht_add_connected(struct dht *dht, const struct contact *contact, struct now now);
 // Asks a known node of this family to connect to `port` at our address. False if no node is known.
 bool dht_request_dial_back(struct dht *dht, enum ip_family family, uint16_t port, struct now now);
-// Result of the connection attempt that `dial_back_requested` requested. Late tickets are ignored.
+// Reports the result of the attempt that `dial_back_requested` asked for. Ignores expired tickets.
 void dht_dialled(struct dht *dht, uint64_t ticket, bool is_reachable, struct now now);
 
-// How far our clock is ahead of the seeds and saved nodes that answered lately, if most of their
-// records were refused because of the difference; negative if behind. 0 unless these are of a seed,
-// or of voters_min networks. Accurate to half an hour.
+// How far our clock is ahead of the seeds and saved nodes that answered recently; negative if
+// behind. Accurate to half an hour. Returns 0 unless most of their records were refused because of
+// the difference, and those records come from a seed or from voters_min networks.
 int64_t dht_clock_ahead_ms(const struct dht *dht, size_t voters_min, struct now now);
-// Counts the record of a seed that has answered over TCP for that estimate.
+// Adds the record of a seed that answered over TCP to the estimate of dht_clock_ahead_ms.
 void dht_note_seed_time(struct dht *dht, const struct endpoint *seed, enum record_verdict verdict,
                         const struct node_record *record, struct now now);
 // The wall clock was set. A node that has not joined yet tries again at once.
@@ -182,10 +182,10 @@ struct dht_stats {
     uint64_t retries_sent;
     uint64_t other_pools; // answers of seeds that belong to another pool
     uint64_t knocks_sent;
-    uint64_t knocks_answered; // by nodes that then proved their keys
+    uint64_t knocks_answered; // knocks answered by nodes that then proved their keys
 };
 void dht_stats(const struct dht *dht, struct dht_stats *stats);
-// False if no node of the tables has answered its last query, as without UDP.
+// False if no node in the tables answered its last query, for example because UDP is blocked.
 bool dht_has_live_node(const struct dht *dht);
 // Iterates over the nodes of both tables. Start with *cursor = 0.
 bool dht_next_contact(const struct dht *dht, size_t *cursor, struct contact *contact);

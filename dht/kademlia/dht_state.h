@@ -13,7 +13,7 @@
 #include "dht/kademlia/token.h"
 
 #define QUERIES_MAX      256
-#define QUERIES_UPKEEP   192 // searches leave the rest to pings
+#define QUERIES_UPKEEP   192 // limit for searches; the remaining queries are kept for pings
 #define DIALS_MAX        8
 #define PROBES_MAX       8
 #define RATE_SLOTS       256
@@ -52,7 +52,7 @@ struct query {
     struct dht_search *search; // search that gets the answer, or NULL
     unsigned path;
     bool is_late;
-    bool is_repeated; // with the token from a retry; not again
+    bool is_repeated; // already sent again with the token from a retry
     struct mono_time sent;
     struct mono_time late_at;
     struct mono_time lost_at;
@@ -107,7 +107,7 @@ struct reported_time {
     bool is_seed;
     int64_t ahead_ms;       // 0: the record was valid
     int64_t clock_ms;       // our wall clock less the monotonic one at that time
-    struct mono_time until; // then it is forgotten
+    struct mono_time until; // when this entry expires
 };
 
 enum join_state { JOIN_IDLE, JOIN_ASKING, JOIN_FILLING, JOIN_DONE };
@@ -116,15 +116,15 @@ struct join {
     enum join_state state;
     struct mono_time since;    // when joining began
     struct mono_time again_at; // next query of the seeds if none has answered
-    int64_t wait_ms;           // after the latest round; 0 before the first
+    int64_t wait_ms;           // back-off after the latest round; 0 before the first
 };
 
 struct upkeep {
     struct mono_time wake_at; // another tick is needed
     struct mono_time ping_at;
     struct mono_time own_search_at;
-    struct mono_time seeds_at;    // next query of a seed or a node of earlier days
-    struct mono_time remember_at; // when the next current node is saved as such
+    struct mono_time seeds_at;    // next query of a seed or a saved node
+    struct mono_time remember_at; // when to add another node of the tables to `saved`
     bool is_seeds_turn;
     struct mono_time publish_at;
     unsigned publish_step; // 0: own id, then topic keys; past the last one: done
@@ -153,7 +153,7 @@ struct dht {
     struct dht_events events;
     size_t own_size;
     struct mono_time own_signed;
-    uint32_t own_expiry_max; // of all records signed here; the clock may be set back
+    uint32_t own_expiry_max; // latest expiry ever signed; the clock may be set back
     uint8_t own_bytes[RECORD_SIZE_MAX];
     struct node_record own;
     struct record_store *store;
@@ -165,7 +165,7 @@ struct dht {
     struct dial_back dials[DIALS_MAX];
     struct hint seeds[DHT_SEEDS_MAX];
     size_t seeds_count;
-    struct contact saved[DHT_SAVED_ASKED]; // from the last run, later from the last days
+    struct contact saved[DHT_SAVED_ASKED]; // nodes of the last run or of recent days
     size_t saved_count;
     struct hash256 blocks[2]; // current and previous topic block
     bool has_block[2];
@@ -196,8 +196,8 @@ struct mono_time dht_queries_deadline(struct dht *dht);
 // Stores the clock difference of a verified record in the answer to this query (dht_clock.c).
 void dht_clock_note(struct dht *dht, const struct query *query, enum record_verdict verdict,
                     const struct node_record *record, struct now now);
-// Verifies the record in the answer to a query. Notes a wrong clock that a seed or saved node
-// shows.
+// Verifies the record in the answer to a query. For a seed or a saved node, it also records the
+// clock difference.
 bool dht_verify_record(struct dht *dht, const struct query *query, const struct dht_answer *answer,
                        struct node_record *record, struct now now);
 
@@ -217,7 +217,6 @@ void dht_receive_request(struct dht *dht, const struct endpoint *from,
                          const struct datagram_head *head, struct bytes_view datagram,
                          struct now now);
 
-// Parameters of a search.
 struct search_start {
     enum dht_search_kind kind;
     enum search_use use;
@@ -238,7 +237,7 @@ void dht_fill_begin(struct dht *dht);
 void dht_fill_end(struct dht *dht);
 // Records that this node was queried.
 void dht_fill_queried(struct dht *dht, const struct dht_key *asked);
-// This query is about to become late or to end.
+// Call before the query ends or is marked as overdue (is_late).
 void dht_fill_waits_no_more(struct dht *dht, const struct query *query);
 // Adds nodes from an answer.
 void dht_fill_add(struct dht *dht, const struct hint *hints, size_t count);
@@ -247,7 +246,7 @@ bool dht_fill_pump(struct dht *dht, struct now now);
 
 // Asks a seed, a saved node or a knocked one for the nodes nearest to us.
 void dht_boot_from(struct dht *dht, const struct hint *node, bool has_id_start, struct now now);
-// A node of earlier days answered after joining: queries the nodes it returned that are unknown.
+// A saved node answered after joining. Queries the unknown nodes in its answer.
 void dht_upkeep_answered(struct dht *dht, const struct dht_answer *answer, struct now now);
 void dht_upkeep_tick(struct dht *dht, struct now now);
 struct mono_time dht_upkeep_deadline(const struct dht *dht);

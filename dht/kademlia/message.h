@@ -75,7 +75,7 @@ void dht_request_encode(const struct dht_request *request, struct buffer *out);
 bool dht_request_decode(const void *data, size_t size, struct dht_request *request);
 
 // Shortens the answer to size_max bytes: removes the last nodes first, then values, then the
-// record. False if the rest is still too large; then *out is unchanged.
+// record. False if it is still too large; then *out is unchanged.
 bool dht_answer_encode(const struct dht_answer *answer, size_t size_max, struct buffer *out);
 // Pointers in the answer point into data. Nodes with port 0 are left out.
 bool dht_answer_decode(const void *data, size_t size, struct dht_answer *answer);

@@ -23,7 +23,7 @@
 #define ROUTING_BUCKET_NEAR_MAX  2  // per bucket and /24 or /48
 #define ROUTING_BUCKET_WIDE_MAX  4  // per bucket and /16 or /32
 #define ROUTING_TABLE_NEAR_MAX   10 // per table and /24 or /48
-#define ROUTING_PINGS            3  // a lost query, then these, the first ROUTING_PING_MS after it
+#define ROUTING_PINGS            3  // failed pings after a lost query before a node is removed
 #define ROUTING_SAVED_MAX        512
 #define ROUTING_SAVED_SIZE_MAX   (8 + ROUTING_SAVED_MAX * 83)
 
@@ -111,7 +111,6 @@ void routing_table_random_id(const struct routing_table *table, const struct env
 void routing_table_looked_up(struct routing_table *table, unsigned bucket, struct mono_time now);
 
 size_t routing_table_count(const struct routing_table *table);
-// Capacity of a bucket.
 static inline size_t routing_bucket_capacity(unsigned bucket)
 {
     if (bucket > 1)

@@ -1,4 +1,4 @@
-// Borrowed templates, as the network and the node see each other (docs/protocol/p2p.md, Borrowed
+// The interface between network and node for borrowed templates (docs/protocol/p2p.md, Borrowed
 // templates). A *loan* is the series of templates of one coin from one lender to one borrower.
 //
 // Templates and found blocks are bytes to dht/; the node encodes and judges them. The handlers
@@ -23,27 +23,27 @@
 #define LOAN_BLOCK_MAX     PEER_HAND_OVER_MAX // bytes of a found block without its transactions
 #define LOAN_BORROWERS_MAX 96                 // of one lender, for each coin: all its peers
 #define LOAN_NAMED_MAX     8                  // lenders that the owner names
-#define LOAN_BARRED_MAX    8                  // lasting bars of one coin
+#define LOAN_BARRED_MAX    8                  // entries per coin in loan_trust.barred
 #define LOAN_RENEW_MS      20000              // between two requests of a borrower
 #define LOAN_EXPIRY_MS     60000              // a loan ends this long after its last request
 #define LOAN_SILENT_MS     10000              // a lender has this long to answer a request
-#define LOAN_ROTATE_MS     180000             // then the borrower looks for another lender
-#define LOAN_BEHIND_MS     60000              // a lender may be behind for this long
+#define LOAN_ROTATE_MS     180000 // after this time, the borrower looks for another lender
+#define LOAN_BEHIND_MS     60000  // a lender may be behind for this long
 #define LOAN_KEPT_MS       300000 // a former lender stays connected, for blocks of its jobs
 #define LOAN_HAND_OVER_MS  120000 // a found block is repeated for this long
-#define LOAN_REST_MS       10000  // before a peer that had nothing to lend is asked again
-#define LOAN_AVOID_MS      600000 // the same after its first fault; it doubles with each one
+#define LOAN_REST_MS       10000  // wait before asking a peer again that had nothing to lend
+#define LOAN_AVOID_MS      600000 // a peer is avoided this long after a fault; doubles each time
 #define LOAN_OFFER_MS      10000  // shortest time between two offers of an empty block to one peer
 
-// A lender remembers a refusal for this long. A borrower with other lenders asks only now and then,
-// and a warning must not come and go with that.
+// A lender remembers a refusal for this long. A borrower with other lenders asks only rarely, and
+// the lender's warning must not clear between two requests.
 #define LOAN_REFUSAL_KEPT_MS 3600000
 
-// The use of the templates of peers that are not trusted.
+// How the node uses the templates of untrusted peers.
 enum loan_strangers {
-    LOAN_STRANGERS_LEND,   // those of outbound peers are mined
-    LOAN_STRANGERS_SCOUT,  // they show the tips of daemons; for the pool's own coin only
-    LOAN_STRANGERS_UNUSED, // they give no work, and only expose a lender that is stuck
+    LOAN_STRANGERS_LEND,   // templates of outbound peers are mined
+    LOAN_STRANGERS_SCOUT,  // they only show the tips of the peers' daemons; own coin only
+    LOAN_STRANGERS_UNUSED, // they are not mined, and only reveal a lender that is stuck
 };
 
 // A trusted peer may lend, whichever side has dialled.
@@ -52,7 +52,7 @@ struct loan_trust {
     struct node_id named[LOAN_NAMED_MAX]; // trusted, and dialled when a lender is needed
     size_t named_count;
     enum loan_strangers strangers[COINS_COUNT];
-    // These may not lend. When one leaves the list, its faults are forgotten.
+    // Nodes that may not lend. When a node leaves this list, its faults are forgotten.
     struct node_id barred[COINS_COUNT][LOAN_BARRED_MAX];
     size_t barred_count[COINS_COUNT];
 };
@@ -77,14 +77,14 @@ enum loan_verdict {
     // an auxiliary one is lower than the template in use.
     LOAN_BEHIND,
     LOAN_LACKS_HEADER, // its prev is unknown, and is fetched from the lender
-    LOAN_UNUSABLE,     // not at present, and the cause may lie with this node
+    LOAN_UNUSABLE,     // cannot be used at present; the cause may lie with this node
     LOAN_INVALID,      // no honest lender sends it
 };
 
 struct loan_check {
     enum loan_verdict verdict;
-    struct hash256 prev; // of the pool's own coin, with the first three verdicts
-    // Of the first two verdicts: among templates that are not current, the highest rank is best.
+    struct hash256 prev; // set for the pool's own coin if CURRENT, BEHIND or LACKS_HEADER
+    // Set if CURRENT or BEHIND. Among templates that are not current, the highest rank is best.
     struct u256 rank;
 };
 
@@ -94,9 +94,9 @@ enum loan_end {
     LOAN_END_NOT_NEEDED, // the node no longer borrows this coin
     LOAN_END_DISCONNECTED,
     LOAN_END_WITHDRAWN, // the lender has no template at present
-    LOAN_END_UNUSABLE,  // for LOAN_BEHIND_MS
+    LOAN_END_UNUSABLE,  // its template was unusable for LOAN_BEHIND_MS
     LOAN_END_UNTRUSTED, // the owner has changed the trusted lenders
-    // Faults: the lender is avoided for a time. It gets no points and stays a peer.
+    // Faults: the lender is avoided for a time. It gets no penalty points and stays a peer.
     LOAN_END_SILENT,
     LOAN_END_BEHIND,
     LOAN_END_INVALID,
@@ -142,21 +142,21 @@ struct loan_tip {
 // Needed only by a node that calls network_borrow.
 struct loan_borrower_events {
     void *context;
-    // Judges a template. The question is repeated every second and after new
-    // headers, for the present lender, candidates and scouts.
+    // Checks a template. Called again every second and after new headers, for the present lender,
+    // candidates and scouts.
     struct loan_check (*check)(void *context, enum coin coin, const struct bytes_view *bytes);
-    // The template to mine on from now on. `check` has just given it one of the first two
-    // verdicts. Its lender is the present one.
+    // Delivers the template to mine on from now on; `check` has just found it CURRENT or BEHIND.
+    // `lender` is now the present lender.
     void (*template_arrived)(void *context, enum coin coin, const struct loan_lender *lender,
                              const struct bytes_view *bytes);
     // is_lost: it was the present lender, and none has taken its place. Otherwise the template of
     // its successor has arrived already, or it was a candidate or a former lender with a fault.
     void (*lender_left)(void *context, enum coin coin, const struct loan_lender *lender,
                         enum loan_end end, bool is_lost);
-    // Once for each network_hand_over; `block` has no bytes. A receipt is the lender's word only.
+    // Called once per network_hand_over; `block` has no bytes. The receipt is not verified.
     void (*handed_over)(void *context, const struct loan_block *block, enum loan_receipt receipt);
     // With LOAN_STRANGERS_SCOUT, while there is no lender: the tips of all peers that may not lend.
-    // It follows each change, and is repeated every second.
+    // Called after each change, and every second.
     void (*tips_seen)(void *context, const struct loan_tip *tips, size_t count);
 };
 
@@ -166,7 +166,7 @@ struct loan_lender_events {
     // The template of the last network_lend goes to its first borrower, so blocks may follow.
     void (*template_lent)(void *context, enum coin coin);
     // A peer hands over a block. After LOAN_RECEIPT_NONE it gets no answer, and repeats the block.
-    // Each peer causes one call a second, after a burst; submitted blocks do not count.
+    // Limited to one call a second per peer, after a burst; submitted blocks do not count.
     // LOAN_RECEIPT_LATER: the block is submitted, but not safe yet. For a short time, each
     // network_send_receipts then repeats the call, until it gives a receipt.
     enum loan_receipt (*block_handed_over)(void *context, enum coin coin,
@@ -177,14 +177,14 @@ struct loan_lender_events {
 struct loan_stats {
     size_t borrowers;
     size_t candidates; // peers that may lend and are not avoided, the lender included
-    size_t avoided;    // peers that could lend otherwise
+    size_t avoided;    // peers that may lend but are avoided
     size_t named;      // named lenders that are connected
     // The lender whose bar ends last. The time is past if none is barred.
     struct loan_lender barred;
     struct mono_time barred_until;
     enum loan_end barred_for;
     bool lacks_header; // headers are being fetched for a template
-    bool has_refused;  // a peer has asked for a template in vain within the last hour
+    bool has_refused;  // a peer's request for a template was refused within the last hour
 };
 
 #endif

@@ -1,6 +1,6 @@
 // The borrower's side of loans: chooses a lender for each coin, changes and leaves it, fetches the
 // headers that its templates build on, and delivers found blocks. dht/network_loans.c calls it.
-// It does no I/O. peer_borrower.c begins with the states.
+// It does no I/O. The top of peer_borrower.c describes the states.
 #ifndef SHOAL_DHT_LOANS_PEER_BORROWER_H
 #define SHOAL_DHT_LOANS_PEER_BORROWER_H
 
@@ -10,11 +10,11 @@
 #include "node/base/env.h"
 
 #define PEER_BORROWER_PEERS_MAX 96
-#define PEER_BORROWER_REQUEST   0 // the number of its GET_HEADERS; sync never uses this one
+#define PEER_BORROWER_REQUEST   0 // request number of its GET_HEADERS; sync never uses it
 
 struct peer_borrower;
 
-// An open peer that knows the messages of loans.
+// A connected peer that supports the loan messages.
 struct loan_peer {
     uint32_t number;
     bool is_outbound;
@@ -34,13 +34,13 @@ struct peer_borrower_config {
     bool (*send)(void *context, uint32_t peer, enum transport_lane lane,
                  enum peer_message_type type, struct shared_bytes *bytes);
     void (*fault)(void *context, uint32_t peer, enum peer_fault fault, struct now now);
-    // Returns how many it has written.
+    // Writes the peers that support loans, and returns their number.
     size_t (*list_peers)(void *context, struct loan_peer peers[PEER_BORROWER_PEERS_MAX]);
-    // The peer must not be replaced by a better one until then.
+    // Protects the peer from being replaced by a better one before `until`.
     void (*hold)(void *context, uint32_t peer, struct mono_time until);
-    // This node is not connected, and is a named lender, or a found block waits for it.
+    // Requests a connection to a named lender, or to a lender for which a found block waits.
     void (*dial)(void *context, const struct node_id *id, struct now now);
-    // The peers have no suitable lender. Repeated while this lasts.
+    // No connected peer is a suitable lender. Repeated while this lasts.
     void (*peers_wanted)(void *context, struct peers_wish wish, struct now now);
 };
 
@@ -50,7 +50,7 @@ struct peer_borrower *peer_borrower_new(const struct env *env,
 void peer_borrower_free(struct peer_borrower *borrower);
 
 // The functions up to peer_borrower_has_news only record what the next peer_borrower_step does, so
-// handlers may call them. The first seven are those of network.h.
+// handlers may call them. network.h documents the first seven, as network_trust and so on.
 void peer_borrower_trust(struct peer_borrower *borrower, const struct loan_trust *trust);
 void peer_borrower_offer(struct peer_borrower *borrower, const struct loan_offer *offer);
 void peer_borrower_withdraw(struct peer_borrower *borrower, const struct hash256 *id);
@@ -65,10 +65,10 @@ bool peer_borrower_has_news(const struct peer_borrower *borrower);
 // Accepts TEMPLATE of a known coin, RECEIPT, and HEADERS with PEER_BORROWER_REQUEST.
 void peer_borrower_receive(struct peer_borrower *borrower, uint32_t peer,
                            const struct peer_message *message, struct now now);
-// Call it when there are news, and at the deadline.
+// Call when peer_borrower_has_news is true, and at the deadline.
 void peer_borrower_step(struct peer_borrower *borrower, struct now now);
 struct mono_time peer_borrower_next_deadline(const struct peer_borrower *borrower);
-// Fills all but `borrowers`.
+// Fills all members except `borrowers` and `has_refused`.
 void peer_borrower_stats(const struct peer_borrower *borrower, enum coin coin, struct now now,
                          struct loan_stats *stats);
 

@@ -9,23 +9,23 @@
 #include "dht/loans/peer_borrower.h"
 #include "node/base/token_bucket.h"
 
-#define LOANS_MAX     12  // of one coin: the present one, and the candidates of LOAN_SILENT_MS
-#define STANDINGS_MAX 128 // of one coin; more than there are peers
+#define LOANS_MAX     12  // per coin: the present loan, and candidates asked within LOAN_SILENT_MS
+#define STANDINGS_MAX 128 // per coin; more than there are peers
 
 struct header_fetch {
     size_t requested;          // headers in the open request; 0: there is none
-    struct mono_time again_at; // of the next request
-    struct hash256 last;       // of the previous answer, if that was full and new; else zeros
+    struct mono_time again_at; // time of the next request
+    struct hash256 last; // last header of the previous answer if it was full and new; else zeros
 };
 
 struct loan {
     struct loan_peer peer;
     bool is_scout;
     bool is_closed;              // its connection has ended
-    struct mono_time asked_at;   // of the last request
-    struct mono_time silent_at;  // then an unanswered request is late; MONO_NEVER: there is none
-    struct mono_time usable_at;  // when its template was last usable; at first the beginning
-    struct mono_time current_at; // the same for LOAN_CURRENT
+    struct mono_time asked_at;   // time of the last request
+    struct mono_time silent_at;  // deadline of the unanswered request; MONO_NEVER: none
+    struct mono_time usable_at;  // when its template was last usable, or the loan began
+    struct mono_time current_at; // when its template was last current, or the loan began
     bool was_current;
     bool is_excused; // since it was last current, a candidate was as far behind
     bool was_used;   // the node has had one of its templates
@@ -38,16 +38,16 @@ struct loan {
     uint8_t bytes[LOAN_TEMPLATE_MAX];
 };
 
-// The borrower's memory of a node that it has asked. It outlasts the connection.
+// The borrower's record of a node that it has asked. It outlasts the connection.
 struct standing {
     struct loan_lender lender;
     struct mono_time rests_until;
     struct mono_time avoided_until;
     struct mono_time barred_until; // like avoided_until, but also if there is no other lender
     enum loan_end barred_for;
-    struct u256 refused_rank; // of its last template, if that was refused as no better; else zero
-    int64_t avoided_ms;       // after its last fault
-    bool is_accused;          // by peer_borrower_leave, since the last step
+    struct u256 refused_rank; // rank of its last template if refused as no better; else zero
+    int64_t avoided_ms;       // how long it was avoided after its last fault
+    bool is_accused;          // peer_borrower_leave named it since the last step
 };
 
 struct unanswered_block {
@@ -55,9 +55,9 @@ struct unanswered_block {
     struct loan_block block;       // without bytes
     struct shared_bytes *message;
     uint32_t request;
-    uint32_t peer;             // of the last attempt; 0: there was no connection
-    struct mono_time until;    // MONO_NEVER before the first attempt
-    struct mono_time again_at; // of the next attempt
+    uint32_t peer;             // connection used for the last attempt; 0: there was none
+    struct mono_time until;    // when to give up; MONO_NEVER before the first attempt
+    struct mono_time again_at; // time of the next attempt
     int64_t wait_ms;
 };
 
@@ -70,7 +70,7 @@ struct coin_loans {
     struct hash256 tip;            // prev of the last template that the node got
     struct mono_time tip_at;
     struct mono_time rotate_at;
-    struct mono_time ask_at;             // of the next candidate
+    struct mono_time ask_at;             // when to ask the next candidate
     struct mono_time want_peers_at;      // MONO_NEVER while there is no search
     struct standing *standings;          // STANDINGS_MAX; NULL until the coin is borrowed
     struct unanswered_block *hand_overs; // newest first
@@ -78,9 +78,9 @@ struct coin_loans {
 
 // A large answer, which waits for the hashes of its headers. One loan at a time gets such answers.
 struct bulk_headers {
-    struct loan *loan; // NULL: none does
+    struct loan *loan; // the loan that gets large answers, or NULL
     struct buffer held;
-    uint64_t hashes; // the number for is_ready
+    uint64_t hashes; // result of hash_ahead, to pass to is_ready
 };
 
 struct peer_borrower {
@@ -94,7 +94,7 @@ struct peer_borrower {
     size_t polled_count; // peers that polls have asked so far
     struct coin_loans coins[COINS_COUNT];
     struct loan_trust trust;
-    struct mono_time seek_at; // of the next dials to named lenders
+    struct mono_time seek_at; // when to dial the named lenders again
     struct loan_peer *peers;  // PEER_BORROWER_PEERS_MAX, as of this step; NULL before the first
     size_t peers_count;
     struct loan *scouts[PEER_BORROWER_PEERS_MAX]; // oldest first
@@ -130,7 +130,7 @@ static inline void peer_borrower_send(const struct peer_borrower *borrower, uint
 // True if the node would mine the templates of this peer now.
 bool peer_borrower_may_lend(const struct peer_borrower *borrower, enum coin coin,
                             const struct loan_peer *peer, struct now now);
-// The connection with this node; 0 if there is none.
+// The peer number of the node with this id; 0 if it is not connected.
 uint32_t peer_borrower_peer_of(const struct peer_borrower *borrower, const struct node_id *id);
 // A peer has at most one loan of a coin, which may be a scout.
 struct loan *peer_borrower_find_loan(const struct peer_borrower *borrower, enum coin coin,

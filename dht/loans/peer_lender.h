@@ -17,7 +17,7 @@ struct peer_lender_config {
                  enum peer_message_type type, struct shared_bytes *bytes);
 };
 
-// The limits of one connection, which its owner keeps. They begin as zeros.
+// Rate limits of one connection. The caller stores them, zeroed at first.
 struct peer_lender_budget {
     struct token_bucket requests;
     struct token_bucket blocks;
@@ -26,11 +26,11 @@ struct peer_lender_budget {
 struct peer_lender *peer_lender_new(const struct peer_lender_config *config);
 void peer_lender_free(struct peer_lender *lender);
 
-// See network_lend. Only peer_lender_flush sends it.
+// Sets the template to lend (see network_lend). peer_lender_flush sends it.
 void peer_lender_set(struct peer_lender *lender, enum coin coin, const struct bytes_view *bytes);
 bool peer_lender_has_news(const struct peer_lender *lender);
 void peer_lender_flush(struct peer_lender *lender, struct now now);
-// Sends the receipts that the node has delayed, as far as it has them now.
+// Sends the delayed receipts that the node can now provide.
 void peer_lender_send_receipts(struct peer_lender *lender, struct now now);
 // Accepts BORROW and HAND_OVER of a known coin.
 void peer_lender_receive(struct peer_lender *lender, uint32_t peer,

@@ -11,7 +11,7 @@
 #define KRPC_SIZE_MAX       1500
 #define KRPC_QUERY_SIZE_MAX 256
 #define KRPC_TOKEN_SIZE_MAX 64  // a longer token counts as none
-#define KRPC_NODES_MAX      8   // of one answer; further ones are ignored, as for the next
+#define KRPC_NODES_MAX      8   // per answer; further nodes, like further values, are ignored
 #define KRPC_VALUES_MAX     100 // as many as libtorrent sends
 
 struct krpc_transaction {
@@ -34,7 +34,7 @@ struct krpc_query {
 
 struct krpc_answer {
     struct krpc_transaction transaction;
-    bool is_error; // then the rest is empty
+    bool is_error; // if set, the members below are empty
     struct mainline_id id;
     struct ip seen_as; // our address as the node reports it (BEP 42); no family: not reported
     struct krpc_token token;

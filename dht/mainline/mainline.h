@@ -1,8 +1,8 @@
 // Rendezvous engine: finds the nodes of a pool in BitTorrent's mainline DHT, and announces this one
 // (docs/protocol/wire.md, Rendezvous).
 //
-// It is a read-only client (BEP 5, BEP 43): IPv4, no routing table, no answers. It works in rounds.
-// A round looks up all info hashes at once, announces, and reports the endpoints to knock at.
+// It is a read-only client (BEP 5, BEP 43): IPv4, no routing table, and it answers no queries.
+// Each *round* looks up all info hashes at once, announces, and reports the endpoints to knock at.
 //
 // The engine does no I/O and resolves no names. dht/network_rendezvous.c drives it.
 #ifndef SHOAL_DHT_MAINLINE_MAINLINE_H
@@ -17,7 +17,7 @@
 #include "node/base/time.h"
 
 #define MAINLINE_KEYS          2                   // info hashes of one block
-#define MAINLINE_ANNOUNCED     (1 + MAINLINE_KEYS) // the fixed one, and those of the current block
+#define MAINLINE_ANNOUNCED     (1 + MAINLINE_KEYS) // the fixed info hash and the current block's
 #define MAINLINE_BOOTSTRAP_MAX 16
 
 struct mainline;
@@ -38,7 +38,7 @@ struct mainline_config {
     struct mainline_events events;
 };
 
-// What the schedule depends on.
+// The state of this node that determines when rounds run.
 struct mainline_standing {
     bool is_searching; // it has reachable outbound peers in fewer than three networks
     bool is_reachable;
@@ -65,8 +65,8 @@ void mainline_set_standing(struct mainline *mainline, const struct mainline_stan
 // MAINLINE_BOOTSTRAP_MAX are kept.
 void mainline_add_bootstrap(struct mainline *mainline, const struct endpoint *endpoint,
                             struct now now);
-// A knock at this endpoint has arrived at this node itself: it is our own announcement. Not all DHT
-// nodes tell us our address.
+// Reports that a knock at this endpoint arrived at this node, so the endpoint is our own
+// announcement. This is needed because not all DHT nodes report our address.
 void mainline_knock_returned(struct mainline *mainline, const struct endpoint *knocked);
 
 // Whether a datagram on the shared socket is for this engine.
@@ -87,14 +87,14 @@ struct mainline_id mainline_fixed_info_hash(const struct membership *membership)
 
 struct mainline_stats {
     // Since the start:
-    uint64_t rounds; // that have ended
+    uint64_t rounds; // completed rounds
     uint64_t queries;
     uint64_t answers;
     uint64_t announcements;
     uint64_t knocks;
     // Of the latest round:
     size_t nodes_answered;        // different DHT nodes
-    size_t addresses_found;       // of other nodes, within the limits of results
+    size_t addresses_found;       // addresses of other nodes, after the limits of mainline_found.h
     struct mono_time found_since; // all rounds since then found addresses; else MONO_NEVER
     size_t saved_nodes;
 };

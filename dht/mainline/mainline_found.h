@@ -1,6 +1,6 @@
 // The endpoints that the look-ups of one round have found, and the choice of those to knock at.
-// Memory is bounded; endpoints make room for new ones if only one DHT node named them, or none with
-// a valid id.
+// Memory is bounded. A new endpoint can replace one that only a single DHT node returned, or that
+// no node with a valid id returned.
 #ifndef SHOAL_DHT_MAINLINE_MAINLINE_FOUND_H
 #define SHOAL_DHT_MAINLINE_MAINLINE_FOUND_H
 

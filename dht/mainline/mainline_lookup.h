@@ -1,9 +1,9 @@
 // One look-up of an info hash in the mainline DHT (docs/protocol/wire.md, Rendezvous): decides
-// which node to query next, matches answers, and knows the nodes to announce to. mainline.c encodes
-// and sends.
+// which node to query next, matches answers, and selects the nodes to announce to. mainline.c
+// encodes and sends.
 //
 // Spies choose ids next to any key, so only nodes with ids valid by BEP 42 end a look-up. Many
-// honest nodes have other ids; these are queried as well, within a part of the queries.
+// honest nodes have invalid ids, so a limited part of the queries goes to such nodes too.
 #ifndef SHOAL_DHT_MAINLINE_MAINLINE_LOOKUP_H
 #define SHOAL_DHT_MAINLINE_MAINLINE_LOOKUP_H
 
@@ -24,11 +24,11 @@ struct mainline_lookup *mainline_lookup_new(const struct mainline_id *info_hash,
                                             enum mainline_scope scope);
 void mainline_lookup_free(struct mainline_lookup *lookup);
 
-// Adds a node to start from, unless its address is not usable or its /24 has one.
+// Adds a node to start from, unless its address is unusable or its /24 already has a node.
 void mainline_lookup_add(struct mainline_lookup *lookup, const struct mainline_node *node);
 // Adds a bootstrap node, at any address. It gets up to three queries while no node has answered.
 void mainline_lookup_add_bootstrap(struct mainline_lookup *lookup, const struct endpoint *endpoint);
-// Saves the query to a node that has not answered another look-up.
+// Skips a node that did not answer another look-up.
 void mainline_lookup_skip(struct mainline_lookup *lookup, const struct endpoint *endpoint);
 
 // Starts the next query, with this transaction. False if none is due.
@@ -50,8 +50,8 @@ struct mainline_holder {
     struct endpoint endpoint;
     struct krpc_token token;
 };
-// Of the nodes that gave a token: the 8 nearest with valid ids and the 8 nearest of any id, each
-// once. Returns their number.
+// Writes the 8 nearest nodes with valid ids and the 8 nearest with any id, without duplicates. Only
+// nodes that gave a token count. Returns their number.
 size_t mainline_lookup_holders(const struct mainline_lookup *lookup,
                                struct mainline_holder holders[MAINLINE_HOLDERS_MAX]);
 

@@ -23,7 +23,7 @@ struct mainline_node {
     struct endpoint endpoint;
 };
 
-// Whose addresses are acceptable.
+// Which addresses are acceptable.
 enum mainline_scope {
     MAINLINE_PUBLIC,
     MAINLINE_TEST, // regtest and devchain: also private addresses, and many nodes in one network
@@ -33,7 +33,7 @@ struct mainline_id mainline_id_distance(const struct mainline_id *a, const struc
 // Sets the first 21 bits of an id to those that BEP 42 derives from its last byte and the address.
 void mainline_id_bind(struct mainline_id *id, const struct ip *address);
 // Whether the id is valid for the node's address by BEP 42, so that the node cannot have chosen its
-// place. In MAINLINE_TEST every id is.
+// position in the DHT. Always true with MAINLINE_TEST.
 bool mainline_node_is_valid(const struct mainline_node *node, enum mainline_scope scope);
 // Whether a datagram may go to an endpoint that an answer named.
 bool mainline_endpoint_is_usable(const struct endpoint *endpoint, enum mainline_scope scope);

@@ -15,7 +15,7 @@ struct mainline_saved {
     size_t count;
     struct mainline_saved_node {
         struct mainline_node node;
-        bool is_valid;           // its id, by BEP 42
+        bool is_valid;           // its id is valid by BEP 42
         bool is_silent;          // it missed the latest query
     } nodes[MAINLINE_SAVED_MAX]; // by their latest answer, oldest first
 };
@@ -29,7 +29,7 @@ void mainline_saved_miss(struct mainline_saved *saved, const struct endpoint *en
 
 // Appends the nodes in their compact form.
 void mainline_saved_encode(const struct mainline_saved *saved, struct buffer *out);
-// Adds such nodes. False if the size is wrong; then nothing changes.
+// Adds the nodes that mainline_saved_encode wrote. False, without a change, if the size is wrong.
 bool mainline_saved_decode(struct mainline_saved *saved, const void *data, size_t size);
 
 #endif

@@ -21,25 +21,25 @@
 #define PEERS_NEAREST        3
 #define PEERS_KEPT           2
 #define PEERS_TRIED          24 // round trips measured before the nearest are chosen
-#define PEERS_EXTRA          4  // more than 8: for the trial, or when no peer sends shares
+#define PEERS_EXTRA          4  // extra outbound peers: for the trial, or if no shares arrive
 #define PEERS_INBOUND        64
-#define PEERS_INBOUND_WORK   21 // of these, nodes that prove work can always get
+#define PEERS_INBOUND_WORK   21 // inbound slots that nodes with proven work can always get
 #define PEERS_INBOUND_LIMIT  256
 #define PEERS_OUTBOUND_LIMIT 32
 #define PEERS_FIXED_MAX      16
 #define PEERS_BOOK_MAX       1024
 #define PEERS_BOOK_NEAR_MAX  16    // per /24 or /48
 #define PEERS_BOOK_WIDE_MAX  64    // per /16 or /32
-#define PEERS_RETRY_MIN_MS   30000 // after a failure, then doubling up to the next
+#define PEERS_RETRY_MIN_MS   30000 // wait after a failure; doubles up to PEERS_RETRY_MAX_MS
 #define PEERS_RETRY_MAX_MS   3600000
 #define PEERS_SOON_MS        3000
 #define PEERS_POSTPONE_MS    5000
-#define PEERS_LOST_MS        10000 // between two calls of lost peers ahead of their schedule
+#define PEERS_LOST_MS        10000 // interval between early redials of lost peers
 #define PEERS_ROTATE_MS      600000
 #define PEERS_MEASURE_MS     90000 // a peer without a pong for this long counts as slow
 #define PEERS_BAN_MIN_MS     600000
 #define PEERS_BAN_MAX_MS     86400000
-#define PEERS_BAN_FORGET_MS  172800000 // after it, the next ban is short again
+#define PEERS_BAN_FORGET_MS  172800000 // after this time, the next ban is short again
 #define PEERS_BANS_MAX       4096
 #define PEERS_SCORE_BAN      100
 #define PEERS_SCORE_HALF_MS  600000
@@ -67,7 +67,7 @@ struct peers_config {
     size_t outbound_max; // 0: PEERS_OUTBOUND; maximum PEERS_OUTBOUND_LIMIT
 };
 
-// Env and membership must outlive it.
+// env and config->membership must outlive the manager.
 struct peers *peers_new(const struct env *env, const struct peers_config *config);
 void peers_free(struct peers *peers);
 
@@ -98,14 +98,14 @@ bool peers_may_dial(const struct peers *peers, const struct endpoint *endpoint);
 #define PEERS_PUBLIC_MAX             10
 #define PEERS_PUBLIC_UNCONFIRMED_MAX 3
 
-// Chooses a random one. False if there is none.
+// Chooses a random public node. False if there is none.
 bool peers_find_server(struct peers *peers, struct now now, struct endpoint *endpoint);
 struct public_node {
     struct endpoint endpoint;
-    bool is_confirmed; // by a connection with this node; otherwise only its record names it
+    bool is_confirmed; // a connection has confirmed the address in the node's record
 };
-// A choice for people, with one node of each network, the confirmed ones first. It stays the same
-// as long as the nodes do. Returns their number.
+// Lists public nodes for display, one per network, confirmed ones first. The selection changes only
+// when the nodes change. Returns their number.
 size_t peers_list_public(const struct peers *peers, struct now now,
                          struct public_node nodes[PEERS_PUBLIC_MAX]);
 
@@ -127,8 +127,8 @@ struct peers_dial {
 // The next node to dial. Call it until it returns false. The dial counts as in progress until
 // peers_opened, whatever its result, or peers_failed.
 bool peers_next_dial(struct peers *peers, struct now now, struct peers_dial *dial);
-// A dial ahead of its schedule, to a node that is needed now. Its connection is held for a minute,
-// as it may be one too many. False if the node is connected, being dialled, or not in the book.
+// Dials a node that is needed now, ahead of its schedule. The connection may exceed the limit, so
+// it is held for a minute. False if the node is connected, being dialled, or not in the book.
 bool peers_dial_node(struct peers *peers, const struct node_id *id, struct now now,
                      struct peers_dial *dial);
 // A dial to an inbound peer, if an outbound slot is free and no other node can fill it. When it
@@ -194,7 +194,7 @@ void peers_delivered(struct peers *peers, uint32_t peer, struct now now);
 // No peer delivers shares: adds PEERS_EXTRA random outbound connections for PEERS_ROTATE_MS.
 // Afterwards, those with the most deliveries stay.
 void peers_add_more(struct peers *peers, struct now now);
-// Until then, this connection is neither dropped nor evicted. An earlier time changes nothing.
+// Protects the connection from being dropped or evicted before `until`. Never shortens a hold.
 void peers_hold(struct peers *peers, uint32_t peer, struct mono_time until);
 // If this connection ends, the node is dialled again after PEERS_SOON_MS, whatever its failures.
 void peers_redial_soon(struct peers *peers, uint32_t peer);

@@ -14,12 +14,12 @@
 #define STABLE_MS        60000 // a shorter connection counts as a failure
 #define SAVED_BEST_MAX   8
 #define HASH_KEY_SIZE    16
-#define SCORES_MAX       64 // of closed connections
+#define SCORES_MAX       64 // scores kept for closed connections
 #define UNMEASURED_MS    UINT32_MAX
 #define BOOK_NONE        SIZE_MAX
-#define LOST_KEPT_S      86400 // a lost node's record is kept after its expiry
-#define FAILURES_UNKNOWN 3     // a node never reached is dropped after this many
-#define FAILURES_REACHED 8     // a node reached before: about two hours of attempts
+#define LOST_KEPT_S      86400 // how long a lost node's record is kept after its expiry
+#define FAILURES_UNKNOWN 3     // failed dials before a node that was never reached is dropped
+#define FAILURES_REACHED 8     // the limit for a node reached before: about two hours of attempts
 
 // Contents of a node's record.
 struct book_record {
@@ -35,20 +35,20 @@ struct book_record {
 // The addresses of a record, as bits of a set. The numbers are saved.
 enum book_address { BOOK_IPV4 = 1, BOOK_IPV6 = 2 };
 
-// The fields that searches of the book need, in one cache line. The rest is in the record.
+// The fields that searches of the book need, in one cache line. The others are in the record.
 struct book_node {
     struct book_record *record; // owned by the book
     struct address_group near;  // network of the first endpoint, /24 or /48
-    struct address_group wide;  // the same, /16 or /32; see book_keys
+    struct address_group wide;  // its /16 or /32; see book_keys
     struct mono_time next_dial;
-    struct mono_time called; // last failed call
+    struct mono_time called; // last failed dial
     uint32_t expiry;
     uint32_t round_trip_ms; // 0: not measured in this run
     uint8_t failures;       // since the last stable connection
     uint8_t kept_rank;      // best peers of the last run have 1 and up; 0: not one of them
     bool is_reached;        // a handshake succeeded, in this run or an earlier one
-    uint8_t confirmed;      // enum book_address: those at which such a handshake took place
-    bool is_lost;           // reached before, but the last call failed
+    uint8_t confirmed;      // enum book_address: the addresses at which a handshake succeeded
+    bool is_lost;           // reached before, but the last dial failed
     bool is_public;         // the record has no private address
     bool has_both;          // has an IPv4 and an IPv6 endpoint
     uint64_t key_start;     // see key_start
@@ -76,7 +76,7 @@ struct connected_peer {
     struct mono_time since;
     struct mono_time delivered_at;
     uint64_t delivered;
-    uint64_t delivered_before; // at the last rotation
+    uint64_t delivered_before; // value of `delivered` at the last rotation
     uint32_t round_trip_ms;    // 0: not measured
     unsigned score;
     struct mono_time scored_at;
@@ -91,7 +91,7 @@ struct peer_dial {
     struct node_id id; // zeros for a fixed peer
     enum peer_role role;
     struct address_group wide;
-    struct mono_time held_until; // of its connection
+    struct mono_time held_until; // passed on to the connection; see peers_hold
     bool has_moved;              // the node has another address by now, so a failure does not count
 };
 
@@ -100,7 +100,7 @@ struct fixed_peer {
     struct transport_key key;
     struct mono_time next_dial;
     uint8_t failures;
-    bool has_moved; // since its last dial, so a failure is that of its old endpoint
+    bool has_moved; // the endpoint changed since the last dial, so a failure does not count
 };
 
 struct ban {
@@ -113,7 +113,7 @@ struct ban {
     bool by_address;
 };
 
-// A node that was connected from an address when the fault of another node got it banned.
+// A node exempt from an address ban: it was connected from there when another node caused the ban.
 struct spared_node {
     struct ip address;
     struct transport_key key;
@@ -130,7 +130,7 @@ struct past_score {
 };
 
 struct peers {
-    struct mono_time dial_look; // no node is due before
+    struct mono_time dial_look; // no dial is due before this time
     struct mono_time drop_look;
     struct connected_peer *connections;
     size_t connections_count, connections_capacity;
@@ -138,8 +138,8 @@ struct peers {
     struct book_key *book_keys;
     size_t book_count, book_capacity, book_keys_capacity;
     struct book_crowd crowd;
-    unsigned failures_max;   // upper limit over all nodes of the book
-    uint32_t expiry_min;     // lower limit over all records in the book
+    unsigned failures_max;   // no node of the book has more failures
+    uint32_t expiry_min;     // no record of the book expires earlier
     struct peer_dial *dials; // in progress
     size_t dials_count, dials_capacity;
     struct fixed_peer *fixed;
@@ -151,7 +151,7 @@ struct peers {
     struct past_score *scores;
     size_t scores_count, scores_capacity;
     unsigned measured;        // nodes measured in this trial
-    struct mono_time lost_at; // earliest next call of a lost node
+    struct mono_time lost_at; // earliest next dial of a lost node
     struct mono_time rotate_at;
     struct mono_time more_until;   // until then, there are PEERS_EXTRA more random peers
     struct mono_time paused_until; // see peers_postpone
@@ -197,11 +197,11 @@ bool book_keeps(const struct peers *peers, const struct book_node *node);
 void book_expire(struct peers *peers, struct now now);
 // The record's IPv4 endpoint if it has one, else that of IPv6.
 const struct endpoint *book_first_endpoint(const struct book_record *record);
-// The enum book_address of the record that names this host; 0: none.
+// Which of the record's addresses (enum book_address) is this host; 0: none.
 uint8_t book_address_of(const struct book_record *record, const struct ip *host);
 // The endpoint to dial. Alternates between the two families after a failure.
 const struct endpoint *book_endpoint(const struct book_node *node);
-// The /16 or /32 of this endpoint.
+// The /16 or /32 of book_endpoint.
 struct address_group book_wide(const struct book_node *node);
 // Removes the nodes that a new ban covers.
 void book_remove_banned(struct peers *peers, const struct ban *ban);
@@ -217,7 +217,7 @@ struct outbound_counts {
     size_t chosen;      // all except fixed ones
     size_t unmeasured;  // tried ones without a round trip
     size_t connections; // established outbound connections
-    size_t slots;       // left by the fixed ones
+    size_t slots;       // outbound slots that fixed peers do not use
     size_t more;        // additional random ones
 };
 
@@ -229,7 +229,7 @@ size_t outbound_random_slots(const struct outbound_counts *counts);
 
 enum wish { WISH_KEPT, WISH_RANDOM, WISH_TRIED, WISH_NEAR, WISH_LOST };
 
-// Candidates for a wish, as indices into the book.
+// Candidates for one kind of outbound slot (enum wish), as indices into the book.
 struct dial_choice {
     uint16_t unreached[PEERS_BOOK_MAX];
     uint16_t reached[PEERS_BOOK_MAX];
@@ -244,7 +244,7 @@ void outbound_find(const struct peers *peers, enum wish wish, const struct conne
                    struct now now, struct dial_choice *found);
 // A connection that fills an outbound slot was established.
 void outbound_opened(struct peers *peers, const struct peers_connection *connection);
-// It was closed or refused. lasted_ms is 0 if it was never established.
+// An outbound connection was closed or refused. lasted_ms is 0 if it was never established.
 void outbound_lost(struct peers *peers, const struct connected_peer *connection, int64_t lasted_ms,
                    struct now now);
 // First round trip, or UNMEASURED_MS if the peer did not answer.
@@ -254,8 +254,8 @@ struct peer_dial outbound_take_dial(struct peers *peers, const struct transport_
 
 // peers_inbound.c.
 
-// Whether the address or its network has all the inbound connections that it may have, without
-// `replaced`, which may be NULL.
+// Whether the address or its network has reached its limit of inbound connections. `replaced` is
+// not counted, and may be NULL.
 bool inbound_is_source_full(const struct peers *peers, const struct ip *address,
                             const struct connected_peer *replaced);
 // Whether an inbound connection gets a slot, if necessary that of *evicted.

@@ -2,9 +2,9 @@
 // up; docs/protocol/protocol.md, section 9).
 //
 // It compares the tips of several peers and fetches headers and skeletons from one of them, then
-// bodies and shares of the proven chain from all peers in parallel, and at last shares that no link
-// has credited yet. It also requests what waiting objects lack, at any time. sync.c begins with the
-// states, the timers and the penalties.
+// bodies and shares of the proven chain from all peers in parallel, and finally shares that no link
+// has credited yet. It also requests what waiting objects lack, at any time. The top of sync.c
+// describes the states, the timers and the penalties.
 //
 // The engine does no I/O: as for gossip, the caller decodes and sends messages.
 #ifndef SHOAL_DHT_SYNC_SYNC_H
@@ -24,7 +24,7 @@
 #define SYNC_COMPARE_MS        3000   // after this time, fewer are enough
 #define SYNC_UNPROVEN_MS       60000  // unproven claims can delay mining for this long
 #define SYNC_BEHIND_LINKS      20     // a chain that leads by more links of work is "far ahead"
-#define SYNC_STALLED_MS        600000 // then a proven chain without progress may be ignored
+#define SYNC_STALLED_MS        600000 // a proven chain that stalls this long may be ignored
 #define SYNC_BATCH_LINKS       32
 #define SYNC_BATCHES_PEER_MAX  10          // requests for bodies, and for shares, to one peer
 #define SYNC_AHEAD_BYTES_MAX   (32u << 20) // downloaded data that waits for earlier batches
@@ -93,7 +93,7 @@ struct sync_stats {
     uint32_t proven_height;
     uint32_t fetched_height;
     bool is_behind;         // the node is catching up, or most peers have a proven better chain
-    uint32_t done_permille; // of catching up
+    uint32_t done_permille; // progress of catching up
     int64_t remaining_ms;   // estimate; -1: not known
     uint64_t links_fetched;
     uint64_t shares_fetched;

@@ -6,7 +6,7 @@
 
 #define BATCH_SHARES_MAX 4096       // fetched by several requests, one after another
 #define BATCH_BYTES_MAX  (9u << 20) // one link with the maximum of grains, and more bodies
-#define AVOID_FAILED_MS  600000     // for a peer whose data could not be used
+#define AVOID_FAILED_MS  600000     // how long to avoid a peer whose data was unusable
 #define FAILURES_MAX     12         // restarts of a batch: more than there are outbound peers
 
 // Received bytes of a share or of a link's body.
@@ -29,7 +29,7 @@ struct suspect {
 enum batch_stage {
     BATCH_WANTS_BODIES,
     BATCH_WANTS_SHARES,      // the links, and the grains that their bodies name
-    BATCH_WANTS_SIDE_BODIES, // of the side links on which its grains are anchored
+    BATCH_WANTS_SIDE_BODIES, // bodies of the side links on which its grains are anchored
     BATCH_RECEIVED,
     BATCH_ADDING, // its shares are being hashed, and added once it is the first batch
     BATCH_ADDED,  // it waits for its links to become valid
@@ -43,7 +43,7 @@ struct batch {
     uint32_t heights[SYNC_BATCH_LINKS];
     struct item bodies[SYNC_BATCH_LINKS]; // their ids are those of the links
     size_t links_count;
-    size_t links_now; // the first ones, with up to BATCH_SHARES_MAX shares; the others follow later
+    size_t links_now;   // the first links, with up to BATCH_SHARES_MAX shares; others follow later
     struct item *items; // shares, sorted by id
     size_t items_count;
     size_t missing_count;
@@ -51,24 +51,24 @@ struct batch {
     size_t side_bodies_count;
     struct buffer bytes;
 
-    unsigned requests; // open ones
+    unsigned requests; // number of open requests
     struct peer_set requested;
     struct mono_time requested_at;
     struct peer_set tried;         // peers that did not have everything
     struct peer_set late;          // peers whose request timed out; they are asked last
     struct peer_set failed;        // peers that sent unusable data; they are not asked again
-    struct peer_set ended_invalid; // those of them whose data was added, and left a link invalid
+    struct peer_set ended_invalid; // `failed` peers whose data was added and left a link invalid
     struct peer_set suspected; // peers whose body may be false; not asked for bodies in this round
-    unsigned time_outs;        // of peers that were late before
+    unsigned time_outs;        // repeated time-outs of peers that are already in `late`
     unsigned failures;
     struct suspect suspects[FAILURES_MAX];
     size_t suspects_count;
     unsigned rounds; // rounds in which no peer was left to ask
     struct mono_time round_at;
 
-    uint64_t hashes; // the number for is_ready
-    size_t link;     // the next one to add to the share-chain
-    size_t grain;    // its next grain
+    uint64_t hashes; // result of hash_ahead, to pass to is_ready
+    size_t link;     // index of the next link to add to the share-chain
+    size_t grain;    // index of the next grain of that link
     size_t pending;  // in BATCH_ADDED, the first link that is not valid yet
     struct mono_time pending_since;
 };
@@ -121,19 +121,19 @@ void sync_batch_reset(struct batch *batch, const struct network_chain *chain);
 // batch may be gone afterwards.
 void sync_fetch_batch_failed(struct sync *sync, struct batch *batch, uint32_t number,
                              struct now now);
-// The same, but the peer may be only slow, so it can be asked again after the others.
+// Like sync_fetch_batch_failed, but the peer may only be slow, so it can be asked again last.
 void sync_fetch_batch_late(struct sync *sync, struct batch *batch, uint32_t number, struct now now);
 // The links of the first batch have become valid.
 void sync_fetch_batch_done(struct sync *sync, struct now now);
 
 // sync_choice.c.
 //
-// NULL if none can be asked now. *is_known: some peer may still have the missing data.
+// The peer to ask for a batch now, or NULL. *is_known: some peer may still have the missing data.
 struct sync_peer *sync_choice_peer(struct sync *sync, const struct batch *batch, struct now now,
                                    bool *is_known);
 // Whether a peer that may have the next links can be asked for their bodies.
 bool sync_choice_has_free_peer(struct sync *sync, struct now now);
-// Whether a peer other than this one may have what the batch lacks, and has not been late.
+// Whether a peer other than `except` may have what the batch lacks, and has not timed out.
 bool sync_choice_has_source(const struct sync *sync, const struct batch *batch, uint32_t except);
 void sync_choice_avoid(struct sync_peer *peer, int64_t ms, struct now now);
 // Whether the peer is asked after the others, because it is silent or was marked by
@@ -144,7 +144,7 @@ bool sync_choice_serves(const struct sync_peer *peer, uint32_t first, uint32_t l
 
 // Whether one peer supplies the batches at the moment.
 bool sync_supply_is_single(const struct sync *sync);
-// Replaces a supplier that is gone, late or slow.
+// Replaces a supplier that has disconnected, has timed out or is slow.
 void sync_supply_step(struct sync *sync, struct now now);
 void sync_supply_batch_done(struct sync *sync, const struct batch *batch);
 // The fetch has ended: the chain is valid, or a coinbase has contradicted it.

@@ -11,11 +11,11 @@
 #include "node/base/token_bucket.h"
 
 #define REQUESTS_PEER_MAX 28 // for batches, a proof and missing objects; a peer queues 32
-#define BATCHES_MAX       64 // started, not yet added to the share-chain
+#define BATCHES_MAX       64 // batches started but not yet added to the share-chain
 #define LACKS_MAX         CHAIN_LACKING_MAX // per kind
 #define REFUSED_MAX       16                // tips ignored for a while
 #define FULL_RETRY_MS     250               // delay before retrying a full queue
-#define READY_POLL_MS     4                 // between two calls of is_ready while work waits
+#define READY_POLL_MS     4                 // interval of is_ready calls while work waits
 
 enum purpose {
     FOR_PROOF_LINKS,
@@ -33,7 +33,7 @@ enum purpose {
 struct sync_request {
     uint32_t number; // 0: none
     enum purpose purpose;
-    uint64_t batch; // serial number of the batch; 0: the request is for none
+    uint64_t batch; // serial number of the batch; 0: not for a batch
     size_t ids_count;
     struct mono_time sent;
     struct mono_time deadline;
@@ -41,7 +41,7 @@ struct sync_request {
 
 struct request_spec {
     enum purpose purpose;
-    const struct hash256 *ids; // or the locator
+    const struct hash256 *ids; // the requested ids, or a locator
     size_t ids_count;
     struct hash256 wanted; // for headers
     uint64_t batch;
@@ -55,28 +55,28 @@ struct sync_peer {
     bool has_claim;
     bool is_checked; // one of its claims was proven, disproved, or no better than the own chain
     struct chain_tip claim;
-    bool claims_more;              // than the own chain has
-    bool claims_far_more;          // by more than SYNC_BEHIND_LINKS links
+    bool claims_more;              // it claims more work than the own chain has
+    bool claims_far_more;          // it claims a lead of more than SYNC_BEHIND_LINKS links
     struct mono_time better_since; // since when its better claim waits for a proof
     struct mono_time retry_at;     // its claims are not proven before this time
     int64_t retry_ms;
     struct u256 false_work; // a claim that it did not prove, and must retract by retry_at; 0: none
-    unsigned chain_changes; // during proofs, since the last complete one
+    unsigned chain_changes; // changes of its chain during proofs, since the last complete proof
 
-    unsigned failed_fetches;        // while it was their prover or supplier
+    unsigned failed_fetches;        // fetches that failed with this peer as prover or supplier
     bool is_supplier;               // it has sent shares that were taken on trust
     struct mono_time avoided_until; // it sent unusable data or was slow, so others are asked first
 
     struct token_bucket lack_requests;
     bool has_dropped_lacks;   // its open requests name objects that are no longer listed
-    bool is_on_lighter_chain; // by its last claim, whose tip this node does not have
+    bool is_on_lighter_chain; // its last claim is no better, and has a tip that this node lacks
     bool was_asked_for_loose;
 
     struct mono_time full_until;   // its queue was full; retry at this time
     struct mono_time answered_at;  // INT64_MIN: never
     struct mono_time silent_until; // it has let a request time out, so others are asked first
     unsigned late;                 // timed-out requests whose answers may still arrive
-    unsigned late_queued;          // those of them that may still be in its queue
+    unsigned late_queued;          // timed-out requests that may still be in its queue
     uint32_t bytes_ms;             // measured rate in bytes per ms; 0: not known
     size_t requests_count;
     struct sync_request requests[REQUESTS_PEER_MAX];
@@ -86,12 +86,12 @@ struct sync_peer {
 enum proof_step {
     PROOF_NONE,
     PROOF_PAUSED,  // the links proven so far are kept for the next peer
-    PROOF_RESUMES, // the next peer is asked to continue them
+    PROOF_RESUMES, // the next peer is asked to continue the paused proof
     PROOF_WANTS_LINKS,
     PROOF_WANTS_HEADERS, // `rest` needs state.header
     PROOF_HOLDS_LINKS,   // `rest` waits for hashes or the disk
-    PROOF_HOLDS_HEADERS, // `headers` does
-    PROOF_HOLDS_RESULT,  // the complete proof does
+    PROOF_HOLDS_HEADERS, // `headers` waits for hashes or the disk
+    PROOF_HOLDS_RESULT,  // the complete proof waits for hashes or the disk
 };
 
 struct proving {
@@ -103,26 +103,26 @@ struct proving {
     struct hash256 from; // the link after which the proof begins
     uint32_t links;
     uint32_t first_height;
-    uint32_t received; // skeletons and headers
+    uint32_t received; // number of skeletons and headers received
     uint32_t known;    // links up to the last one that this node has
-    uint32_t charged;  // to the proof budget
-    bool is_better;    // than the own chain
+    uint32_t charged;  // skeletons charged to the proof budget so far
+    bool is_better;    // the proven part is better than the own chain
 
     // The exchange with the present peer.
     uint32_t peer;
-    struct chain_tip claim; // when the exchange began
+    struct chain_tip claim; // the peer's claim when the exchange began
     struct mono_time started;
     bool is_far_ahead; // the proof leads by more than SYNC_BEHIND_LINKS links of work
-    uint32_t request;  // the open one; 0: none
+    uint32_t request;  // number of the open request; 0: none
     unsigned answers;
     unsigned short_answers;
     unsigned header_rounds;
     bool has_best_headers;      // all headers of the peer's best chain were received
     struct hash256 best_header; // the own best header when headers were last requested
     struct buffer rest;         // skeletons that are not checked yet
-    bool is_rest_short;         // their answer had fewer than requested
+    bool is_rest_short;         // the answer in `rest` had fewer skeletons than requested
     struct buffer headers;
-    uint64_t hashes; // the number for is_ready
+    uint64_t hashes; // result of hash_ahead, to pass to is_ready
     struct mono_time held_since;
 };
 
@@ -141,7 +141,7 @@ struct fetching {
     struct chain_proof *proof; // NULL: nothing is being fetched
     struct chain_tip tip;
     uint32_t peer;                     // the peer that proved it
-    bool is_far_ahead;                 // only such a chain prolongs a stop of minting
+    bool is_far_ahead;                 // only a chain that is far ahead keeps minting stopped
     const struct network_chain *chain; // takes the links: the own chain, or the other chain
     uint32_t bodies_only_to;           // links up to this height need no grains
     uint32_t first_height;
@@ -154,19 +154,19 @@ struct fetching {
     bool has_failed;               // a batch had to start again
     bool is_confirmed;             // the shares are no longer taken on trust
     struct mono_time progress_at;  // when requested data last arrived
-    int64_t side_bytes_left;       // for objects that no body of the proven chain names
+    int64_t side_bytes_left;       // budget for objects that no body of the proven chain lists
     struct peer_set without_chain; // peers that had none of the bodies of a batch
     uint32_t share_size;           // average sizes, to predict those of answers
     uint32_t body_size;
 };
 
-// After a contradiction, one peer at a time supplies the shares that are taken on trust. Another
-// contradiction then shows which peer altered them.
+// After a coinbase has contradicted the fetched shares, one peer at a time supplies the shares that
+// are taken on trust. Another contradiction then shows which peer altered them.
 struct supply {
     bool is_single;
     uint32_t peer; // 0: none is chosen
     struct mono_time since;
-    uint32_t links; // fetched since then
+    uint32_t links; // links fetched from this peer after `since`
     double link_ms; // the time that one peer may take for a link; 0: not known
 };
 
@@ -203,9 +203,9 @@ struct lack_list {
     struct lack lacks[LACKS_MAX]; // sorted by id
 };
 
-// What gossip has left waiting, or what the first batch lacks.
+// The missing objects that shares from gossip wait for, or those that the first batch needs.
 struct lack_set {
-    uint64_t batch; // its serial number; 0 for gossip
+    uint64_t batch; // serial number of the batch; 0 for gossip
     struct lack_list lists[MISSING_KINDS];
 };
 
@@ -218,7 +218,7 @@ struct loose {
     size_t next;              // index of the first one not requested before
     size_t requested;         // number of those requested now
     bool has_bodies;          // their bodies have arrived, so the shares are next
-    unsigned useless_answers; // without a valid share
+    unsigned useless_answers; // answers without a valid share
     struct mono_time next_at;
 };
 
@@ -229,7 +229,7 @@ struct sync {
     enum sync_phase phase;
     bool is_catching_up;  // what becomes valid now is known to the other nodes
     bool is_compared;     // enough claims have arrived to choose among them
-    bool was_done;        // since the first peer connected
+    bool was_done;        // SYNC_DONE was reached since the first peer connected
     bool lacks_are_stale; // query the share-chain in a later step
     struct fetching fetching;
     struct supply supply;
@@ -248,7 +248,7 @@ struct sync {
     struct ring refused_ring;
     struct loose loose;
     size_t loose_slot;               // slot of the next peer to ask
-    struct mono_time loose_again_at; // then that peer is asked even if it was before
+    struct mono_time loose_again_at; // when to ask that peer even if it was asked before
     struct mono_time done_since;     // when the phase became SYNC_DONE
     struct mono_time lacks_refresh_at;
     uint32_t last_request;
@@ -304,7 +304,7 @@ bool sync_request_answered(struct sync *sync, struct sync_peer *peer,
 bool sync_request_next_overdue(struct sync *sync, struct sync_peer *peer, struct now now,
                                struct sync_request *taken);
 struct mono_time sync_request_deadline(const struct sync *sync);
-// Calls hash_ahead for an item of an answer, and returns its number or `before`.
+// Calls hash_ahead for an item of an answer. Returns its result, or `before` if nothing is hashed.
 uint64_t sync_hash_ahead(const struct sync *sync, enum peer_message_type type,
                          const struct bytes_view *item, uint64_t before);
 // Whether the hashes up to this number are computed, and nothing waits for the disk.
@@ -322,7 +322,7 @@ struct mono_time sync_claim_deadline(const struct sync *sync);
 void sync_claim_refuse_tip(struct sync *sync, const struct hash256 *id, struct mono_time until);
 // Delays the peer's next claim, for twice as long as the last time.
 void sync_claim_delay(struct sync *sync, uint32_t number, struct now now);
-// The peer has not shown this work. Call it before sync_claim_delay.
+// Records that the peer failed to prove this work. Call it before sync_claim_delay.
 void sync_claim_mark_false(struct sync_peer *peer, const struct u256 *work);
 // Sets the prover's claim to what its proof shows, if that is more.
 void sync_claim_raise(struct sync *sync);
@@ -336,20 +336,20 @@ void sync_prove_headers(struct sync *sync, const struct peer_message *message, s
 // The peer did not answer: it has timed out or disconnected. The next peer may continue the proof.
 void sync_prove_pause(struct sync *sync, struct now now);
 void sync_prove_clear(struct sync *sync);
-// Whether the chain being proven has more work than ours, or may have so soon.
+// Whether the chain being proven has more work than ours, or may soon have more.
 bool sync_prove_is_promising(const struct sync *sync);
 struct mono_time sync_prove_deadline(const struct sync *sync, struct now now);
 
 // sync_fetch.c: creates batches and requests their data.
 //
-// Starts to fetch the proven chain, unless the share-chain refuses it. False if a read is late;
-// call it again then.
+// Starts to fetch the proven chain, unless the share-chain refuses it. Returns false if a read
+// waits for the disk; call it again later.
 bool sync_fetch_begin(struct sync *sync, struct now now);
 // Whether a fetch is in progress and needs more links. This ends a finished fetch, so call it
 // before each use of fetching.chain, which may have been freed.
 bool sync_fetch_lacks_links(struct sync *sync, struct now now);
 void sync_fetch_step(struct sync *sync, struct now now);
-// `message` is NULL if there was no answer in time. The same holds for missing objects and shares.
+// `message` is NULL if the request timed out, as in sync_lack_answer and sync_loose_answer.
 void sync_fetch_answer(struct sync *sync, struct sync_peer *peer,
                        const struct sync_request *request, const struct peer_message *message,
                        struct now now);

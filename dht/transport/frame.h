@@ -24,7 +24,7 @@
 #define FRAME_OVERHEAD    (FRAME_LENGTH_SIZE + 1 + FRAME_TAG_SIZE)
 #define FRAME_SIZE_MAX    (FRAME_PAYLOAD_MAX + FRAME_OVERHEAD)
 #define FRAME_REKEY       256
-#define FRAME_COUNT_MAX   ((uint64_t)1 << 40) // then the connection ends
+#define FRAME_COUNT_MAX   ((uint64_t)1 << 40) // the connection ends after this many frames
 
 // Contains secrets: call frame_cipher_clear.
 struct frame_cipher {
@@ -55,9 +55,9 @@ bool frame_seal(struct frame_cipher *cipher, uint8_t type, const struct frame_pa
 // Decrypts the length of the next frame: the size of its payload, possibly above FRAME_PAYLOAD_MAX.
 // Does not change the cipher.
 size_t frame_peek_length(const struct frame_cipher *cipher, const uint8_t bytes[FRAME_LENGTH_SIZE]);
-// Opens the rest of the frame, payload_size + 1 + FRAME_TAG_SIZE bytes. Writes type and payload,
-// payload_size + 1 bytes, to `plain`, which may equal `sealed`. False if the tag is wrong; then the
-// cipher is unchanged, and `plain` is zeros or untouched.
+// Opens the frame after its length, payload_size + 1 + FRAME_TAG_SIZE bytes. Writes type and
+// payload, payload_size + 1 bytes, to `plain`, which may equal `sealed`. False if the tag is wrong;
+// then the cipher is unchanged, and `plain` is zeros or untouched.
 bool frame_open(struct frame_cipher *cipher, const uint8_t *sealed, size_t payload_size,
                 uint8_t *plain);
 

@@ -11,7 +11,7 @@
 #include "node/base/time.h"
 
 #define HALF_OPEN_MAX            256
-#define HALF_OPEN_GROUP_MAX      8  // per /24 or /48
+#define HALF_OPEN_GROUP_MAX      8  // handshakes per /24 or /48
 #define HALF_OPEN_ACCEPTS_SECOND 64 // over all addresses, after a burst of twice as many
 #define HALF_OPEN_ADDRESS_BURST  8  // per address (IPv6: /56), then one every HALF_OPEN_ADDRESS_MS
 #define HALF_OPEN_ADDRESS_MS     2000

@@ -47,7 +47,7 @@ struct identity {
     uint8_t dht_secret[32];
 };
 
-// The members of a pool: the pool id, the proof of work required of identities, and the secret of a
+// What membership needs: the pool id, the proof of work required of identities, and the secret of a
 // private pool (docs/protocol/p2p.md, Membership). Created once at the start from the pool file.
 struct membership {
     struct hash256 pool_id;

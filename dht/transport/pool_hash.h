@@ -1,4 +1,4 @@
-// The beginning of each key that only members of a pool can derive (docs/protocol/wire.md,
+// The common hash prefix of all keys that only members of a pool can derive (docs/protocol/wire.md,
 // Datagrams).
 #ifndef SHOAL_DHT_TRANSPORT_POOL_HASH_H
 #define SHOAL_DHT_TRANSPORT_POOL_HASH_H

@@ -1,11 +1,11 @@
-// The knock over TCP (docs/protocol/wire.md, Knock over TCP): a node asks a seed for the record
-// that the handshake needs, where datagrams do not pass. This file makes and reads the two
+// The knock over TCP (docs/protocol/wire.md, Knock over TCP): where UDP is blocked, a node uses it
+// to ask a seed for the record that the handshake needs. This file makes and reads the two
 // messages. The caller sends them.
 //
 //   knock  = bytes(32) ephemeral key, bytes(16) tag
 //   answer = bytes(24) nonce, sealed(records, zeros, bytes(32) proof)
 //
-// A knock has the size of handshake message 1, so earlier releases take it for that of a stranger.
+// A knock has the size of handshake message 1, so earlier releases treat it as a failed handshake.
 #ifndef SHOAL_DHT_TRANSPORT_STREAM_KNOCK_H
 #define SHOAL_DHT_TRANSPORT_STREAM_KNOCK_H
 
@@ -22,9 +22,9 @@
 #define STREAM_KNOCK_RECORDS_SIZE (STREAM_KNOCK_RECORDS_MAX * (2 + RECORD_SIZE_MAX))
 #define STREAM_KNOCK_ANSWER_SIZE  (24 + STREAM_KNOCK_RECORDS_SIZE + 32 + 16)
 
-// The side that knocks. It has a secret: call stream_knock_clear.
+// State of the side that knocks. Contains a secret: call stream_knock_clear.
 struct stream_knock {
-    uint8_t bytes[STREAM_KNOCK_SIZE]; // to send
+    uint8_t bytes[STREAM_KNOCK_SIZE]; // the knock to send
     uint8_t secret[32];
     uint8_t key[32];
     struct dht_key seed_key; // zeros: not known
@@ -38,8 +38,8 @@ void stream_knock_init(struct stream_knock *knock, const struct membership *memb
 void stream_knock_clear(struct stream_knock *knock);
 
 enum stream_knock_result {
-    STREAM_KNOCK_WAITING,   // for more bytes
-    STREAM_KNOCK_INVALID,   // the bytes are no answer of a node of this pool
+    STREAM_KNOCK_WAITING,   // more bytes are needed
+    STREAM_KNOCK_INVALID,   // the bytes are not an answer from a node of this pool
     STREAM_KNOCK_OTHER_KEY, // a node of the pool has answered, and it is not the seed
     STREAM_KNOCK_ANSWERED,
 };

@@ -53,8 +53,8 @@ enum transport_close {
     TRANSPORT_CLOSE_OWNER,
     TRANSPORT_CLOSE_HANDSHAKE_TIMEOUT,
     TRANSPORT_CLOSE_STRANGER,         // message 1: wrong pool, secret or responder, or not Noise
-    TRANSPORT_CLOSE_HANDSHAKE_FAILED, // message 2 or 3
-    TRANSPORT_CLOSE_RECORD_REFUSED,   // of the initiator
+    TRANSPORT_CLOSE_HANDSHAKE_FAILED, // message 2 or 3 is invalid
+    TRANSPORT_CLOSE_RECORD_REFUSED,   // the initiator's record was refused
     TRANSPORT_CLOSE_SELF,             // connected to itself
     TRANSPORT_CLOSE_OVERSIZE,         // frame longer than allowed, or altered
     TRANSPORT_CLOSE_TAMPERED,         // wrong tag of a frame
@@ -139,9 +139,9 @@ struct mono_time transport_next_deadline(const struct transport *transport);
 // the handshake is done. False if the lane is full or the connection is closed.
 bool transport_send(struct transport *transport, enum transport_lane lane, uint8_t type,
                     const void *data, size_t size);
-// The same without copying: holds a reference until the message is sent. It counts in the queue
-// like a copy, except for messages of more than one frame on the urgent lane: these are few, and
-// all connections share one copy.
+// Like transport_send, without copying: holds a reference until the message is sent. It counts in
+// the queue like a copy, except for messages of more than one frame on the urgent lane: these are
+// few, and all connections share one copy.
 bool transport_send_shared(struct transport *transport, enum transport_lane lane, uint8_t type,
                            struct shared_bytes *bytes);
 // Drops the large message arriving on this lane without storing or reporting it. When called from

@@ -73,7 +73,7 @@ struct transport {
     struct frame_cipher sender;
     struct send_queue queue;
 
-    int64_t last_ms;         // of the last ping
+    int64_t last_ms;         // round trip of the last ping
     double least_ms;         // fastest recent ping
     uint8_t ping[PING_SIZE]; // contents of our last PING, expected back
     uint8_t pong[PING_SIZE]; // contents of the PONG to send
