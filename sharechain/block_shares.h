@@ -22,7 +22,7 @@ struct whole_share {
 struct block_shares {
     struct block_share_id *items;
     size_t count, capacity;
-    uint64_t dropped; // from the beginning, so far
+    uint64_t dropped; // items removed from the front of the list so far
     // WHOLE_BLOCK_SHARES for each coin, so that auxiliary blocks displace no others; or NULL.
     struct whole_share *newest;
     struct ring newest_rings[COINS_COUNT];

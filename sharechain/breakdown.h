@@ -1,5 +1,5 @@
-// The breakdown of a share's block: the work of each script in its window, and what the split of
-// protocol section 8 has made of it. For reports; consensus does not depend on it.
+// The breakdown of a share's block: the work of each script in its window, and the payout that the
+// split of protocol section 8 gives it. For reports; consensus does not depend on it.
 //
 // A tally sums the window in steps, and in a table of its own: moving the engine's table to an old
 // block would delay the next job.
@@ -27,7 +27,7 @@ void breakdown_clear(struct breakdown *breakdown);
 // True if the chain has the share and all credits of its window.
 bool breakdown_is_possible(const struct sharechain *chain, const struct hash256 *share);
 
-// The caller sets coin and share, and zeroes the rest.
+// The caller sets coin and share, and zeroes the other members.
 struct breakdown_tally {
     enum coin coin;
     struct hash256 share;
@@ -45,7 +45,7 @@ enum tally_result {
     TALLY_IMPOSSIBLE, // see breakdown_is_possible
 };
 #define TALLY_STEP_CREDITS 65536 // a few milliseconds
-// Adds whole links until it has reached credits_max. The chain may change between two calls.
+// Adds whole links until credits_max credits are summed. The chain may change between two calls.
 enum tally_result breakdown_tally_step(struct breakdown_tally *tally,
                                        const struct sharechain *chain, size_t credits_max,
                                        struct breakdown *result);

@@ -21,9 +21,9 @@ struct payout_weight {
 };
 
 struct payout_spec {
-    uint32_t outputs_max; // K
+    uint32_t outputs_max; // K in section 8
     uint64_t min_payout;
-    uint64_t subsidy; // R0
+    uint64_t subsidy; // R0 in section 8
     struct hash256 pool_id;
     struct hash256 prev;
 };
@@ -37,7 +37,7 @@ enum payout_branch {
     PAYOUT_ONE_WINNER // "m0 d0"
 };
 
-// For shares on prev. The auxiliary list has rules of its own, but the same seed.
+// The spec for shares on prev. The auxiliary list has its own rules, but the same random seed.
 struct payout_spec payout_spec_of(const struct pool *pool, const struct header_node *prev,
                                   enum coin coin);
 
@@ -58,24 +58,24 @@ size_t payout_plan_exact(const struct payout_plan *plan);
 // everything; otherwise it may be NULL.
 size_t payout_plan_outputs(const struct payout_plan *plan, uint64_t coinbase_value,
                            const struct script *own_script, struct coinbase_output *outputs);
-// The same for the auxiliary chain. If own_script would be paid and is empty, the output cannot be
-// spent.
+// Like payout_plan_outputs, for the auxiliary chain. If own_script would be paid and is empty, the
+// output cannot be spent.
 size_t payout_aux_outputs(const struct payout_plan *plan, uint64_t value,
                           const struct script *own_script, struct coinbase_output *outputs);
 
-// The numbers are stored.
+// These values are stored on disk, so they must not change.
 enum payout_outcome { PAYOUT_NOT_DRAWN, PAYOUT_DRAWN, PAYOUT_EXACT, PAYOUT_OUTCOMES_COUNT };
 
-// What the split makes of one script's work.
+// The result of the split for one script.
 struct payout_line {
     struct script script;
     enum payout_outcome outcome;
     struct u256 work;
     uint64_t due_sats; // its part of the value, rounded down
     uint64_t paid_sats;
-    double chance; // of an output, before the draw
+    double chance; // probability of getting an output, before the draw
 };
-// One line for each weight, by ascending script. Their sum must not be 0. Free the result.
+// One line per weight, by ascending script. The weights must not sum to 0. Free the result.
 struct payout_line *payout_explain(const struct payout_spec *spec,
                                    const struct payout_weight *weights, size_t weights_count,
                                    uint64_t value);

@@ -18,8 +18,8 @@ uint32_t retarget_link_bits(const struct pool *pool, uint32_t bits, uint32_t tim
 // The bits of the child of a header with this pace, height and time, on a chain with BITS_ASERT.
 uint32_t retarget_asert_bits(const struct chain_params *params, struct pace pace, int64_t height,
                              uint32_t time);
-// Eases these bits for a share with these levels of prev and of its anchor's tip. Changes only
-// those of a detached share in version 3.
+// Returns the eased bits for a share, given the levels of its prev and of its anchor's tip. Only
+// the bits of a detached share in version 3 change.
 uint32_t retarget_ease(const struct pool *pool, uint32_t bits, struct level prev, struct level tip);
 // The intermediate value x of section 4, for the test vectors.
 int64_t retarget_x(const struct pool *pool, uint32_t time, uint32_t anchor_time);

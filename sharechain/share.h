@@ -19,7 +19,7 @@
 #define SHARE_SIZE_MAX      1536 // upper bound for every valid encoding
 
 struct share_info {
-    // Of the pool; not part of the encoding.
+    // These two come from the pool and are not part of the encoding.
     uint8_t version;
     struct hash256 pool_id;
 
@@ -42,7 +42,7 @@ struct share {
     uint8_t header[HEADER_SIZE];
     uint64_t coinbase_value;
     uint8_t extranonce[COINBASE_EXTRANONCE_SIZE];
-    bool is_early; // the extranonce stands in the scriptSig
+    bool is_early; // the extranonce is in the scriptSig
     bool has_witness;
     struct hash256 witness_commitment;
     struct merkle_branch branch;

@@ -6,8 +6,8 @@
 // are limited per source. Valid objects are written to the store, from which sharechain_load
 // rebuilds the state.
 //
-// A function that reads the store returns enum found. An object whose check needs a late read waits
-// like one that refers to a missing object, until sharechain_retry.
+// A function that reads the store returns enum found. An object whose check needs a pending disk
+// read waits like one that refers to a missing object, until sharechain_retry.
 #ifndef SHOAL_SHARECHAIN_SHARECHAIN_H
 #define SHOAL_SHARECHAIN_SHARECHAIN_H
 
@@ -32,12 +32,12 @@
 
 struct sharechain;
 
-// This node and its disk: never evicted, never charged. The caller numbers all other sources.
+// The source for this node and its disk: never evicted or charged. The caller numbers the others.
 #define SHARECHAIN_OWN 0
 
 struct new_tip {
     struct hash256 id;
-    uint32_t depth; // number of links of the old chain that were left; 0 if it only grew
+    uint32_t depth; // links of the old chain that were abandoned; 0 if it only grew
     bool is_own;    // as in struct new_share
     // Another chain took the place of the old one. All its links are new, and their shares were not
     // reported by share_became_valid.
@@ -60,21 +60,21 @@ void sharechain_free(struct sharechain *chain);
 // error message if the store belongs to another pool or cannot be read. Shares that depend on a
 // lost record are dropped.
 bool sharechain_load(struct sharechain *chain, struct error *error);
-// True if that load has found a header, share or skeleton to be missing or wrong. Records that an
-// interrupted removal has left are no damage.
+// True if sharechain_load has found a header, share or skeleton to be missing or wrong. Records
+// that an interrupted removal has left do not count as damage.
 bool sharechain_load_found_damage(const struct sharechain *chain);
-// Adds what another process has stored since then, with sharechain_keep_root. Returns false if the
-// store cannot be read.
+// Adds what another process has stored since the load. That process must keep its root
+// (sharechain_keep_root). Returns false if the store cannot be read.
 bool sharechain_load_newer(struct sharechain *chain);
 
 enum verdict sharechain_add_header(struct sharechain *chain, const uint8_t bytes[HEADER_SIZE]);
-// The same for a header whose proof-of-work hash the caller has computed.
+// Like sharechain_add_header, for a header whose proof-of-work hash the caller has computed.
 enum verdict sharechain_add_hashed_header(struct sharechain *chain,
                                           const uint8_t bytes[HEADER_SIZE],
                                           const struct hash256 *pow);
-// Adds consecutive headers from the node's own daemon, up to an invalid or late one, and returns
-// the last verdict. A late one and those after it wait for sharechain_retry. Of more than a few
-// scrypt headers, it hashes only the last.
+// Adds consecutive headers from the node's own daemon, and returns the last verdict. Stops at a
+// header that is invalid or waits for the disk; in the second case, sharechain_retry continues. Of
+// more than a few scrypt headers, only the last is hashed.
 enum verdict sharechain_add_daemon_headers(struct sharechain *chain, const uint8_t *headers,
                                            size_t count);
 // True if a share with work waits for this header: one of a proven chain, or one that misses the
@@ -87,7 +87,7 @@ enum verdict sharechain_add_share(struct sharechain *chain, const struct share_a
 // only if a valid link waits for it.
 void sharechain_add_body(struct sharechain *chain, const uint8_t *bytes, size_t size,
                          uint32_t source);
-// The same for a body that a proven chain needs.
+// Like sharechain_add_body, for a body that a proven chain needs.
 void sharechain_add_proven_body(struct sharechain *chain, const uint8_t *bytes, size_t size,
                                 uint32_t source);
 // Drops the waiting objects of a proven chain, from all sources.
@@ -97,7 +97,7 @@ void sharechain_forget_source(struct sharechain *chain, uint32_t number);
 
 // True while headers of the daemon, or objects of the own or the other chain, wait for the disk.
 bool sharechain_awaits_disk(const struct sharechain *chain);
-// Checks these objects again. Must not be called from a callback.
+// Checks the objects that wait for the disk again. Must not be called from a callback.
 void sharechain_retry(struct sharechain *chain);
 
 // The expected result for a peer's share, before its proof of work is computed.
@@ -186,12 +186,12 @@ typedef void share_visitor(void *context, const struct share_view *view);
 bool sharechain_share(const struct sharechain *chain, const struct hash256 *id,
                       struct share_view *view);
 
-// What the best chain has made of a share. The values are stored.
+// How the best chain has credited a share. These values are stored on disk.
 enum share_credit {
     SHARE_CREDIT_PENDING, // the next link can still credit it
-    SHARE_CREDIT_FULL,    // also if it was late only because a tiny pool found no link in time
+    SHARE_CREDIT_FULL,    // also if its inclusion was delayed only because a tiny pool lacked links
     SHARE_CREDIT_NO_AUX,  // it has an aux_script, and was included too late for auxiliary credit
-    SHARE_CREDIT_LOST,    // also of a share that is detached, or not present
+    SHARE_CREDIT_LOST,    // also for a share that is detached or not present
     SHARE_CREDITS_COUNT
 };
 enum share_credit sharechain_share_credit(const struct sharechain *chain, const struct hash256 *id);
@@ -201,8 +201,8 @@ void sharechain_each_loose(const struct sharechain *chain,
                            void (*visit)(void *context, const struct share_view *view),
                            void *context);
 
-// The ids of those within the horizon, each after the ones that it can refer to. If there are more
-// than count_max, the newest. Returns their number.
+// Writes the ids of the loose shares within the horizon, each after the shares that it can refer
+// to. If there are more than count_max, only the newest. Returns their number.
 size_t sharechain_loose_ids(const struct sharechain *chain, struct hash256 *ids, size_t count_max);
 
 // A share that a link credits, with the public data about its miner.
@@ -212,7 +212,7 @@ struct credited_share {
     struct script payout_script;
     struct script aux_script; // on the auxiliary chain; size 0: none
     struct hash256 aux_prev;  // tip of the auxiliary chain; zero: its node had no template
-    uint32_t aux_bits;        // of the block on that tip, as the share claims them; 0 likewise
+    uint32_t aux_bits; // bits that the share claims for the block on that tip; 0: no template
     uint8_t node_tag[SHARE_NODE_TAG_SIZE];
     uint32_t link_height;
     struct u256 weight;
@@ -282,7 +282,7 @@ MUST_USE enum found sharechain_browse(const struct sharechain *chain,
                                       const struct share_browse *wanted, share_visitor *visit,
                                       void *context, uint64_t *next);
 
-// Visits the shares in a valid link's body that are present. FOUND_NO if the body is not.
+// Visits the present shares that a valid link's body lists. FOUND_NO if the body is missing.
 MUST_USE enum found sharechain_each_included(const struct sharechain *chain,
                                              const struct hash256 *link, share_visitor *visit,
                                              void *context);
@@ -301,17 +301,17 @@ bool sharechain_script_weights(struct sharechain *chain, const struct script *sc
 MUST_USE enum found sharechain_share_stored(const struct sharechain *chain,
                                             const struct hash256 *id, struct share *share,
                                             struct hash256 *pow);
-// The same, but the newest shares that are blocks come from memory: relaying and submitting a block
-// cannot wait for the disk.
+// Like sharechain_share_stored, but the newest shares that are blocks come from memory: relaying
+// and submitting a block cannot wait for the disk.
 MUST_USE enum found sharechain_block_share(const struct sharechain *chain, const struct hash256 *id,
                                            struct share *share, struct hash256 *pow);
-// Reads only its node_tag, with one read of the store.
+// Reads only the node_tag of a share, with one read of the store.
 MUST_USE enum found sharechain_share_tag(const struct sharechain *chain, const struct hash256 *id,
                                          uint8_t tag[SHARE_NODE_TAG_SIZE]);
 
 // Returns the valid shares that meet the target of this coin's block, credited or not, one by one
 // in the order in which they became valid. False if there is no further one yet. Start with cursor
-// 0, and again after the chain was replaced. An auxiliary target is what the share says it is.
+// 0, and again after the chain was replaced. The auxiliary target is taken from the share itself.
 bool sharechain_next_block_share(const struct sharechain *chain, enum coin coin, uint64_t *cursor,
                                  struct hash256 *id);
 
@@ -323,7 +323,7 @@ struct sharechain_counts {
     uint64_t sequence; // of the newest store entry; compare with store_durable
 };
 void sharechain_counts(const struct sharechain *chain, struct sharechain_counts *counts);
-uint64_t sharechain_sequence(const struct sharechain *chain); // only the last of them
+uint64_t sharechain_sequence(const struct sharechain *chain); // sharechain_counts.sequence
 uint32_t sharechain_tip_height(const struct sharechain *chain);
 
 // Locators for links and headers: ids of the best chain, the newest ten in a row, then at growing
@@ -336,8 +336,8 @@ size_t sharechain_header_locator(const struct sharechain *chain, struct hash256 
 // Appends up to count_max headers, oldest first, of the branch that ends in `wanted` (NULL: the
 // best chain). They start after the last header that the locator shows to be common, or after the
 // anchor header, but not after `wanted`. Headers that do not fit into out are left out.
-// FOUND_NO: there is none. After FOUND_LATER, out has the first ones; a damaged header gives that
-// result too, until it is repaired.
+// FOUND_NO: there is none. After FOUND_LATER, out has the headers read so far; a damaged header
+// gives that result too, until it is repaired.
 MUST_USE enum found sharechain_headers_after(const struct sharechain *chain,
                                              const struct hash256 *wanted,
                                              const struct locator *locator, size_t count_max,
@@ -353,7 +353,7 @@ MUST_USE enum found sharechain_common_height(struct sharechain *chain,
 uint32_t sharechain_fork_height(const struct sharechain *chain, const struct hash256 *id);
 // Appends up to count_max skeletons of the best chain from this height on, each as u16 size ||
 // bytes. Those that do not fit into out are left out. FOUND_NO: there is none. After FOUND_LATER,
-// out has the first ones.
+// out has the skeletons read so far.
 MUST_USE enum found sharechain_skeletons_from(struct sharechain *chain, uint32_t height,
                                               size_t count_max, struct buffer *out);
 // Starts a skeleton walk at a valid link or link 0. Returns false if the id is neither.
@@ -367,32 +367,33 @@ bool sharechain_is_credited(const struct sharechain *chain, const struct hash256
 
 #define SHARECHAIN_DEEP_FORK 360 // links; deeper forks are reported
 
-// The header of the daemon's best block, which is not kept; NULL: there is no daemon.
+// Sets the header of the daemon's best block; NULL: there is no daemon. The pointer is not kept.
 void sharechain_set_daemon_tip(struct sharechain *chain, const struct header_node *tip);
-// c: the level of that block, or of the best header if the daemon is missing or far behind.
+// c in section 9: the level of the daemon's best block, or of the best header if the daemon is
+// missing or far behind.
 struct level sharechain_coin_level(const struct sharechain *chain);
 int64_t sharechain_coin_height(const struct sharechain *chain); // of the same block
-// The work by which chains are compared, of a valid link or link 0: recent work at this c in
-// version 3, else cumulative work. Returns false if the cut lies below the links present.
+// The work of a valid link or link 0 by which chains are compared: recent work at this coin level
+// in version 3, else cumulative work. Returns false if the cut lies below the links present.
 bool sharechain_work_at(const struct sharechain *chain, const struct hash256 *id,
                         struct level level, struct u256 *work);
 // The lowest height of the best chain from which other branches can be checked; above the best link
 // if there is none.
 uint32_t sharechain_checkable_from(const struct sharechain *chain);
-// From now on, shares of peers are dropped unless work pays for them (Cheap shares).
+// From now on, drops peers' shares with too little work for their size (section 9, Cheap shares).
 void sharechain_drop_cheap_shares(struct sharechain *chain);
 
 struct sharechain_changes {
-    uint64_t replacements; // by a chain that does not continue the own one
+    uint64_t replacements; // times that a chain replaced the own chain without continuing it
     uint64_t deep_forks;   // changes to a branch that forks off more than SHARECHAIN_DEEP_FORK ago
-    uint32_t links_left;   // at the last of these two
+    uint32_t links_left;   // links abandoned at the last replacement or deep fork
 };
 struct sharechain_changes sharechain_changes(const struct sharechain *chain);
 
 // True if the store has lost a record of the best chain. The chain works, but cannot be served
 // whole, and should be fetched again.
 bool sharechain_is_damaged(const struct sharechain *chain);
-// Looks for this share and its body in the store, after a read of them gave FOUND_NO.
+// Call after a read gave FOUND_NO. Records the damage if the store has lost this share or its body.
 void sharechain_check_stored(struct sharechain *chain, const struct hash256 *id);
 
 // Does a few milliseconds of pending work: pruning, freeing replaced chains and old headers,
@@ -402,7 +403,7 @@ void sharechain_tidy(struct sharechain *chain, int64_t header_height);
 bool sharechain_is_tidy(const struct sharechain *chain);
 
 // Removes the oldest links that section 9 no longer needs, at most links_max per call, and returns
-// their number. sharechain_tidy continues, also after a late read. Needs a store. Must not be
+// their number. sharechain_tidy continues, even if a read had to wait. Needs a store. Must not be
 // called from a callback.
 size_t sharechain_prune(struct sharechain *chain, size_t links_max);
 // While the root is kept, nothing is pruned or replaced: another process reads the store.
@@ -423,9 +424,9 @@ MUST_USE enum found sharechain_proof_get(const struct sharechain *chain, uint32_
                                          uint32_t height, struct buffer *out);
 void sharechain_proof_end(struct sharechain *chain, uint32_t serial);
 
-// Where it starts.
+// The start of the *other chain*: a proven chain that is fetched beside the own chain.
 struct sharechain_start {
-    const struct trail *trail; // of its proof
+    const struct trail *trail; // the links of its proof
     uint32_t height;           // of its root; 0: link 0
     uint32_t serial;           // of the proof's skeletons
     // Versions 1 and 2: the own link, or link 0, after which these skeletons begin.
@@ -442,15 +443,15 @@ bool sharechain_can_continue(const struct sharechain *chain);
 // NULL if there is none. The pointer is valid until the chain is discarded or replaces the own one.
 struct sharechain *sharechain_other(const struct sharechain *chain);
 void sharechain_other_discard(struct sharechain *chain);
-// A time that the caller stores with the other chain, to tell its age after a restart; at first 0.
+// A time that the caller stores with the other chain, to find its age after a restart; at first 0.
 void sharechain_other_set_used(struct sharechain *chain, struct wall_time time);
 struct wall_time sharechain_other_used(const struct sharechain *chain);
 // The number of own links that the other chain lacks, as far as that is known.
 uint32_t sharechain_other_depth(const struct sharechain *chain);
 // Puts the other chain in the place of the own one. Returns false if that has to wait.
 bool sharechain_replace(struct sharechain *chain);
-// True if the disk is nearly full, and the own chain ends before the first link that the other
-// chain has with its credits, by the levels of their tips.
+// True if the own chain should make room: the disk is nearly full, and the own chain ends before
+// the other chain's first link with known credits. Links are compared by the levels of their tips.
 bool sharechain_is_in_the_way(const struct sharechain *chain);
 // Replaces the own chain by an empty one, and keeps the other chain. Returns false if that has to
 // wait.
@@ -467,7 +468,7 @@ struct u256 sharechain_window_wanted(const struct sharechain *chain, const struc
 size_t sharechain_lacking(struct sharechain *chain, enum missing_kind kind, struct hash256 *ids,
                           uint32_t *sources, size_t count_max);
 
-// The same for a link of a proven chain and for all waiting objects of that chain.
+// Like sharechain_lacking, for a link of a proven chain and all waiting objects of that chain.
 size_t sharechain_link_lacking(struct sharechain *chain, const struct link_lack *wanted,
                                struct hash256 *ids, uint32_t *sources, size_t count_max);
 
@@ -476,7 +477,7 @@ struct mint_spec {
     uint64_t coinbase_value; // of the template
     bool has_witness;
     struct hash256 witness_commitment;
-    // Of the auxiliary daemon's template; NULL without one. Not used without an auxiliary chain.
+    // From the auxiliary daemon's template, or NULL. Not used without an auxiliary chain.
     const struct aux_work *aux_work;
     struct wall_time now;
     uint8_t node_tag[SHARE_NODE_TAG_SIZE];
@@ -515,7 +516,7 @@ struct mint {
                   // share detached
     bool is_detached;         // its weight will not be credited (section 5)
     bool is_alone;            // as in mint_spec; implies is_detached, and makes no shares
-    bool is_best_ahead;       // the best link can be the anchor from the clock's next second on
+    bool is_best_ahead;       // the best link can become the anchor in the next second
     bool is_proven;           // a share that arrived with this mint passed the full coinbase check
     struct payout_plan *plan; // NULL with is_detached
     bool has_aux_work;        // the pool has an auxiliary chain

@@ -61,7 +61,7 @@ struct credit {
     struct u256 weight;
 };
 
-// In the list of the links that credit a share, which is ordered by height, the lowest first.
+// An element of the list of links that credit a share. The list is sorted by ascending height.
 struct inclusion {
     struct inclusion *next;
     struct link *link;
@@ -76,7 +76,7 @@ struct link {
     struct link *dead_next; // list used while links are removed (prune.c)
     bool is_dead;
     bool is_own;               // as in struct new_share
-    float spare_bytes;         // of the side branch that begins with this link (cheap.c)
+    float spare_bytes;         // unused byte budget of the side branch that begins here (cheap.c)
     struct level skip_tip_min; // lowest tip level from this link down to skip, without skip
     const struct header_node *tip;
     struct u256 work; // cumulative
@@ -92,9 +92,9 @@ struct link {
     struct inclusion inclusions[]; // one for each grain
 };
 
-// A valid share. With 104 bytes, it takes 112 of the heap.
+// A valid share. Its 104 bytes take 112 bytes on the heap.
 struct entry {
-    struct hash256 id;           // first: see map_new_of_keyed
+    struct hash256 id;           // must be first: see map_new_of_keyed
     uint64_t object;             // beginning of the hash of its bytes, once has_object
     struct link *anchor;         // chain->below for the root's own entry
     struct entry *anchored_next; // next share with the same anchor
@@ -110,7 +110,7 @@ struct entry {
     bool is_candidate : 1;    // it waits to become a link
     bool misses_link : 1;     // its work does not reach the link target
     bool is_invalid_link : 1; // its body breaks a rule
-    uint8_t credited_within;  // links above its anchor: no higher one credits it; UINT8_MAX: any
+    uint8_t credited_within;  // greatest distance from anchor to crediting link; UINT8_MAX: any
     uint32_t loose_index;     // index in the list of loose grains, or LOOSE_NONE
 };
 #define LOOSE_NONE  UINT32_MAX
@@ -138,7 +138,7 @@ struct wait_list {
     struct hash256 key;
     enum wait_kind kind;
     struct wait *first;
-    uint64_t search; // the last one that has listed it (lacking.c)
+    uint64_t search; // number of the last search that listed it (lacking.c)
 };
 
 // Bytes held for a source: unknown copies and unused bodies.
@@ -179,9 +179,9 @@ struct copy {
 
 // A copy that refers to a missing object.
 struct waiting_copy {
-    struct waiter waiter; // first
+    struct waiter waiter; // must be first
     struct holding holding;
-    struct copy copy; // of the two below; mint is NULL
+    struct copy copy; // points to `share` and `bytes` below; mint is NULL
     struct share share;
     uint8_t bytes[];
 };
@@ -195,7 +195,7 @@ static inline struct waiting_copy *holding_copy(struct holding *holding)
 struct body_entry {
     struct holding holding;
     struct hash256 root;
-    bool is_used; // by a link: it is then in the list of recent bodies and no source is charged
+    bool is_used; // a link uses it, so it is among the recent bodies and no source is charged
     bool is_bad;  // malformed, so no share that commits to it can be a link; the bytes are not kept
     struct body_entry *recent_next, *recent_previous;
     size_t size;
@@ -204,14 +204,14 @@ struct body_entry {
 
 // A valid share with a link's work whose body or grains are missing.
 struct candidate {
-    struct waiter waiter; // first
+    struct waiter waiter; // must be first
     struct entry *entry;
     struct hash256 body_root;
     uint32_t time;   // of the share; becomes the link's
     uint32_t source; // of the share
     bool is_fetched; // as in struct new_share
     bool is_announced;
-    bool is_wanted; // its body is an own one, or one that a proven chain needs
+    bool is_wanted; // its body is from this node, or a proven chain needs it
     bool is_young;  // it is in the ring `young`
     // The bytes of its share, so that a new link needs no read. NULL after a load, and once it is
     // old.
@@ -234,7 +234,7 @@ struct plan_slot {
 struct prefix_slot {
     const struct link *epoch; // NULL for detached shares
     struct hash256 prev;      // zeros: the slot is free
-    struct share share;       // one with this prefix
+    struct share share;       // a share with this prefix
     struct coinbase_prefix prefix;
     struct buffer bytes;
 };
@@ -269,7 +269,7 @@ struct trust {
 // What the chains of one node have in common. It stays when a chain is replaced.
 struct chain_home {
     struct sharechain *own;
-    struct sharechain *other; // fetched beside it, or NULL
+    struct sharechain *other; // fetched beside the own chain, or NULL
     struct tidy tidy;
     bool has_loaded_damage; // see sharechain_load_found_damage
     bool is_root_kept;      // see sharechain_keep_root
@@ -284,11 +284,11 @@ struct chain_home {
     struct hash256 common;
     uint32_t common_height, handed_to;
     struct wall_time other_used; // see sharechain_other_used
-    uint32_t *ended_serials;     // of skeletons that may not be needed any more
+    uint32_t *ended_serials;     // ended proofs, whose skeletons may no longer be needed
     size_t ended_count, ended_capacity;
-    uint32_t swept_to; // skeletons of the first of them are removed below this height
+    uint32_t swept_to; // skeletons of ended_serials[0] are removed below this height
     struct sharechain_changes changes;
-    struct buffer late_headers; // the rest of the daemon's last run that had to wait for the disk
+    struct buffer late_headers; // headers from the daemon that still wait for the disk
 };
 
 struct sharechain {
@@ -310,7 +310,7 @@ struct sharechain {
     struct hash_set bad_ids;     // ids that are invalid in their unaltered form
     struct hash_set waiting_ids; // ids of copies that waited recently: a hint for lacking.c
     struct cheap_state cheap;
-    uint64_t searches_count; // for missing objects
+    uint64_t searches_count; // searches for missing objects so far
     // The candidates that last had to wait. Others are requested only if a share needs them.
     struct hash256 young[YOUNG_CANDIDATES_MAX];
     struct ring young_ring;
@@ -370,7 +370,7 @@ static inline uint32_t chain_generation(const struct sharechain *chain)
 struct sharechain *chain_new_beside(const struct sharechain *own);
 // Frees a chain without its home and the headers.
 void sharechain_free_one(struct sharechain *chain);
-// Frees up to so many shares and links of a chain that is not in use, and removes their records.
+// Frees up to count_max shares and links of a chain that is not in use, and removes their records.
 // Returns true once none is left.
 bool chain_dismantle(struct sharechain *chain, size_t count_max);
 // Announces a share with the work of a link. body is NULL if it is no link, or not yet.
@@ -401,7 +401,7 @@ void changes_count(struct sharechain *chain, uint32_t depth, bool is_replaced);
 // waiting.c
 void waiting_add(struct sharechain *chain, struct waiter *waiter, enum wait_kind kind,
                  const struct hash256 *key);
-// It waits until sharechain_retry.
+// Makes the object wait for the disk, until sharechain_retry.
 void waiting_add_disk(struct sharechain *chain, struct waiter *waiter);
 void waiting_cancel(struct sharechain *chain, struct waiter *waiter);
 // An awaited object was checked: queues the waiters that have nothing else to wait for, or all of
@@ -467,7 +467,7 @@ void script_release(struct sharechain *chain, uint32_t index);
 
 // share_check.c
 // *made is the entry of a share that became valid in this call; NULL if its id was already present.
-// VERDICT_LATER: the check needs a late read.
+// VERDICT_LATER: the check waits for a disk read.
 enum verdict share_check(struct sharechain *chain, const struct copy *copy, struct entry **made);
 // Registers what a copy waits for, after share_check gave VERDICT_UNKNOWN or VERDICT_LATER.
 void share_wait(struct sharechain *chain, struct waiting_copy *waiting, enum verdict verdict);
@@ -488,7 +488,7 @@ bool coinbase_rebuild(struct sharechain *chain, const struct entry *entry,
 void prefixes_clear(struct sharechain *chain);
 
 // link_check.c
-// Takes those by removed links from the list.
+// Removes the inclusions of dead links from the list.
 void inclusions_forget_dead(struct inclusion **inclusions);
 void links_append(struct sharechain *chain, struct link *link);
 // True if a link with this anchor may include the grain, provided that the grain's anchor is
@@ -506,7 +506,7 @@ void loose_add(struct sharechain *chain, struct entry *entry);
 void loose_remove(struct sharechain *chain, struct entry *entry);
 void loose_move(struct sharechain *chain, struct link *from, struct link *to);
 // Adds the loose shares that were credited or expired while `former` was the best link; with NULL,
-// all loose shares. Reads no bodies of links, because a read may be late.
+// all loose shares. Reads no bodies of links, because a read may have to wait for the disk.
 void loose_restore(struct sharechain *chain, struct link *former);
 // The grains that a link with this anchor should include, by ascending id; their number in *count.
 // Free the result.
@@ -530,7 +530,7 @@ void persist_put(struct sharechain *chain, enum record_kind kind, const struct e
                  const void *bytes, size_t size);
 MUST_USE enum found persist_get(const struct sharechain *chain, enum record_kind kind,
                                 const struct entry *entry, struct buffer *out);
-// Removes them.
+// Removes the stored share, body and skeleton of an entry.
 void persist_drop(struct sharechain *chain, const struct entry *entry);
 #define RECORD_KEY_SIZE 8
 void persist_key(uint64_t record, uint8_t key[RECORD_KEY_SIZE]);
@@ -561,7 +561,7 @@ MUST_USE bool old_end_proofs(struct sharechain *chain);
 void old_release(struct sharechain *chain);
 // Removes some skeletons of ended proofs that no chain needs.
 void old_sweep(struct sharechain *chain);
-bool old_has_ended_proofs(const struct chain_home *home); // which old_sweep has not finished
+bool old_has_ended_proofs(const struct chain_home *home); // old_sweep has work left
 
 // beside.c
 // Moves some own skeletons to the old links, for the other chain.
@@ -593,11 +593,11 @@ void root_set_below(struct sharechain *chain, uint32_t anchor_time);
 
 // trust.c
 void trust_clear(struct sharechain *chain);
-// For a share with this anchor.
+// Whether the body, or the coinbase, of a share with this anchor is accepted on trust.
 bool trusts_body(const struct sharechain *chain, const struct link *anchor);
 bool trusts_coinbase(const struct sharechain *chain, const struct link *anchor);
 // VERDICT_INVALID if the share is a link of the proven chain and differs from its skeleton;
-// VERDICT_LATER if the disk has not returned that yet.
+// VERDICT_LATER if the disk has not returned the skeleton yet.
 enum verdict trust_check_link(const struct sharechain *chain, const struct copy *copy);
 // Call after the root moved up and links below it were marked dead.
 void trust_follow_root(struct sharechain *chain);
@@ -605,7 +605,7 @@ void trust_follow_root(struct sharechain *chain);
 // prune.c
 // Clears cached plans, prefixes and the window.
 void caches_forget(struct sharechain *chain);
-// Frees the coin headers below this height, as far as neither chain points to them.
+// Frees the coin headers below this height, except those that either chain still needs.
 void prune_headers(struct sharechain *chain, int64_t height);
 
 #endif

@@ -1,4 +1,4 @@
-// The pool to which a store belongs, for the node before it loads the share-chain.
+// The id of the pool that a store belongs to. The node reads it before it loads the share-chain.
 #ifndef SHOAL_SHARECHAIN_STORED_POOL_H
 #define SHOAL_SHARECHAIN_STORED_POOL_H
 

@@ -1,5 +1,5 @@
-// The links of a chain whose skeletons were checked, and the rules of protocol section 9, History,
-// that need no more than these: base and recent work. Plain data: it refers to no other object.
+// A trail lists the links of a chain whose skeletons were checked. That is enough to compute base
+// and recent work (protocol section 9, History). Plain data: it refers to no other object.
 #ifndef SHOAL_SHARECHAIN_TRAIL_H
 #define SHOAL_SHARECHAIN_TRAIL_H
 
@@ -13,9 +13,9 @@
 // Section 8: the tip of a share's epoch is at least this far below its prev.
 #define EPOCH_LEVELS 6
 
-// M of section 9: a link credits no grain whose branch left its own more than this many links ago.
+// M of section 9: a link credits no grain whose branch forked off more than this many links ago.
 uint32_t history_margin(const struct pool *pool);
-// c - N of section 9: recent work is that of the links after the last one with so low a tip.
+// c - N of section 9. Recent work begins after the last link whose tip is at or below this level.
 struct level history_cut(const struct pool *pool, struct level coin_level);
 
 // One chain of links, by height.
@@ -45,7 +45,7 @@ struct trail {
     uint32_t first; // height of links[0]
 };
 
-// Appends the last link of a walk: its start, unless that is unknown, and then each step.
+// Appends the current link of a walk. Call it at the start, if that is known, and after each step.
 void trail_add(struct trail *trail, const struct skeleton_walk *walk);
 void trail_clear(struct trail *trail);
 // Removes the links below this height.

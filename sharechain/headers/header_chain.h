@@ -4,8 +4,8 @@
 // their parent; above that, the oldest is dropped and must arrive again. Ids of invalid headers are
 // remembered within a limit; a forgotten one is checked again.
 //
-// Good headers stay in the store for good. Old ones leave memory, except for 8 bytes of an index,
-// and are read again on demand.
+// Good headers stay in the store permanently. Old ones leave memory, except for 8 bytes of an
+// index, and are read again on demand.
 #ifndef SHOAL_SHARECHAIN_HEADERS_HEADER_CHAIN_H
 #define SHOAL_SHARECHAIN_HEADERS_HEADER_CHAIN_H
 
@@ -43,8 +43,8 @@ struct header_node {
     uint32_t median_time; // a child's time must be above it (section 6)
     uint32_t bits;
     uint32_t period_bits;   // of the first header of its retarget period
-    uint32_t period_time;   // from which the retarget at the end of this period measures
-    uint32_t usual_bits;    // of the period's last header up to it that is no exception of testnet4
+    uint32_t period_time;   // start time for the retarget at the end of this period
+    uint32_t usual_bits;    // latest bits in its period that are not testnet4's minimum difficulty
     uint64_t child_subsidy; // of the next block
     uint8_t bytes[HEADER_SIZE];
 };
@@ -68,18 +68,19 @@ struct header_chain *header_chain_new(const struct env *env, const struct pool *
 void header_chain_free(struct header_chain *chain);
 // Writes good headers to this store from now on. It is borrowed; NULL: all stay in memory.
 void header_chain_use_store(struct header_chain *chain, struct store *store);
-// Restore the stored headers: all, once and before anything else; or those that another process has
-// stored since. Return false if the store cannot be read.
+// header_chain_load restores all stored headers; call it once, before anything else. The second
+// function adds those that another process has stored since. False if the store cannot be read.
 bool header_chain_load(struct header_chain *chain);
 bool header_chain_load_newer(struct header_chain *chain);
 // True once a stored header was missing or wrong, even if it has arrived again since.
 bool header_chain_has_found_damage(const struct header_chain *chain);
-// True if a load has found a header from U on that a release without fast blocks had stored.
+// True if a load has found a header that a release without fast blocks had stored at or above U,
+// the height where fast blocks begin.
 bool header_chain_has_rechecked(const struct header_chain *chain);
 // Frees the nodes below this height, except the anchor and recent ones. No other call frees nodes.
 void header_chain_keep_from(struct header_chain *chain, int64_t height);
-// True if that call is due again: many old headers were read since, or a deep reorganisation is not
-// in the index yet.
+// True if header_chain_keep_from is due again: many old headers were read since, or a deep
+// reorganisation is not in the index yet.
 bool header_chain_has_upkeep(const struct header_chain *chain);
 // Adds a header and returns its verdict. Headers that waited for it are checked in the same call.
 // pow: the header's proof-of-work hash, or NULL to compute it here.
@@ -91,21 +92,21 @@ MUST_USE enum found header_chain_pace_of(struct header_chain *chain, const struc
                                          struct pace *pace);
 // Does not read the disk. A header below the kept height may count as unknown.
 enum verdict header_chain_verdict(const struct header_chain *chain, const struct hash256 *id);
-// Returns the good header with this id if it is in memory, else NULL. The recent headers are, and
-// those to which links and shares point.
+// Returns the good header with this id if it is in memory, else NULL. Recent headers, and those
+// that links and shares point to, are always in memory.
 const struct header_node *header_chain_find(const struct header_chain *chain,
                                             const struct hash256 *id);
-// The same, but reads it from the store if it is not below the kept height. *node is NULL unless it
-// is found.
+// Like header_chain_find, but reads the header from the store if it is not below the kept height.
+// *node is NULL unless it is found.
 MUST_USE enum found header_chain_read(const struct header_chain *chain, const struct hash256 *id,
                                       const struct header_node **node);
-// The same, also below the kept height. Until the next header_chain_keep_from, the node stays and
-// header_chain_read reaches down to it.
+// Like header_chain_read, but also below the kept height. Until the next header_chain_keep_from,
+// the node stays in memory, and header_chain_read finds headers down to its height.
 MUST_USE enum found header_chain_recall(struct header_chain *chain, const struct hash256 *id,
                                         const struct header_node **node);
 // True if the header is good, in memory or in the store. Does not read the disk.
 bool header_chain_has(const struct header_chain *chain, const struct hash256 *id);
-// The height of such a header; -1 for any other id.
+// The height of a good header; -1 for any other id.
 int64_t header_chain_height_of(const struct header_chain *chain, const struct hash256 *id);
 // The id of the ancestor of tip, or of tip itself, at this height.
 MUST_USE enum found header_chain_id_at(const struct header_chain *chain,

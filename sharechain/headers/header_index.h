@@ -23,17 +23,17 @@ struct header_ref {
 
 struct header_index;
 
-// The anchor is its first entry.
+// Creates an index whose first entry is the anchor.
 struct header_index *header_index_new(const struct env *env, const struct header_ref *anchor);
 void header_index_free(struct header_index *index);
 size_t header_index_count(const struct header_index *index);
 
-// Adds a header whose parent is present, or clears its mark of being lost.
+// Adds a header whose parent is present. If the header is marked as lost, clears that mark.
 void header_index_add(struct header_index *index, const struct header_ref *ref);
 // Sets ref->height by ref->id. Returns false if there is no such header at or above `lowest`.
 bool header_index_find(struct header_index *index, int64_t lowest, struct header_ref *ref);
 
-// Of an absent header, both return false.
+// Both return false for a header that is not in the index.
 bool header_index_is_best(const struct header_index *index, const struct header_ref *ref);
 bool header_index_is_lost(const struct header_index *index, const struct header_ref *ref);
 // Marks a present header as the one of the best chain at its height, or as lost from the store.
@@ -48,7 +48,7 @@ bool header_index_take_changed(struct header_index *index, int64_t below, uint32
                                struct buffer *out);
 // Restores a page; the first has number 0. Returns false if it is not the next one or malformed.
 bool header_index_restore(struct header_index *index, uint32_t number, struct bytes_view bytes);
-// Keeps only so many pages; with none, only the anchor.
+// Keeps only the first pages_count pages. With 0, only the anchor remains.
 void header_index_cut(struct header_index *index, size_t pages_count);
 
 #endif

@@ -11,16 +11,16 @@
 #include "sharechain/headers/header_chain.h"
 #include "sharechain/headers/header_index.h"
 
-// The part that a search changes, also through a const chain.
+// The state that look-ups change, even through a const chain.
 struct header_cache {
     struct map *nodes;   // id -> struct header_node
     int64_t lowest;      // no node but the anchor is below this height
-    int64_t kept;        // by the last header_chain_keep_from
+    int64_t kept;        // height set by the last header_chain_keep_from
     int64_t found_from;  // header_chain_read reads headers from this height on
-    size_t reads;        // since the last header_chain_keep_from
+    size_t reads;        // headers read since the last header_chain_keep_from
     size_t recalled;     // nodes that were read below `kept`
     struct hash256 lost; // the damaged header that was needed last; zero: none
-    bool has_lost;       // any header was, since the start
+    bool has_lost;       // a damaged header was found since the start
     bool has_skipped;    // the first load could not add a stored header
 };
 
@@ -28,15 +28,15 @@ struct header_chain {
     const struct env *env;
     const struct pool *pool;
     struct store *store; // NULL: none
-    bool is_restoring;   // the header that is being added has its record
+    bool is_restoring;   // the header being added is already in the store
     bool is_loading;     // a batch of records is being added; the index marks the best one after it
     bool has_rechecked;  // see header_chain_has_rechecked
     struct header_chain_events events;
     struct pow_memory *pow_memory;
     struct header_cache *cache;
     struct header_index *index;
-    struct header_ref unmarked; // the index lacks the best chain from here down; height 0: no
-    bool can_mark_on;           // it does not end at a damaged header
+    struct header_ref unmarked; // the best chain is not marked from here down; height 0: all marked
+    bool can_mark_on;           // marking can continue: it did not stop at a damaged header
     int64_t mixed_above;        // marks above this height, up to `unmarked`, may be of any branch
     struct map *waiting;        // id -> struct waiting_header
     struct map *children;       // parent's id -> first struct waiting_header in its ring
@@ -84,8 +84,8 @@ void header_store_key(const struct header_ref *ref, uint8_t key[HEADER_KEY_SIZE]
 void header_store_put(const struct header_chain *chain, const struct header_node *node);
 enum header_form {
     HEADER_FORM_NONE,     // too short for a header
-    HEADER_FORM_BARE,     // nothing of use beside the header
-    HEADER_FORM_OUTDATED, // from U on, but checked by a release without fast blocks
+    HEADER_FORM_BARE,     // only the header is usable, not the values derived from it
+    HEADER_FORM_OUTDATED, // fast blocks apply, but a release without them checked it
     HEADER_FORM_WHOLE,
 };
 // Sets the members of node that the record contains.
@@ -94,8 +94,8 @@ enum header_form header_store_parse(const struct header_chain *chain, struct byt
 // Fills a node, without its pointers. FOUND_NO: the record is damaged.
 MUST_USE enum found header_store_get(const struct header_chain *chain, const struct header_ref *ref,
                                      struct header_node *node);
-// Appends `count` headers of the best chain from this height on. FOUND_NO: one is damaged. Those
-// before a damaged or late one are appended too.
+// Appends `count` headers of the best chain from this height on. FOUND_NO: one is damaged. If one
+// is damaged or waits for the disk, the headers before it are still appended.
 MUST_USE enum found header_store_read_best(const struct header_chain *chain, int64_t height,
                                            size_t count, struct buffer *out);
 // Saves the changed pages of the index that are below the recent headers.
@@ -105,9 +105,9 @@ void header_store_save_index(struct header_chain *chain);
 MUST_USE bool header_store_load_index(struct header_chain *chain, uint32_t *pages_count);
 
 // header_branch.c
-// Marks the branch of the best header in the index. old_height: of the one that was marked last.
+// Marks the best header's branch in the index. old_height is that of the previously marked tip.
 void header_branch_switch(struct header_chain *chain, int64_t old_height);
-// Continues a marking that needed too many reads.
+// Continues marking the best branch, after a call that stopped at its limit of reads.
 void header_branch_resume(struct header_chain *chain);
 
 #endif

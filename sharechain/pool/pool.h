@@ -55,8 +55,8 @@ bool pool_parse(const char *text, size_t size, struct pool *pool, struct pool_er
 bool pool_finish(struct pool *pool, struct pool_error *error);
 // Sets the defaults of all keys that have one, and zero for the others.
 void pool_defaults(struct pool *pool);
-// The same for a new pool on this chain: the newest version, and the grains, window and outputs
-// that suit it. Sets no aux_chain.
+// Sets the defaults for a new pool on this chain: the newest version, and the grains, window and
+// outputs that suit it. Sets no aux_chain.
 void pool_defaults_new(struct pool *pool, const struct chain_params *chain);
 // Sets one key from text and checks its range. Returns false and sets *error, except for its line.
 bool pool_set(struct pool *pool, const char *key, const char *value, struct pool_error *error);

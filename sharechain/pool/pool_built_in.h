@@ -8,7 +8,7 @@
 // For help and messages.
 #define POOL_BUILT_IN_NAMES                                                                        \
     "bitcoin, bitcoincash, litecoin, testnet4, regtest, litecoin-regtest, bitcoincash-regtest"
-// What an operator is told before or when a node joins a built-in pool.
+// The notice shown to the operator before or when a node joins a built-in pool.
 #define POOL_BUILT_IN_PUBLIC                                                                       \
     "Anyone can list the IP addresses of a public pool's nodes, including this one. Peers can "    \
     "link this IP address to the payout addresses and the hashrate of its miners."

@@ -5,8 +5,8 @@
 // commit before the last part. A copy cannot simply read one snapshot to its end, because commits
 // would have to wait for all of it (lmdb_view.h). Its reads are short instead.
 //
-// Puts from before the copy that are still not committed at its end, as on a full disk, follow from
-// memory. So a copy has all puts up to some number, at least that of its beginning, and no others.
+// Puts that precede the copy but are still uncommitted at its end, as on a full disk, are copied
+// from memory. So a copy has exactly the puts up to some number, including all that precede it.
 // A copy that lacks damaged records or pages ends with the mark of that loss (STORE_DAMAGE_KEY).
 #ifndef SHOAL_SHARECHAIN_STORE_COPY_H
 #define SHOAL_SHARECHAIN_STORE_COPY_H
@@ -23,10 +23,10 @@ enum store_copy_part {
 };
 
 struct store_copy_loss {
-    uint64_t records; // with a wrong checksum
+    uint64_t records; // records with a wrong checksum
     uint64_t pages;   // damaged or unreadable, each with an unknown number of records
-    // The missing records as in store_notice, such as "shares: 70"; empty: none. Behind a page,
-    // their number is "unknown" if the store changed while the table was read.
+    // The missing records as in store_notice, such as "shares: 70"; empty: none. For a damaged
+    // page, the number is "unknown" if the store changed while the table was read.
     char text[STORE_LOST_SIZE];
 };
 

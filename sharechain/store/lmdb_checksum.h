@@ -28,7 +28,7 @@ enum lmdb_record {
     LMDB_RECORD_OLD, // of schema 1, without a checksum
     LMDB_RECORD_DAMAGED,
     LMDB_RECORD_SCHEMA,
-    LMDB_RECORD_SEAL, // also a damaged one
+    LMDB_RECORD_SEAL, // the seal, even if it is damaged
 };
 
 // Detects every change within one of the 8-byte words of key or value, and other accidents almost
@@ -42,7 +42,7 @@ enum lmdb_record lmdb_checksum_check(enum store_table table, bool is_sealed,
 
 // Borrows key and value of the entry.
 struct lmdb_item lmdb_item_of(const struct store_entry *entry);
-// The mark of a loss in these tables (STORE_DAMAGE_KEY). It borrows `key`, which it fills.
+// The record that marks a loss in these tables (STORE_DAMAGE_KEY). Fills and borrows `key`.
 struct lmdb_item lmdb_mark_of(uint8_t tables, uint8_t key[sizeof STORE_DAMAGE_KEY]);
 
 #endif

@@ -39,7 +39,7 @@ int lmdb_committer_lock(const struct lmdb_committer *committer);
 uint64_t lmdb_committer_rescue_bytes(const struct lmdb_committer *committer);
 // See store_is_nearly_full.
 bool lmdb_committer_is_nearly_full(const struct lmdb_committer *committer);
-// See store_next_notice.
+// See store_has_damage and store_next_notice.
 bool lmdb_committer_has_damage(struct lmdb_committer *committer);
 bool lmdb_committer_next_notice(struct lmdb_committer *committer, struct store_notice *notice);
 

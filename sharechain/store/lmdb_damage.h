@@ -20,7 +20,7 @@ int lmdb_damage_find(struct lmdb_snapshot *snapshot, struct lmdb_damage *damage)
 
 struct lmdb_loss {
     uint64_t records[STORE_TABLES_COUNT]; // or LMDB_LOSS_UNKNOWN
-    bool may_include_commit; // a whole commit may be lost, whose records nothing can count
+    bool may_include_commit; // a whole commit may be lost; its records cannot be counted
     const char *kept;        // as in store_notice; NULL: none
 };
 

@@ -1,6 +1,6 @@
-// The results of late reads: ranges that the reader thread has fetched, until their callers have
-// repeated the reads. The kernel's cache cannot serve for this, because some file systems refuse
-// every read that must not wait. One document may need hundreds of ranges at once.
+// Keeps the ranges that the reader thread has fetched, until their callers have repeated the reads.
+// The kernel's cache cannot serve for this, because some file systems refuse every read that must
+// not wait. One document may need hundreds of ranges at once.
 //
 // Invariants: the ranges do not overlap, and a range is out of date only for keys whose newer puts
 // are still in memory, where reads look first. Only the event loop's thread calls these functions.
@@ -15,7 +15,8 @@ struct lmdb_fetched *lmdb_fetched_new(void);
 void lmdb_fetched_free(struct lmdb_fetched *fetched);
 
 // Takes ownership of the entries. The range must have an end, and all committed entries up to it.
-// It is dropped if it was read before the commit of a put in its table that has since left memory.
+// The range is dropped if its table has a put that was committed after the range was read, and that
+// has since left memory.
 void lmdb_fetched_add(struct lmdb_fetched *fetched, const struct lmdb_range *range);
 // The range that contains the key, or NULL. It may have entries outside its first key and end,
 // which the caller ignores. Valid until a call of one of the other functions.

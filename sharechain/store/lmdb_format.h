@@ -31,8 +31,8 @@ struct lmdb_cache {
 void lmdb_cache_reset(struct lmdb_cache *cache);
 void lmdb_cache_clear(struct lmdb_cache *cache);
 
-// The pages that the disk cannot read. This many are damage: a 128 KB extent of btrfs fits twice.
-// More show a dying disk, whose owner can save more with ddrescue than a rescue would.
+// The pages that the disk cannot read. Up to this many count as damage, enough for two 128 KB
+// extents of btrfs. More indicate a failing disk, from which ddrescue saves more than a rescue.
 #define LMDB_UNREADABLE_MAX 64
 struct lmdb_unreadable {
     uint64_t numbers[LMDB_UNREADABLE_MAX];
@@ -42,9 +42,9 @@ struct lmdb_unreadable {
 struct lmdb_pages {
     int fd;
     size_t size;              // of one page
-    uint64_t count;           // no valid page number is this high
+    uint64_t count;           // all valid page numbers are below this
     struct lmdb_cache *cache; // may be NULL; for the trees of the store's tables only
-    bool must_not_wait;       // a read fails with EAGAIN unless the kernel has its bytes at hand
+    bool must_not_wait;       // a read fails with EAGAIN unless its bytes are in the kernel's cache
     struct lmdb_unreadable *unreadable; // see lmdb_pages_read; NULL: EIO is never damage
 };
 
@@ -95,9 +95,9 @@ struct lmdb_walk {
     lmdb_visitor *visitor;
     void *context;
     // NULL, or one bit for each page. The walk then marks its pages, counts a page that is marked
-    // already as damage, and continues behind damage.
+    // already as damage, and continues past damage.
     uint8_t *marks;
-    size_t *skipped; // if not NULL, the walk continues behind damaged pages, and counts them here
+    size_t *skipped; // if not NULL, the walk continues past damaged pages, and counts them here
 };
 
 // Visits records in key order.
@@ -105,23 +105,23 @@ int lmdb_tree_walk(const struct lmdb_snapshot *snapshot, const struct lmdb_walk 
 // Checks the pages that LMDB reads to write the entries from first to last.
 int lmdb_tree_check_paths(const struct lmdb_snapshot *snapshot, const struct store_entry *first,
                           const struct store_entry *last);
-// The same for the highest key of a tree, which it copies. The size is 0 if the tree is empty, or
-// after a failure.
+// Checks the pages that lead to the highest key of a tree, and copies that key. *size is 0 if the
+// tree is empty, or after a failure.
 int lmdb_tree_find_last(const struct lmdb_snapshot *snapshot, unsigned tree,
                         uint8_t key[STORE_KEY_SIZE_MAX], size_t *size);
 
 // The remaining functions are for the meta pages (lmdb_snapshot.c), and for the check of a whole
 // file (lmdb_damage.c).
 //
-// Reads bytes without a check. A file that ends before the last one is damaged. So is a page that
-// fails twice with EIO while the disk delivers the start of the file, if pages->unreadable has room
-// to note it. An unreadable meta page is always a failure of the disk.
+// Reads bytes without checking them. A file that is too short counts as damaged. So does a page
+// that fails twice with EIO while the start of the file is readable, if pages->unreadable has room
+// to record it. An unreadable meta page always counts as a disk failure.
 int lmdb_pages_read(const struct lmdb_pages *pages, uint64_t offset, void *out, size_t size);
 // Marks pages. Returns false if one does not exist or was marked before.
 bool lmdb_pages_mark(const struct lmdb_pages *pages, uint8_t *marks, uint64_t first,
                      uint64_t count);
-// Visits all bytes that look like a record in a page that may be damaged, or no leaf at all. Only a
-// checksum can confirm them.
+// Visits everything that looks like a record in a page, which may be damaged or not be a leaf. Only
+// its checksum can confirm such a record.
 int lmdb_pages_search(const struct lmdb_pages *pages, uint64_t number, lmdb_visitor *visitor,
                       void *context);
 // A number of 2, 4 or 8 bytes in the machine's byte order, as LMDB writes it.

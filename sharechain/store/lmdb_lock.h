@@ -15,7 +15,7 @@ struct lmdb_lock {
 // Creates the directory (mode 0700) if needed and locks it. `shared` is as the `lock` of
 // store_lmdb_options: 0 takes the lock, a descriptor adopts it, and a negative value locks nothing.
 bool lmdb_lock_open(struct lmdb_lock *lock, const char *path, int shared, struct error *error);
-// Writes the number of this process to the lock, for the messages of other programs.
+// Writes this process's id to the lock file, for the error messages of other programs.
 void lmdb_lock_sign(const struct lmdb_lock *lock);
 // Releases the lock. Accepts a zeroed struct.
 void lmdb_lock_close(struct lmdb_lock *lock);

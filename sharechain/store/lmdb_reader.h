@@ -5,7 +5,7 @@
 //
 //   requested -> answered   the reader thread has read the range, or failed to, and wakes the loop
 //   answered -> collected   the next call of the store moves a result to lmdb_fetched.h, where the
-//                           repeated read finds it. It drops a failure, so that read asks again
+//                           repeated read finds it. After a failure, the repeated read asks again
 //
 // The thread answers in order, and no request is cancelled or times out. The reader is silent
 // while the thread has received no record for 5 s, and for 5 s after a failure.
@@ -47,10 +47,10 @@ MUST_USE enum found lmdb_reader_get(struct lmdb_reader *reader, enum store_table
 // A walk over committed entries. It reads them in parts of growing size.
 struct lmdb_cursor {
     struct lmdb_reader *reader;
-    struct lmdb_range rest; // from the present part on; owns the entries of a part read at once
+    struct lmdb_range rest; // the remaining range; owns the entries of a part read at once
     size_t count_max;       // the entries that the caller expects to need; 0: unknown
     size_t count;           // entries returned so far
-    bool is_get;            // a late read then also fetches the neighbours of the key
+    bool is_get;            // the reader thread then also fetches the key's neighbours
     const struct lmdb_range *fetched; // the present part; NULL: it is in `rest`
     struct reader entries;
     struct lmdb_item item; // the last result of lmdb_cursor_next

@@ -1,10 +1,10 @@
 // The last commit of an LMDB store, as all threads but the writer see it. The event loop, the
 // reader thread and a backup read records here while the writer thread makes the next commit.
 //
-// LMDB does not know of these readers. It leaves the pages of a commit alone during the next
-// commit, and reuses them in the one after that. The writer thread therefore publishes each commit
-// before it begins another, and waits there for the reads in progress. A read that hangs thus holds
-// up the commits, but never the event loop, which has a snapshot and a mutex of its own.
+// LMDB does not track these readers. It leaves the pages of a commit alone during the next commit,
+// and reuses them in the one after that. The writer thread therefore publishes each commit before
+// it begins another, and waits there for the reads in progress. A read that hangs thus holds up the
+// commits, but never the event loop, which has a snapshot and a mutex of its own.
 #ifndef SHOAL_SHARECHAIN_STORE_LMDB_VIEW_H
 #define SHOAL_SHARECHAIN_STORE_LMDB_VIEW_H
 
@@ -25,7 +25,7 @@ void lmdb_view_publish(struct lmdb_view *view, const struct lmdb_snapshot *snaps
 // A range of a table, and its committed entries.
 struct lmdb_range {
     enum store_table table;
-    uint8_t first[STORE_KEY_SIZE_MAX + 1]; // the lowest key; size 0: that of the table
+    uint8_t first[STORE_KEY_SIZE_MAX + 1]; // the lowest key; size 0: from the table's start
     size_t first_size;
     uint8_t end[STORE_KEY_SIZE_MAX + 1]; // all keys are below it; size 0: no limit
     size_t end_size;
@@ -38,7 +38,7 @@ struct lmdb_range {
     uint64_t sequence;     // the entries include all puts up to this one
     size_t visited;        // records that were read, also those that were left out
     size_t damaged;        // entries that were left out for a wrong checksum
-    size_t skipped;        // pages that were left out, with all that only they lead to
+    size_t skipped;        // damaged pages that were skipped, each with its subtree
     uint64_t table_count;  // all records of the table, as its tree states them
 };
 
@@ -46,8 +46,8 @@ struct lmdb_range {
 // checksum. Waits for the disk. Returns false if the disk fails or a page is damaged. A page
 // that stays unreadable is damaged (lmdb_pages_read).
 bool lmdb_view_read(struct lmdb_view *view, struct lmdb_range *range);
-// The same for the event loop. It waits neither for the disk nor for a thread that does, and also
-// returns false if a page is not in the kernel's cache.
+// Like lmdb_view_read, for the event loop. It waits neither for the disk nor for a thread that
+// does, and also returns false if a page is not in the kernel's cache.
 bool lmdb_view_read_at_once(struct lmdb_view *view, struct lmdb_range *range);
 // Reads the next entry of a range in key order. Returns false at the end.
 bool lmdb_range_next(struct reader *entries, struct lmdb_item *item);
@@ -82,9 +82,9 @@ enum lmdb_log {
 // Moves the log to the end of out, and adds the next waiting puts while out has less than
 // fill_size.
 enum lmdb_log lmdb_view_take_log(struct lmdb_view *view, size_t fill_size, struct buffer *out);
-// As in store_notice, for the repairs since the log began. The log does not have their marks.
+// As store_notice.lost_tables, for repairs since the log began. The log lacks their damage marks.
 uint8_t lmdb_view_lost_tables(const struct lmdb_view *view);
-// Returns the waiting puts to a store that closes, and is about to free them.
+// Stops using the borrowed waiting puts. A closing store calls this before it frees them.
 void lmdb_view_close_log(struct lmdb_view *view);
 void lmdb_view_end_log(struct lmdb_view *view);
 // Writes an entry of the log or of a copy: u8 table, u8 is_removal, an entry for lmdb_range_next.

@@ -9,65 +9,65 @@
 // The file named beside each kind has the format of its keys and values.
 enum record_kind {
     RECORD_POOL,            // sharechain/load.c
-    RECORD_POOL_SPARE,      // the same
+    RECORD_POOL_SPARE,      // sharechain/load.c
     RECORD_ROOT,            // sharechain/root.c
-    RECORD_OTHER_CHAIN,     // the same
+    RECORD_OTHER_CHAIN,     // sharechain/root.c
     RECORD_SHARE,           // sharechain/persist.c
-    RECORD_BODY,            // the same
-    RECORD_SKELETON,        // the same
+    RECORD_BODY,            // sharechain/persist.c
+    RECORD_SKELETON,        // sharechain/persist.c
     RECORD_OLD_LINK,        // sharechain/old.c
-    RECORD_PROOF,           // the same
+    RECORD_PROOF,           // sharechain/old.c
     RECORD_HEADER,          // sharechain/headers/header_store.c
-    RECORD_HEADER_INDEX,    // the same
+    RECORD_HEADER_INDEX,    // sharechain/headers/header_store.c
     RECORD_NETWORK,         // mining/swarm/swarm.c
     RECORD_CONTACT,         // mining/swarm/swarm_contact.c
     RECORD_RULE_WARNING,    // mining/swarm/swarm_rules.c
     RECORD_WORK_SALT,       // mining/swarm/swarm_identity.c
     RECORD_PEER_BAN,        // mining/swarm/bans.c
-    RECORD_MINER_BAN,       // the same
+    RECORD_MINER_BAN,       // mining/swarm/bans.c
     RECORD_UPSTREAM_ROOM,   // mining/upstream/pool_logins.c
     RECORD_ADDRESS,         // books/miners/miner_book_store.c
-    RECORD_WORKER_FIGURES,  // the same
+    RECORD_WORKER_FIGURES,  // books/miners/miner_book_store.c
     RECORD_WORKER_CHART,    // books/miners/work_chart.h
-    RECORD_WORKER_HISTORY,  // the same
+    RECORD_WORKER_HISTORY,  // books/miners/work_chart.h
     RECORD_WORK_LOG,        // books/miners/work_log.h
     RECORD_WORK_DAY,        // books/miners/work_records.h
-    RECORD_WORK_REST,       // the same
+    RECORD_WORK_REST,       // books/miners/work_records.h
     RECORD_WORK_RESTORED,   // books/miners/work_restored.h
     RECORD_STANDINGS,       // books/standings/standings_store.c
     RECORD_CREDITED_DAY,    // books/credited_days.c
     RECORD_FIND,            // books/payments/ledger_store.c
-    RECORD_BLOCK,           // the same
-    RECORD_AUX_BLOCK,       // the same
-    RECORD_SCAN,            // the same
-    RECORD_GAPS,            // the same
+    RECORD_BLOCK,           // books/payments/ledger_store.c
+    RECORD_AUX_BLOCK,       // books/payments/ledger_store.c
+    RECORD_SCAN,            // books/payments/ledger_store.c
+    RECORD_GAPS,            // books/payments/ledger_store.c
     RECORD_PAYMENT,         // books/payments/payments.h
-    RECORD_PAIR,            // the same
-    RECORD_REVERSE_PAIR,    // the same
-    RECORD_UNPAIRED,        // the same
+    RECORD_PAIR,            // books/payments/payments.h
+    RECORD_REVERSE_PAIR,    // books/payments/payments.h
+    RECORD_UNPAIRED,        // books/payments/payments.h
     RECORD_COINBASE,        // books/payments/coinbases.h
-    RECORD_COINBASE_SEARCH, // the same
+    RECORD_COINBASE_SEARCH, // books/payments/coinbases.h
     RECORD_UNREAD,          // books/payments/ledger_store.c
-    RECORD_LOSS,            // the same
+    RECORD_LOSS,            // books/payments/ledger_store.c
     RECORD_BREAKDOWN,       // books/payments/breakdowns.c
     RECORD_HANDED,          // mining/daemons/blocks_handed.c
     RECORD_BARRED,          // mining/loans/borrower_bars.c
     RECORD_FIRSTS,          // mining/firsts.c
     RECORD_HOME_ADDRESS,    // mining/miners/home_address.c
     RECORD_RULES,           // io/pool/pool_kept.c
-    RECORD_RULES_SPARE,     // the same
+    RECORD_RULES_SPARE,     // io/pool/pool_kept.c
     RECORD_TAKEN,           // books/intake.c
     RECORD_MINED_HERE,      // books/miners/miners_merge.c
-    RECORD_WORK_ADDED,      // the same
-    RECORD_EARLIER_WORK,    // the same
+    RECORD_WORK_ADDED,      // books/miners/miners_merge.c
+    RECORD_EARLIER_WORK,    // books/miners/miners_merge.c
     RECORD_EARLIER_FIND,    // books/payments/ledger_merge.c
-    RECORD_EARLIER_BLOCK,   // the same
+    RECORD_EARLIER_BLOCK,   // books/payments/ledger_merge.c
     RECORD_EARLIER_GAPS,    // books/payments/earlier_gaps.c
-    RECORD_EARLIER_SPARE,   // the same
+    RECORD_EARLIER_SPARE,   // books/payments/earlier_gaps.c
     RECORD_NOTIFY_SECRET,   // notify/notify.c
-    RECORD_NOTIFY_STATE,    // the same
-    RECORD_NOTIFY_FAILURES, // the same
-    RECORD_NOTIFY_RECEIVER, // the same
+    RECORD_NOTIFY_STATE,    // notify/notify.c
+    RECORD_NOTIFY_FAILURES, // notify/notify.c
+    RECORD_NOTIFY_RECEIVER, // notify/notify.c
     RECORD_NOTIFY_ROSTER,   // notify/roster.c
     RECORD_NOTIFY_OUTBOX,   // notify/outbox.c
     RECORD_NOTIFY_HISTORY,  // notify/history.c
@@ -81,13 +81,13 @@ enum record_kind {
     RECORD_KINDS_COUNT
 };
 
-// The treatment of a kind when the node changes its pool, and with it its store.
+// What happens to the records of a kind when the node switches to another pool and its store.
 enum record_carry {
-    CARRY_NONE,    // it belongs to the pool, and waits in its store for a return
-    CARRY_RESET,   // it is out of date after a return, and is removed then
+    CARRY_NONE,    // they stay in the old pool's store, in case the node returns
+    CARRY_RESET,   // they are removed if the node returns, as they are out of date by then
     CARRY_REPLACE, // the records replace those of the next store (node/io/pool/pool_carried.h)
     CARRY_ADD,     // the next store gets those that it lacks (node/io/pool/pool_merge.h)
-    CARRY_BY_COIN, // the same; keys begin with the number of a coin, which depends on the pool
+    CARRY_BY_COIN, // like CARRY_ADD, but keys begin with a coin number that depends on the pool
     CARRY_MERGE,   // its book merges the records of both stores (node/books/intake.h)
 };
 enum record_carry record_carry(enum record_kind kind);
@@ -95,7 +95,7 @@ enum record_carry record_carry(enum record_kind kind);
 struct bytes_view record_prefix(enum record_kind kind);
 
 #define RECORD_NO_KEY ((struct bytes_view){NULL, 0})
-// Follows the name of the records in the message of a start that a failed read has refused.
+// The end of the error message when a failed read prevents the start. It follows the records' name.
 #define RECORD_UNREADABLE " cannot be read from the store: check the disk of the data directory"
 
 // Both return the put's sequence number (store_put).

@@ -1,6 +1,6 @@
 // The node's database: ordered tables of key -> value, in LMDB (lmdb.c, which also describes the
 // threads and files), or in memory for tests and the simulator. All functions belong to the event
-// loop's thread. The rest of the node reads and writes through record.h.
+// loop's thread. Other code reads and writes through record.h.
 //
 // A write. A put or removal never fails or waits, and reads see it at once. Its states:
 //
@@ -37,11 +37,11 @@
 // Puts reach the disk in their order, but a commit may end between any two of them. A caller that
 // changes several records therefore orders them so that a start can continue from each step.
 //
-// The store knows nothing of chains, and never rolls back. After a reorganisation, the shares and
+// The store has no concept of chains, and never rolls back. After a reorganisation, the shares and
 // links of the abandoned branch stay until pruning removes them (sharechain/prune.c); a chain that
-// is replaced whole goes sooner (sharechain/tidy.c). Coin headers stay for good. An owner whose
-// records are no longer true changes them by ordinary puts and removals: the ledger removes the
-// payments of an orphaned block, and puts them if it returns.
+// is replaced whole is removed sooner (sharechain/tidy.c). Coin headers stay permanently. An owner
+// whose records are no longer true changes them by ordinary puts and removals: the ledger removes
+// the payments of an orphaned block, and puts them if it returns.
 //
 // Hand-over in a live upgrade. Two processes have the file open, and at most one of them writes:
 //
@@ -121,7 +121,7 @@ struct store_notice {
 // name, each in place of the one before.
 #define STORE_KEPT_NAME       "store.unreadable"
 #define STORE_KEPT_LATER_NAME STORE_KEPT_NAME ".2"
-// Its name during that repair. After a crash, this can be the only name of the store.
+// The old file's name during such a repair. After a crash, it can be the store's only file.
 #define STORE_OLD_NAME "store.old"
 
 // Key and value are borrowed for the call. Return false to stop the walk.
@@ -147,12 +147,12 @@ struct store_kind {
     uint64_t (*add)(struct store *store, struct store_entry *entry); // takes ownership
     enum found (*get)(struct store *store, enum store_table table, const void *key, size_t key_size,
                       struct buffer *out);
-    // Returns FOUND_LATER or FOUND_YES. It may pass the prefix and the count, at which store_each
-    // stops it.
+    // Returns FOUND_LATER or FOUND_YES. It may ignore prefix_size and count_max, because store_each
+    // enforces them.
     enum found (*each)(struct store *store, const struct store_range *range);
     uint64_t (*durable)(const struct store *store);
     bool (*close)(struct store *store, struct error *error);
-    // A store without a disk leaves the rest NULL.
+    // A store without a disk leaves the remaining functions NULL.
     void (*end_start)(struct store *store);
     enum store_reading (*reading)(const struct store *store);
     enum store_health (*health)(const struct store *store);
@@ -200,20 +200,20 @@ uint64_t store_entry_size(const struct store_entry *entry);
 // Version of the layout of tables and values. STORE_META contains it as a u32 under this key. It
 // can be read, not put. The first commit of puts raises an older one. A repair keeps it, so that
 // the release of that schema can still use the file; only schema 1 becomes 2, with its checksums.
-// If the damage has cost this record itself, the schema is unknown, and a repair writes this one.
+// If this record itself is lost, the schema is unknown, and a repair writes STORE_SCHEMA.
 #define STORE_SCHEMA     4
 #define STORE_SCHEMA_KEY "schema"
 bool store_is_schema_record(enum store_table table, const void *key, size_t key_size);
 // The schema of the last commit; STORE_SCHEMA if it cannot be read.
 uint32_t store_read_schema(struct store *store);
 
-// The store puts an empty record in STORE_META with each repair, no later than the damage leaves
-// the file, and into each copy that lacks damaged records or pages. Its key is this text and one
-// byte, with the bit 1 << table for each table that may have lost records. The node removes it when
-// it has acted on the loss, so neither a crash nor a repair by another program hides that.
+// Each repair writes an empty record to STORE_META, at the latest when it removes the damage. So
+// does each copy that lacks damaged records or pages. The key is this text and one byte, with the
+// bit 1 << table for each table that may have lost records. The node removes the record after it
+// has acted on the loss, so neither a crash nor a repair by another program hides a loss.
 //
-// Such a *mark* is no put: a recent removal of the same key hides it from reads until the next
-// start. A running node therefore acts on the notice.
+// Such a *mark* is not an ordinary put: a recent removal of the same key hides it from reads until
+// the next start. A running node therefore acts on store_next_notice.
 #define STORE_DAMAGE_KEY "damage"
 _Static_assert(STORE_TABLES_COUNT <= 8, "a mark has one byte for the tables");
 
@@ -233,7 +233,7 @@ MUST_USE enum found store_get(struct store *store, enum store_table table, const
 MUST_USE enum found store_each(struct store *store, const struct store_range *range);
 
 enum store_reading store_reading(const struct store *store);
-// True if waiting for late reads is of no use at present.
+// True if the disk does not answer reads at present, so callers should not wait for them.
 bool store_is_silent(const struct store *store);
 // Ends the start: from now on no read waits for the disk. The result of a late read is kept for the
 // next attempt, for a minute and up to 32 MB.
@@ -243,7 +243,7 @@ void store_end_start(struct store *store);
 uint64_t store_flush(struct store *store);
 // All puts up to this sequence number are on disk (memory store: are done).
 uint64_t store_durable(const struct store *store);
-// True if waiting for this put is of use: it is not on disk yet, and the store is not held.
+// True if this put is worth waiting for: it is not on disk yet, and the store is not held.
 bool store_will_commit(const struct store *store, uint64_t sequence);
 enum store_health store_health(const struct store *store);
 // Sets a message for the operator: the problem and what to do. Clears it when healthy.
@@ -267,7 +267,7 @@ bool store_next_notice(struct store *store, struct store_notice *notice);
 // Waits until all puts are on disk, for a stop or a hand-over. Returns false after timeout_ms; the
 // puts then keep waiting. A held store waits only for the commit in progress, and returns true.
 bool store_settle(struct store *store, unsigned timeout_ms);
-// The same, but returns false as soon as the disk is full, without waiting for the retries.
+// Like store_settle, but returns false as soon as the disk is full, without waiting for retries.
 bool store_settle_unless_full(struct store *store, unsigned timeout_ms);
 // While held, puts stay in memory and the file does not change, so that another process can read it
 // (store_lmdb_options.lock). Returns false while a commit is in progress: try again, or wait for it
@@ -276,7 +276,7 @@ bool store_hold(struct store *store, bool is_held);
 // Settles for up to 5 s and frees the store. Returns false if a put is not on disk. If the disk
 // does not respond, the threads and their memory stay until the process ends. Accepts NULL.
 bool store_close(struct store *store);
-// The same, with the text of store_health_text at the end.
+// Like store_close, and sets *error to the final store_health_text.
 bool store_close_with_reason(struct store *store, struct error *error);
 
 struct store *store_memory_new(void);
@@ -291,13 +291,13 @@ struct store_lmdb_options {
     unsigned delay_ms;  // the longest wait of a put without store_flush. 0: 30 s
     unsigned retry_ms;  // between attempts to write to a full or failing disk. 0: one second
     unsigned silent_ms; // 0: STORE_SILENT_MS
-    uint32_t schema;    // of the puts, for the copy of an older store. 0: STORE_SCHEMA
+    uint32_t schema;    // schema to write, for the copy of an older store. 0: STORE_SCHEMA
     // The lock of a store that another process has opened (store_lmdb_lock); 0: none. The store is
     // then held until store_hold(store, false), and the other process must not write any more.
     int lock;
 };
-// As `lock`, for a store that no program writes, such as that of a backup. The store stays held,
-// and its directory unchanged.
+// A value of `lock` for a store that no program writes, such as that of a backup. The store stays
+// held, and its directory unchanged.
 #define STORE_READ_ONLY (-1)
 
 // Returns NULL with an error message if access is denied, another program uses the store, a newer
