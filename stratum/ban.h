@@ -26,7 +26,7 @@ enum ban_offence {
     BAN_FLOOD,
 };
 
-// Without an offence for this long, no address has a score.
+// Every score has decayed after this long without an offence.
 #define BAN_SCORE_MS 300000
 
 struct ban_table;
@@ -55,9 +55,9 @@ bool ban_add_offence(struct ban_table *table, const struct ip *address, enum ban
 // Counts the sessions of an address. Each one that joined must leave once.
 void ban_session_joined(struct ban_table *table, const struct ip *address);
 void ban_session_left(struct ban_table *table, const struct ip *address);
-// A further channel of a session counts like a session, except for ban_expel.
+// Adds or removes an extra channel of a session. It counts as a session, except in ban_expel.
 void ban_count_further(struct ban_table *table, const struct ip *address, bool is_added);
-// Marks the present sessions of an address, whose ids are below id_end. Returns their number.
+// Marks an address's open sessions, whose ids are below id_end, as expelled. Returns their number.
 uint32_t ban_expel(struct ban_table *table, const struct ip *address, uint64_t id_end);
 bool ban_is_expelled(const struct ban_table *table, const struct ip *address, uint64_t id);
 // Returns false if this address connects too often. It may open twice its number of allowed

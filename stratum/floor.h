@@ -13,8 +13,8 @@
 //   it has shown the rate of an ASIC                       1
 //   otherwise                                              none
 //
-// Unlike `difficulty_min`, the floor rules out no fall-back pool. The limit of a job wins over
-// both.
+// Unlike `difficulty_min`, the floor never excludes a fall-back pool. The maximum difficulty of a
+// job overrides both.
 #ifndef SHOAL_STRATUM_FLOOR_H
 #define SHOAL_STRATUM_FLOOR_H
 
@@ -28,19 +28,19 @@ struct channel;
 struct asic_floor {
     struct mono_time held_until; // until then, an unknown device is presumed to be an ASIC
     uint16_t difficulty;         // 0: none
-    uint8_t hard_shares;         // in a row, that the chips of an ASIC would have reported
+    uint8_t hard_shares;         // consecutive shares hard enough to come from an ASIC
     bool has_asic_rate;
 };
 
-// The miner begins, with the hashrate of its worker's last session, or 0.
+// Sets the first floor of a miner. `hashrate` is that of its worker's last session, or 0.
 void floor_begin(struct channel *channel, double hashrate);
-// Derives the state of a miner that an earlier release has handed over without it.
+// Derives the floor of a miner that was handed over by a release that saves no floor.
 void floor_presume(struct channel *channel);
 // `reached` is the difficulty of an accepted share's hash.
 void floor_note_share(struct channel *channel, double reached);
 // Applies the table above. Returns true if the floor has changed.
 bool floor_update(struct channel *channel);
-// The floor at other pools of a miner that is known to be an ASIC; else 0.
+// The floor that applies at other pools if the miner is known to be an ASIC; else 0.
 uint16_t floor_of_chips(const struct channel *channel);
 // How often the target of another pool must be halved so that an ASIC on a main chain gets
 // difficulty 1. Its chips report no easier share anyway, so the pool misses none.

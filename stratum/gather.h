@@ -5,16 +5,16 @@
 
 #include "stratum/stratum.h"
 
-#define GATHER_SHARES_MAX 32 // that wait
+#define GATHER_SHARES_MAX 32 // shares that may wait to be hashed together
 
 // From now on, stratum_receive may leave shares unchecked. Until gather_end, only event handlers
 // may call other functions of the engine.
 void gather_begin(struct stratum *stratum);
-// Checks and answers those shares. Returns the milliseconds for which the caller should let further
-// ones arrive before it reads again; 0 except at a large site.
+// Checks and answers the gathered shares. Returns how many milliseconds the caller should wait
+// before it reads again, so that more shares arrive; 0 except at a large site.
 unsigned gather_end(struct stratum *stratum, struct now now);
-// The milliseconds for which even shares that have arrived should wait, because the jobs of a new
-// block are going out; 0 except at a large site.
+// How many milliseconds the caller should delay shares that have already arrived, because the jobs
+// of a new block are being sent; 0 except at a large site.
 unsigned gather_yield_ms(const struct stratum *stratum);
 
 #endif

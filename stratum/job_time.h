@@ -7,7 +7,7 @@
 //     A miner never gets the same merkle root again, unless the job's time lies beyond what its
 //     device may have rolled.
 //
-// Valid blocks matter more. Close to the latest safe time, two such jobs are only a second apart.
+// Block validity takes priority: near the latest safe time, two such jobs are only a second apart.
 #ifndef SHOAL_STRATUM_JOB_TIME_H
 #define SHOAL_STRATUM_JOB_TIME_H
 
@@ -17,9 +17,10 @@
 // miner. Any later time keeps the invariant too.
 uint32_t job_time_choose(const struct sent_jobs *earlier, const struct sent_job *sent,
                          struct now now);
-// Call it with the time that the miner has got, which may also bind its next connection.
+// Records the time of a sent job of another pool that has no fixed extranonce bytes. That time may
+// also constrain the miner's next connection.
 void job_time_note(const struct sent_job *sent);
-// The latest time of a fast block at this clock. `allowed` is valid however far ahead it is.
+// The latest time that a fast block may have now, or `allowed` if that is later.
 int64_t job_time_fast_max(uint32_t allowed, struct wall_time now);
 
 #endif

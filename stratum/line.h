@@ -33,7 +33,7 @@ struct line_value {
     bool has_escapes; // for strings: contains backslashes
 };
 
-// What an answer repeats of its request: the id as written. Size 0: no answer is wanted, as the id
+// The id of a request as written, which the answer repeats. Size 0: no answer is wanted, as the id
 // is missing or null. For a share of Stratum V2, its sequence number.
 struct request_id {
     uint8_t size;

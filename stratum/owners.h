@@ -1,9 +1,9 @@
-// The miners that the engine has turned away, apart from guests. They are a reason for an alert.
+// Tracks the miners that the engine has turned away, except guests, so that the node can alert.
 //
-// Anyone can log in at an open port, under any name, and send a cheap share. So only its place
-// shows that a miner is the owner's: it is *nearby*. A *remote* one may be a stranger's. Each place
-// has its own lists, so that strangers cannot displace a nearby miner. A list holds a few miners,
-// which is enough for an alert. Others enter it with their next attempt.
+// Anyone can log in at an open port, under any name, and send a cheap share. So a miner counts as
+// the owner's only if it is *nearby*: in the node's own network. *Remote* miners have separate
+// lists, so that strangers cannot displace a nearby miner. A list holds only a few miners, which is
+// enough for an alert. Miners that do not fit can enter it at their next attempt.
 #ifndef SHOAL_STRATUM_OWNERS_H
 #define SHOAL_STRATUM_OWNERS_H
 
@@ -28,7 +28,7 @@ struct rebuffed {
     struct script payout;
     enum stratum_close ban_reason; // of the last ban
     struct wall_time banned_at;
-    bool has_mined; // since then
+    bool has_mined; // it has mined since banned_at
 };
 
 struct owners {
@@ -39,7 +39,7 @@ struct owners {
 
 // True if the miner is in the node's own network, and is no guest.
 bool owners_is_nearby(const struct stratum_peer *peer);
-// The miner is turned away for this reason, or has overcome it.
+// Records that the miner was turned away for this reason. owners_settle clears that record.
 void owners_note_rebuff(const struct channel *channel, enum rebuff rebuff);
 void owners_settle(const struct channel *channel, enum rebuff rebuff);
 // The engine has banned the miner's address for its offence.

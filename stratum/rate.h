@@ -33,7 +33,7 @@ double rate_get(const struct rate *rate, enum rate_span span, struct mono_time n
 // the caller sends the difficulty.
 
 // The weight of a starting value, as a number of shares already seen.
-#define VARDIFF_GUESS 0.5 // by device or default
+#define VARDIFF_GUESS 0.5 // guessed from the device, or the default
 #define VARDIFF_HINT  1.0 // suggested by the miner
 #define VARDIFF_KNOWN 8.0 // this worker's rate in an earlier session
 
@@ -90,12 +90,12 @@ enum vardiff_change {
 // Checks if the difficulty should change and sets *wanted if so. Cheap: call it after each share
 // and at vardiff_deadline.
 enum vardiff_change vardiff_check(struct vardiff *vardiff, struct mono_time now, double *wanted);
-// Records the difficulty of a new job, after it was limited to what the job allows, and that limit.
+// Records a new job's difficulty, already limited to `ceiling`, the highest that the job allows.
 void vardiff_sent(struct vardiff *vardiff, double difficulty, double ceiling, struct mono_time now);
 // Returns true if the new floor raises the difficulty. The estimate then begins anew, because
 // shares below a ticket mask count too little.
 bool vardiff_set_floor(struct vardiff *vardiff, double least, struct mono_time now);
-// The jobs come from another source now: undoes what the limit of the last one did.
+// Call when jobs come from a new source. Raises a difficulty that the old ceiling held down.
 void vardiff_lift_ceiling(struct vardiff *vardiff, struct mono_time now);
 struct mono_time vardiff_deadline(const struct vardiff *vardiff);
 // Difficulty per second, never 0. Multiplied by the hashes of difficulty 1, it is the hashrate.

@@ -1,12 +1,12 @@
-// Records what one device and the node say to each other, so that its owner can find a fault. The
+// Records the messages between one device and the node, so that its owner can find a fault. The
 // engine keeps the latest recording in memory. It has addresses and shares, but never a password.
 #ifndef SHOAL_STRATUM_RECORDING_H
 #define SHOAL_STRATUM_RECORDING_H
 
 #include "stratum/stratum.h"
 
-#define RECORDING_WAIT_MS     3600000 // for the device to connect
-#define RECORDING_MS          600000  // from then on
+#define RECORDING_WAIT_MS     3600000 // how long to wait for the device to connect
+#define RECORDING_MS          600000  // how long to record once it has connected
 #define RECORDING_ENTRIES_MAX 500
 #define RECORDING_SIZE_MAX    (1u << 20)
 
@@ -16,7 +16,7 @@ enum recorded { RECORDED_RECEIVED, RECORDED_SENT, RECORDED_UNREADABLE, RECORDED_
 struct transcript {
     struct transcript_entry {
         struct mono_time at;
-        uint32_t connection; // counts the recorded ones from 1; 0: it was refused
+        uint32_t connection; // numbers the recorded connections from 1; 0: a refused one
         enum recorded kind;
         char *text;
     } *entries;
@@ -25,7 +25,7 @@ struct transcript {
 
 struct recording {
     char device[256]; // as the operator has named it
-    struct ip ip;     // IP_NONE if that is a name
+    struct ip ip;     // IP_NONE if `device` is a name
     struct now begun;
     struct mono_time until;
     uint32_t connections;
@@ -37,7 +37,7 @@ struct recording {
 void stratum_record(struct stratum *stratum, const char *device, struct now now);
 const struct recording *stratum_recording(const struct stratum *stratum); // NULL: none yet
 
-// For the engine. It passes on messages only if `recording` of struct stratum is set.
+// Hooks for the engine. It passes messages to them only while stratum.recording is set.
 struct session;
 struct v2_frame;
 void recording_note_connection(struct stratum *stratum, const struct stratum_peer *peer,

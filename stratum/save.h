@@ -14,8 +14,8 @@ struct stratum_saver {
     void *context;
     // Writes the named record of the owner of a work.
     void (*save_owner)(void *context, void *owner, struct codec *codec);
-    // True if the connection of this session is passed on. Others are kept as lost: their miners
-    // can resume.
+    // True if the connection of this session is passed on. Other sessions are saved as lost: their
+    // miners can resume.
     bool (*is_passed_on)(void *context, uint64_t session);
 };
 // Writes a named record. The engine stays as it is.
@@ -31,7 +31,7 @@ struct stratum_restorer {
 bool stratum_restore(struct stratum *stratum, const struct stratum_restorer *restorer,
                      struct codec *codec, struct now now);
 
-// What the transport must know to continue the connection of a restored session.
+// What the transport needs to continue the connection of a restored session.
 struct stratum_restored {
     struct ip ip;
     bool is_guest;

@@ -7,24 +7,24 @@
 #include "node/base/codec.h"
 #include "stratum/engine.h"
 
-// Records inside that of the engine, any number of each.
+// Records inside the engine's record, any number of each.
 #define SAVED_BAN     "ban"
 #define SAVED_BANNED  "banned" // the miner that caused a recent ban
 #define SAVED_SUSPECT "suspect"
-#define SAVED_WORK    "work" // the current one is the first
+#define SAVED_WORK    "work" // the current work comes first
 #define SAVED_SESSION "session"
 #define SAVED_LOST    "lost" // a session without its connection
 // Inside a work.
 #define SAVED_OWNER "owner"
-// Inside a session of Stratum V2: all but its origin. See saved_expired_fields.
+// Inside a Stratum V2 session. Holds everything except its origin; see saved_expired_fields.
 #define SAVED_V2 "v2"
-// Inside that, by number.
+// Inside SAVED_V2, ordered by channel number.
 #define SAVED_CHANNEL "channel"
-// Inside a session of Stratum V1 or a channel, newest first. Only the first record of a shared
-// job has its fields. Later ones have its index among such records, counted through all sessions
-// and then through the lost ones.
+// Inside a Stratum V1 session or a channel, newest first. A job that several miners share is
+// written in full only once. Later records hold its index among the full records, counted through
+// all sessions and then through the lost sessions.
 #define SAVED_JOB     "job"
-#define SAVED_JOB_NEW UINT32_MAX // in place of that index
+#define SAVED_JOB_NEW UINT32_MAX // replaces the index in a full record
 
 // What restoring needs before the first session.
 struct saved_outline {
@@ -41,7 +41,7 @@ struct saved_ban {
 struct saved_job {
     uint32_t work;            // index among the saved works
     struct bytes_view prefix; // empty: that of the work
-    struct u256 target;       // of the miner in whose record it stands
+    struct u256 target;       // target of the miner whose record contains the job
 };
 
 void saved_outline_fields(struct codec *codec, struct saved_outline *outline);
@@ -55,8 +55,8 @@ void saved_work_fields(struct codec *codec, struct workbase *work, struct bytes_
 void saved_origin_fields(struct codec *codec, uint64_t *id, struct stratum_peer *peer);
 // A session with its channel of Stratum V1 or its ciphers of V2, without jobs.
 void saved_session_fields(struct codec *codec, struct session *session);
-// Only written. A release that does not know SAVED_V2 reads a session whose time for a first line
-// is over. It closes the connection, and the miner makes a new one.
+// These fields are only written. To a release without SAVED_V2, they describe a session that has
+// timed out before its first line. That release closes the connection, and the miner reconnects.
 void saved_expired_fields(struct codec *codec, struct session *session);
 // A channel of Stratum V2, without jobs.
 void saved_v2_channel_fields(struct codec *codec, struct channel *channel);

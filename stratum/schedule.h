@@ -15,7 +15,7 @@ struct schedule_node {
 };
 
 struct schedule {
-    // With a copy of each deadline, because the nodes are in no cache.
+    // Entries hold a copy of the deadline, because reading it from the node would miss the cache.
     struct schedule_entry {
         struct mono_time at;
         struct schedule_node *node;

@@ -2,7 +2,7 @@
 //
 // A share is kept as a *print*: eight bytes of a keyed hash of its values, so a share repeated with
 // other capitals or padding is a duplicate. Two different shares have the same print once in 2^64
-// pairs; submit.c still reports a block that it knows to be new.
+// pairs; submit.c still reports a block that is certain to be new.
 #ifndef SHOAL_STRATUM_SENT_JOBS_H
 #define SHOAL_STRATUM_SENT_JOBS_H
 
@@ -22,15 +22,15 @@ struct sent_jobs {
 
 // Adds the newest job, without prints, and takes over its reference. There must be room.
 struct sent_job *sent_jobs_add(struct sent_jobs *jobs, const struct sent_job *sent);
-// The same for the oldest one.
+// Like sent_jobs_add, but adds the job as the oldest.
 struct sent_job *sent_jobs_add_oldest(struct sent_jobs *jobs, const struct sent_job *sent);
 // Removes an item. Its prints pass to a newer one with the same content, if there is one. The
 // reference to the returned job belongs to the caller.
 struct job *sent_jobs_remove(struct sent_jobs *jobs, size_t index);
 struct sent_job *sent_jobs_find(struct sent_jobs *jobs, uint32_t id);
-// Loads the prints and the job of this item, if it exists, while the caller does other work.
+// Prefetches the prints and the job of this item, if it exists, into the CPU cache.
 void sent_jobs_prefetch(const struct sent_jobs *jobs, size_t index);
-// Loads the members of each job that job_has_same_roots reads first.
+// Prefetches the members of each job that job_has_same_roots reads first.
 void sent_jobs_prefetch_roots(const struct sent_jobs *jobs);
 
 // All values that a miner can vary within a job. extranonce1 belongs to the connection.
@@ -43,7 +43,7 @@ struct duplicates_key {
 // Prints are part of the hand-over of an upgrade, so this function must not change.
 uint64_t sent_jobs_print(const struct duplicates_key *key, const struct job_secret *secret);
 
-// True if the item has this print, or one whose job is alike: each proof of work counts once.
+// True if the print is in this item or in one with an alike job: each proof of work counts once.
 bool sent_jobs_has_print(const struct sent_jobs *jobs, const struct sent_job *item, uint64_t print);
 // Returns false if the item has DUPLICATES_MAX prints.
 bool sent_jobs_add_print(struct sent_jobs *jobs, struct sent_job *item, uint64_t print);

@@ -18,9 +18,9 @@
 
 enum service_state { SERVICE_SERVING, SERVICE_HOLDING, SERVICE_PAUSED, SERVICE_STOPPED };
 
-// All sessions close, a part in each tick. Those that have connected since then stay.
+// Closes all sessions, some in each tick. Sessions that connect after the closing began stay open.
 struct closing {
-    uint64_t id_end; // of the sessions that close
+    uint64_t id_end; // sessions with lower ids are closed
     enum stratum_close reason;
 };
 
@@ -28,7 +28,7 @@ struct service {
     enum service_state state;
     const char *reason;                              // why there is no own work; NULL while SERVING
     struct closing closing;                          // continues in any state
-    struct mono_time admitting_since, serving_since; // valid while they last
+    struct mono_time admitting_since, serving_since; // valid only while admitting or serving
 };
 
 void service_init(struct service *service);

@@ -81,8 +81,8 @@ enum stratum_close {
     STRATUM_CLOSE_DISCONNECTED, // closed by the miner
     STRATUM_CLOSE_PAUSED,
     STRATUM_CLOSE_DRAINED,
-    STRATUM_CLOSE_NO_FIRST_LINE,  // 10 s
-    STRATUM_CLOSE_NOT_AUTHORIZED, // 15 s, or the waiting time after a refused user name
+    STRATUM_CLOSE_NO_FIRST_LINE,  // no line within 10 s
+    STRATUM_CLOSE_NOT_AUTHORIZED, // no login within 15 s, or within the wait after a refusal
     STRATUM_CLOSE_DEVICE_REFUSED, // its firmware cannot process the pool's coinbase
     STRATUM_CLOSE_IDLE,
     STRATUM_CLOSE_SLOW_READER,
@@ -97,7 +97,7 @@ enum stratum_close {
     STRATUM_CLOSE_RESUMED,        // the miner continues on a new connection
     STRATUM_CLOSE_BUSY,           // the node did not compute the handshake in time
     STRATUM_CLOSE_OPERATOR,       // stratum_disconnect
-    STRATUM_CLOSE_EXTRANONCE,     // it needs another one for the work of another pool
+    STRATUM_CLOSE_EXTRANONCE,     // another pool's work needs a different extranonce
     STRATUM_CLOSE_GAVE_WAY,       // a guest whose place another miner needs
     STRATUM_CLOSES_COUNT
 };
@@ -110,7 +110,7 @@ const char *stratum_close_text(enum stratum_close reason);
 struct stratum_peer {
     struct ip ip;
     char text[64];    // for people, with the port: "192.0.2.1:40312"
-    bool is_guest;    // a stranger at a public node: it is never split, and gives way (guests.c)
+    bool is_guest;    // a stranger at a public node: never split, and may be evicted (guests.c)
     bool is_neighbor; // it has the IP address of the node's machine, or its IPv6 /64; not saved
 };
 
@@ -175,7 +175,7 @@ struct stratum_job_request {
 
 // What a job commits to. Filled by job_commitment and included in every share of the job.
 struct stratum_commitment {
-    struct hash256 share_info_hash; // of a solo job: any value that differs with each work
+    struct hash256 share_info_hash; // for a solo job: any value that differs with each work
     struct u256 grain_target;
     struct u256 link_target;
     uint8_t grain_shift;
@@ -213,7 +213,7 @@ struct stratum_share {
 // A checked submit, for statistics and metrics.
 struct stratum_checked_share {
     struct channel_id channel;
-    const char *worker;          // the part behind the address; "" if none
+    const char *worker;          // the part after the address; "" if none
     const char *ignored_options; // of all workers of the session; NULL: none
     const struct script *payout; // NULL if not authorized, or if the session has closed
     enum stratum_verdict verdict;
@@ -223,10 +223,10 @@ struct stratum_checked_share {
     bool is_nearby;          // the miner is in the node's own network
     bool is_own;             // the work was the node's own
     uint8_t split_percent;   // as in struct stratum_session_view
-    uint8_t foreign_percent; // the same
+    uint8_t foreign_percent; // as in struct stratum_session_view
     bool is_grain;
     bool is_block;
-    const struct stratum_share *share; // of an accepted share, whatever its target; else NULL
+    const struct stratum_share *share; // set for every accepted share; else NULL
 };
 
 // What a device was seen to do with a coinbase that is too long for it.
@@ -242,15 +242,15 @@ enum stratum_symptom {
 struct stratum_refused_device {
     struct wall_time time;
     char address[64];
-    char user[128];         // "" if it sent none
-    char aux_address[96];   // on the auxiliary chain, as it wrote it; "" if it sent none
-    char user_agent[96];    // characters outside printable ASCII are '?'
-    const char *kind;       // "Antminer (stock)", "Stratum V2 device"
-    uint32_t coinbase_max;  // largest coinbase of its firmware; 0: unknown or not the reason
-    uint32_t coinbase_size; // that is too long for it; 0: not the reason
-    uint32_t coinbase_good; // with a symptom: the longest that gave a valid share; 0: none did
-    enum stratum_symptom symptom; // NONE unless the watch has seen it fail
-    bool is_presumed;             // only a presumed coinbase_max keeps it out
+    char user[128];               // "" if it sent none
+    char aux_address[96];         // on the auxiliary chain, as it wrote it; "" if it sent none
+    char user_agent[96];          // characters outside printable ASCII are '?'
+    const char *kind;             // "Antminer (stock)", "Stratum V2 device"
+    uint32_t coinbase_max;        // largest coinbase of its firmware; 0: unknown or not the reason
+    uint32_t coinbase_size;       // size of the coinbase that was too long; 0: not the reason
+    uint32_t coinbase_good;       // with a symptom: longest coinbase with a valid share; 0: none
+    enum stratum_symptom symptom; // NONE unless a test (watch.h) showed the failure
+    bool is_presumed;             // it is refused only because of a presumed coinbase_max
     bool is_diverted; // it gets the fall-back pool instead; `time` is then renewed with its jobs
     bool is_guest;
     bool is_nearby;   // in the node's own network (owners.h)
@@ -279,9 +279,8 @@ struct stratum_events {
     // need not wait; STRATUM_NOT_KEPT if the share is accepted, but does not count as a grain.
     uint64_t (*share_found)(void *context, const struct stratum_share *share);
     void (*share_checked)(void *context, const struct stratum_checked_share *checked);
-    // A submit arrived. The return value, chosen by the owner, is passed to submit_answered when
-    // the next `send` will contain its answer. If the session closes first, its answers are
-    // dropped.
+    // A submit arrived. The return value is passed to submit_answered when the next `send` will
+    // contain its answer. If the session closes first, its answers are dropped.
     uint64_t (*submit_arrived)(void *context);
     void (*submit_answered)(void *context, uint64_t mark);
     // Slow algorithms only: hash the header, then call stratum_hashed with this token.
@@ -316,22 +315,22 @@ struct stratum_events {
 // engine's lifetime.
 struct stratum_config {
     const struct chain_params *chain;
-    uint8_t pool_version;  // from 2 on, the extranonce can stand in the scriptSig
+    uint8_t pool_version;  // from 2 on, the extranonce can be in the scriptSig
     const char *pool_name; // shown in messages to miners
     // Each miner then names an address of this chain, with doge=ADDRESS in its password, or gives
     // these coins up with doge=none. NULL: no merged mining.
     const struct aux_chain *aux_chain;
     bool is_aux_optional;  // miners without the option are accepted, and give these coins up
     uint32_t version_mask; // offered for version rolling: 1fffe000, or 1fffffe0 (BIP 323)
-    // Most bytes of the extranonce that a miner uses: twelve, or eight if it is to work for other
-    // pools on the same connection, as most of them leave eight.
+    // The most extranonce bytes that a miner uses: twelve, or eight if it may also work for other
+    // pools on the same connection, because most pools leave only eight.
     uint8_t extranonce_max;
     uint32_t sessions_max;
     uint32_t sessions_per_address_max; // per IPv4 address or IPv6 /64; not for trusted networks
     double connections_per_second;     // token bucket over all connections
     uint32_t connections_burst;
-    // The same per address; twice sessions_per_address_max may connect at once. Not for trusted
-    // networks.
+    // Connection rate per address; twice sessions_per_address_max may connect at once. Not for
+    // trusted networks.
     double connections_per_second_address;
     double lines_per_second; // token bucket per session; 0: no limit
     uint32_t lines_burst;
@@ -342,7 +341,7 @@ struct stratum_config {
     double shares_per_second_max; // limit for the whole node; stratum_set_limits may raise it
     int64_t first_line_ms;
     int64_t authorize_ms;
-    int64_t idle_ms;        // without any line
+    int64_t idle_ms;        // time without any line before a session closes
     int64_t refresh_ms;     // a job is resent after this time; new work usually comes earlier
     int64_t blocked_ms;     // maximum time for which a miner may read too slowly
     int64_t answer_hold_ms; // maximum time for which an answer waits until its share is on disk
@@ -377,9 +376,9 @@ void stratum_receive(struct stratum *stratum, uint64_t id, const void *bytes, si
 void stratum_drained(struct stratum *stratum, uint64_t id, struct now now);
 // The connection ended or failed.
 void stratum_disconnected(struct stratum *stratum, uint64_t id, struct now now);
-// A tick handles the deadlines of so many miners, and is then due again at once.
+// A tick handles the deadlines of at most this many miners. If more are due, so is the next tick.
 #define STRATUM_MINERS_PER_TURN 256
-// The same for the closing of all sessions, which the functions below only begin.
+// Sessions closed per tick when all must close. The functions below only start that closing.
 #define STRATUM_CLOSES_PER_TURN 64
 void stratum_tick(struct stratum *stratum, struct now now);
 // The time of the next stratum_tick; MONO_NEVER if none is needed.
@@ -392,7 +391,7 @@ struct mono_time stratum_next_deadline(const struct stratum *stratum);
 #define STRATUM_JOBS_PER_TURN 16
 #define STRATUM_OFFER_TURNS   160
 void stratum_set_work(struct stratum *stratum, const struct stratum_work *source, struct now now);
-// Stops these ticks for the moment in which better work is being prepared, or resumes them.
+// Suspends the sending of these jobs while better work is being prepared, or resumes it.
 void stratum_defer_jobs(struct stratum *stratum, bool is_deferred);
 // True until each miner on an old block has had its turn.
 bool stratum_owes_clean_jobs(const struct stratum *stratum);
@@ -406,7 +405,7 @@ void stratum_pause(struct stratum *stratum, const char *reason, struct now now);
 void stratum_drain(struct stratum *stratum, struct now now);
 // Temporary stop: sends client.reconnect to all miners, then closes like stratum_pause.
 void stratum_send_away(struct stratum *stratum, const char *reason, struct now now);
-// The events of a feed; see struct stratum_events, which has those of the node's own.
+// The events of a feed. struct stratum_events describes them for the node's own feed.
 struct stratum_feed_events {
     void *context;
     bool (*job_commitment)(void *context, const struct stratum_job_request *request,
@@ -432,24 +431,24 @@ bool stratum_feed_has_space(const struct stratum *stratum, const struct stratum_
 // the feed turns out to have no space for it, it moves to the node's own feed.
 void stratum_feed_assign(struct stratum *stratum, struct channel_id id, struct stratum_feed *feed,
                          struct now now);
-// The same for at most `most` miners of a feed that is not the node's own. Returns their number.
+// Like stratum_feed_assign, for up to `most` miners of another pool's feed. Returns their number.
 // When this or another function takes all miners from a feed, views show that at once; at a large
 // site, the miners get their jobs or are closed in the next ticks.
 size_t stratum_feed_move(struct stratum *stratum, struct stratum_feed *from,
                          struct stratum_feed *to, size_t most, struct now now);
-// Disconnects the miners of such a feed, so that they fail over.
+// Disconnects the miners of a feed that is not the node's own, so that they fail over.
 void stratum_feed_disconnect(struct stratum *stratum, struct stratum_feed *feed, struct now now);
 
 // What a miner needs of another pool. A zeroed struct needs nothing.
 struct stratum_needs {
     size_t room_min; // bytes of extranonce2 that the pool must leave
-    // A limit that is only presumed must not keep a miner from the pool that its owner has chosen
-    // for it. So the first of these has none, unless the miner is diverted. 0: no known limit.
+    // Coinbase limits; 0: none known. coinbase_max leaves out presumed limits unless the miner is
+    // diverted, because a guess must not keep a miner from the pool that its owner has chosen.
     uint32_t coinbase_max, coinbase_presumed;
     uint32_t version_mask; // bits that it may roll; the pool must grant some of them
     double difficulty_min;
 };
-// Makes `all` the needs of both.
+// Adds the needs of `one` to `all`.
 void stratum_needs_add(struct stratum_needs *all, const struct stratum_needs *one);
 enum stratum_lack {
     STRATUM_LACKS_NOTHING,
@@ -463,16 +462,16 @@ struct stratum_demand {
     size_t miners;
     struct stratum_needs needs;
     double difficulty_wished; // by mining.suggest_difficulty; 0 unless each miner has sent that
-    double difficulty_here;   // that they have at present
-    double difficulty_floor;  // no sum: below it, the chips of one of them may not report shares
-    struct mono_time turn_at; // when the first one gets the feed's jobs; now, if one has them
+    double difficulty_here;   // their present difficulty
+    double difficulty_floor;  // not a sum: below it, some miner's chips may not report shares
+    struct mono_time turn_at; // when the first miner gets the feed's jobs; now, if one has them
 };
-// If a turn has no time to visit the miners, their figures can be 20 seconds old.
+// If this turn of the loop has no time to visit the miners, the figures can be 20 seconds old.
 struct stratum_demand stratum_feed_demand(const struct stratum_feed *feed, struct now now);
 // Why a pool does not suit a miner.
 struct stratum_mismatch {
     enum stratum_lack lack;
-    size_t coinbase_size; // of that pool, if it lacks a short coinbase
+    size_t coinbase_size; // the pool's coinbase size, with STRATUM_LACKS_SHORT_COINBASE
     const char *reason;   // begins with "pool", and is ASCII without quotes
 };
 // No pool suits the miners of this feed. They return to the node's own work if there is some; else
@@ -480,42 +479,42 @@ struct stratum_mismatch {
 void stratum_feed_refuse(struct stratum *stratum, struct stratum_feed *feed,
                          const struct stratum_mismatch *mismatch, struct now now);
 
-// A miner that cannot use the node's own work is *diverted*: it waits for another feed, and has
-// only the jobs of that one. Back on the node's own feed, it is judged anew.
-// Announces such a miner; false if no other pool can take it. Must not call the engine.
+// A miner that cannot use the node's own work is *diverted*: it waits for another feed, and gets
+// only that feed's jobs. It is checked again when it returns. This callback reports such a miner,
+// and returns false if no other pool can take it. It must not call the engine.
 typedef bool stratum_diverter(void *context);
-// NULL, as at first: no miner is diverted.
+// With NULL, the default, no miner is diverted.
 void stratum_set_diverter(struct stratum *stratum, stratum_diverter *diverter, void *context);
 // No pool serves the diverted miners of this feed. They return, and are not diverted for a while.
 void stratum_feed_end_diversion(struct stratum *stratum, struct stratum_feed *feed, struct now now);
-// Nodes get no work of other pools: it could come from themselves.
+// A shoal node that connects as a miner gets no work of other pools: that work could be its own.
 #define STRATUM_NODE_AGENT "shoal/"
 bool stratum_is_node(const char *user_agent);
 
-// While `percent` is above 0, a miner of another feed takes its jobs from there only for that part
-// of its time, and else from the node's own feed. If only one of the two has work, that one gets
-// all. A miner that each change would disconnect has only the node's own jobs.
+// While `percent` is above 0, a miner assigned to another feed works there for that part of its
+// time, and otherwise for the node's own feed. If only one feed has work, it gets all the time. A
+// miner that would be disconnected at each switch gets only the node's own jobs.
 void stratum_set_split(struct stratum *stratum, unsigned percent, struct now now);
-// Miners with an address on the auxiliary chain may lack own work while the others have some.
+// The node may have no work for miners with an auxiliary address while it has work for the others.
 enum stratum_group { STRATUM_ONE_COIN, STRATUM_BOTH_COINS, STRATUM_GROUPS_COUNT };
 enum stratum_route {
     STRATUM_ROUTE_HERE, // the split applies; the default
-    STRATUM_ROUTE_AWAY, // it does not: a miner has the jobs of its feed only
-    STRATUM_ROUTE_HELD, // the same, but miners of the node's own feed wait for another feed
+    STRATUM_ROUTE_AWAY, // no split: a miner gets only the jobs of its feed
+    STRATUM_ROUTE_HELD, // like AWAY, but miners of the node's own feed wait for another feed
 };
 enum stratum_group stratum_group_of(const struct payee *payee);
 void stratum_set_route(struct stratum *stratum, enum stratum_group group, enum stratum_route route,
                        struct now now);
-// While a feed without work yields, its miners get the node's own jobs, whatever their route.
+// With `yields`, the miners of a feed without work get the node's own jobs, whatever their route.
 void stratum_feed_yield(struct stratum *stratum, struct stratum_feed *feed, bool yields,
                         struct now now);
-// The other pool left `room` bytes of extranonce before the node's start. Until it provides work
-// again, a new miner of a split gets an extranonce that fits into those.
+// Sets how many extranonce bytes the other pool left before the node started. Until that pool sends
+// work again, a new miner in a split gets an extranonce that fits into `room`.
 void stratum_expect_room(struct stratum *stratum, size_t room);
-#define STRATUM_STAYS "This miner is not part of the split: " // begins the reason for that
+#define STRATUM_STAYS "This miner is not part of the split: " // the reason follows
 
 struct stratum_feed_view {
-    void *context; // of its events
+    void *context; // from its stratum_feed_events
     size_t miners;
     bool has_work;
     // It has miners, or shares of its former miners can be under way or wait for their hash.
@@ -525,7 +524,7 @@ struct stratum_feed_view stratum_feed_view(const struct stratum_feed *feed, stru
 
 // Disconnects one miner for the operator. It can reconnect. Returns false if it does not exist.
 bool stratum_disconnect(struct stratum *stratum, struct channel_id id, struct now now);
-// The same for a miner for which the node has no work.
+// Disconnects a miner for which the node has no work.
 void stratum_turn_away(struct stratum *stratum, struct channel_id id, struct now now);
 // Bans an address for this time, even in a trusted network, and closes its sessions. Returns their
 // number. An IPv6 address stands for its /64, here and below.
@@ -559,15 +558,15 @@ void stratum_handshaken(struct stratum *stratum, uint64_t id,
                         const uint8_t answer[V2_NOISE_ANSWER_SIZE],
                         const struct v2_noise_keys *keys, struct now now);
 
-// The level for a log line about a miner. Lines about guests are no warnings, and have a budget.
+// The level for a log line about a miner. Lines about guests are limited, and never warnings.
 enum log_level stratum_log_level(struct stratum *stratum, bool is_guest, enum log_level level);
 
 // One miner, for reports and the API: a connection, or a channel of Stratum V2. Texts are borrowed
 // until the next call of the engine.
 struct stratum_session_view {
     struct channel_id channel;
-    const struct stratum_feed *feed; // to which it is assigned
-    bool has_own_jobs;               // those of the node, at present
+    const struct stratum_feed *feed; // the feed to which it is assigned
+    bool has_own_jobs;               // it currently gets the node's own jobs
     bool is_guest;                   // as in struct stratum_peer
     unsigned split_percent;          // part of its time that a split gives to its feed
     unsigned foreign_percent;        // part that other feeds get now: 0, split_percent or 100
@@ -579,7 +578,7 @@ struct stratum_session_view {
     const char *kind;            // "bitaxe", "unknown"
     const char *protocol;        // "Stratum V1", "Stratum V2"
     const char *user;            // "address.worker" of the first authorized user, "" before
-    const char *worker;          // the part behind the address, "" if none
+    const char *worker;          // the part after the address, "" if none
     const char *team;            // "" if none
     unsigned solo_percent;       // part of its time in which it works only for itself
     const struct script *payout; // NULL before authorization
@@ -596,7 +595,7 @@ struct stratum_session_view {
     uint32_t coinbase_max; // 0: unknown or unlimited
     uint32_t version_mask; // negotiated; 0: none
     double difficulty;     // as last sent; 0: none yet
-    double difficulty_min; // wanted; above `difficulty` if no grain is as hard
+    double difficulty_min; // requested minimum; above `difficulty` if no grain is that hard
     double hashrate_1m;    // hashes per second
     double hashrate_10m;
     double hashrate_1h;
@@ -633,7 +632,7 @@ typedef void stratum_line_visitor(void *context, const struct stratum_session_li
 // A walk over all miners that takes several turns. A zeroed struct is its beginning.
 struct stratum_walk {
     size_t slot;
-    struct channel_id last; // that it has visited
+    struct channel_id last; // the last miner visited
     bool is_done;
 };
 // A walk that continues with the miner after this one.
@@ -643,14 +642,14 @@ struct stratum_walk stratum_walk_behind(struct channel_id id);
 // that stays connected exactly once. The visitor must not change the engine.
 bool stratum_next_lines(const struct stratum *stratum, struct stratum_walk *walk, struct now now,
                         stratum_line_visitor *visitor, void *context);
-// A whole walk at once, which is too long for a turn in which miners are served.
+// Visits all miners at once. This is too slow for a turn of the loop that also serves miners.
 void stratum_each_line(const struct stratum *stratum, struct now now, stratum_line_visitor *visitor,
                        void *context);
 struct stratum_device {
     const char *kind;
     uint32_t coinbase_max;
 };
-// Those two members of stratum_session_view. Call it only from the visitor.
+// The kind and coinbase_max of stratum_session_view. Call it only from the visitor.
 struct stratum_device stratum_line_device(const struct stratum_session_line *line);
 
 typedef void stratum_refused_visitor(void *context, const struct stratum_refused_device *device);
@@ -658,23 +657,23 @@ typedef void stratum_refused_visitor(void *context, const struct stratum_refused
 void stratum_each_refused(const struct stratum *stratum, stratum_refused_visitor *visitor,
                           void *context);
 
-// The miners that are no guests and cannot mine, up to 32 of each kind and place (owners.h).
+// Counts of miners that cannot mine, without guests; up to 32 per reason and list (owners.h).
 #define STRATUM_UNSERVED_MS 900000 // a miner at its backup pool tries again within ten minutes
 #define STRATUM_BANNED_MS   (600000 + STRATUM_UNSERVED_MS) // a ban, and the miner's return after it
 struct stratum_rebuffs {
-    size_t refused;  // for their user name or password, without a valid login since
+    size_t refused;  // user name or password refused, and no valid login since
     size_t unserved; // sent away without work while others were admitted, and without a job since
     size_t invalid;  // with many invalid shares and no valid one
     const char *invalid_worker; // the name of one of these, until the next call of the engine
-    size_t banned;              // by the engine, and the ban still stands
-    size_t recent_bans;         // within STRATUM_BANNED_MS
-    const char *banned_worker;  // one that is banned, else one that has not returned, else NULL
+    size_t banned;              // banned by the engine, and still banned
+    size_t recent_bans;         // bans within STRATUM_BANNED_MS
+    const char *banned_worker;  // a banned worker, else one not back since its ban, else NULL
     const char *ban_text;       // a sentence with the reason for that ban; static
 };
 struct stratum_turned_away {
     struct stratum_rebuffs nearby; // in the node's own network, and so the owner's
     struct stratum_rebuffs all;    // with the remote ones, which may be strangers
-    // A miner has returned with this fault after a restart or a pause. It may not count yet.
+    // A miner showed this fault again after a restart or pause. The counts may not include it yet.
     bool has_refused_again, has_invalid_again;
 };
 struct stratum_turned_away stratum_turned_away(const struct stratum *stratum, struct now now);
@@ -718,8 +717,8 @@ struct stratum_totals {
     bool is_refusing_nearby; // a limit has refused a host in the node's own network (owners.h)
     bool has_seen_nearby;    // such a host has tried to connect since the start
     bool has_refused;        // a limit has refused one of the owner's miners within admitting_ms
-    // For how long this process has admitted miners without a break, and has had its own work for
-    // them. Faults of miners show only during these times.
+    // How long this process has been admitting miners, and how long it has had its own work for
+    // them, both without a break. Faults of miners can be observed only during these times.
     int64_t admitting_ms, own_work_ms;
     uint64_t closes[STRATUM_CLOSES_COUNT];
     uint64_t jobs_sent;

@@ -1,4 +1,4 @@
-// A submit between its line and its verdict. With slow algorithms it can outlive its session.
+// A submit that is parsed but has no verdict yet. With slow algorithms it can outlive its session.
 #ifndef SHOAL_STRATUM_SUBMIT_H
 #define SHOAL_STRATUM_SUBMIT_H
 
@@ -24,7 +24,7 @@ void submit_hashed(struct channel *channel, struct submit *submit, const struct 
 void submit_reject(struct channel *channel, const struct submit *submit,
                    enum stratum_verdict verdict);
 
-// Submits whose hash a worker thread is computing.
+// The functions below manage the submits whose hash a worker thread is computing.
 void hashing_free(struct stratum *stratum);
 // True if the session may have one more pending hash. Its next line is not read before that.
 bool hashing_has_room(const struct session *session);

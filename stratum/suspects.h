@@ -1,9 +1,10 @@
 // Keeps the evidence of the watch (watch.h) for a device's next connection: a test that a hang-up
 // has interrupted, and the verdict. The owner's miners and the guests have a table each.
 //
-// A device is known by its IP address, user agent and user name. *Namesakes* share all three. Once
-// one of them has a valid share on a size, evidence on that size is *ambiguous*, and acts only on
-// the connection that gave all of it. Evidence never changes a connection that is already mining.
+// A device is identified by its IP address, user agent and user name. *Namesakes* share all three.
+// Once one of them sends a valid share on a coinbase size, evidence against that size is
+// *ambiguous*: it affects only a connection that produced all of it. Stored evidence never affects
+// a connection that is already mining.
 #ifndef SHOAL_STRATUM_SUSPECTS_H
 #define SHOAL_STRATUM_SUSPECTS_H
 
@@ -19,7 +20,7 @@ struct suspect_device {
     struct mono_time test_until;
     struct mono_time working_until;
     uint32_t working; // bytes of the longest coinbase with a valid share of any namesake
-    uint32_t proven;  // the same of the connection that has failed
+    uint32_t proven;  // like `working`, but only for the connection that failed
     uint32_t verdicts;
 };
 
@@ -29,7 +30,7 @@ struct suspects {
 };
 
 // Finds or adds an entry, which becomes the newest. A table has at most one for each miner that
-// may connect; the oldest gives way.
+// may connect; above that, the oldest entry is removed.
 struct suspect_device *suspects_get(struct stratum *stratum, bool is_guest, uint64_t key);
 // Removes old entries; all of them at MONO_NEVER.
 void suspects_expire(struct suspects *suspects, struct mono_time now);
@@ -38,7 +39,7 @@ uint64_t suspects_key(const struct channel *channel);
 // Copies the evidence on its device to the watch of a new channel.
 void suspects_recall(struct channel *channel);
 void suspects_keep_test(const struct channel *channel, const struct watch_test *test);
-// Keeps a test that a later connection has taken further.
+// Drops the device's stored test, unless another connection has taken it to a later round.
 void suspects_drop_test(const struct channel *channel);
 // Returns the time at which the verdict ends.
 struct mono_time suspects_keep_verdict(const struct channel *channel,

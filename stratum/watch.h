@@ -15,18 +15,18 @@
 // Invariants:
 // - A turn's clock runs only while the miner's newest job is of that turn's kind, so slices for
 //   solo or for another pool neither blame nor excuse it.
-// - No function here sends a job. They make one due.
+// - No function here sends a job. They only schedule one.
 #ifndef SHOAL_STRATUM_WATCH_H
 #define SHOAL_STRATUM_WATCH_H
 
 #include "stratum/job.h"
 
 #define WATCH_ROUNDS     5
-#define WATCH_VERDICT_MS 3600000 // of the first verdict on a device
+#define WATCH_VERDICT_MS 3600000 // duration of the first verdict on a device
 
-// How far a test has come.
+// The progress of a test.
 struct watch_test {
-    uint32_t size; // of the coinbase of the latest long job
+    uint32_t size; // coinbase size of the latest long job
     uint8_t round;
     uint8_t symptom; // enum stratum_symptom, of the latest long turn
     uint8_t lapses;  // controls that were too short for a slow device
@@ -35,9 +35,9 @@ struct watch_test {
 
 struct watch_verdict {
     struct mono_time until;
-    uint32_t size; // on which the device has failed; 0: there is no verdict
+    uint32_t size; // coinbase size on which the device failed; 0: no verdict
     uint8_t symptom;
-    bool lacks_control; // it rests on invalid shares alone
+    bool lacks_control; // based on invalid shares alone, without a control job
 };
 
 // Part of each channel; all zeros at first.
@@ -46,17 +46,17 @@ struct watch {
     struct watch_verdict verdict;
     struct watch_test test;
     struct mono_time turn_begun;
-    struct mono_time counted_at; // up to which spent_ms has the time of a running clock
-    uint32_t spent_ms;           // of this turn
-    uint32_t control_ms;         // of the control before it
+    struct mono_time counted_at; // spent_ms is counted up to this time
+    uint32_t spent_ms;           // time spent in this turn
+    uint32_t control_ms;         // duration of the previous control turn
     uint32_t proven;             // bytes of the longest coinbase that gave a valid share
-    uint8_t shares;              // of this turn: invalid ones if it is long, else valid ones
-    uint8_t spoiled;             // shares of other headers since the last valid one on a long job
-    uint8_t unanswered;          // first controls without a share
+    uint8_t shares;     // in this turn: invalid shares of long jobs, or valid shares of controls
+    uint8_t spoiled;    // WATCH_SPOILED shares since the last valid share on a long job
+    uint8_t unanswered; // first-round controls that got no share
     bool is_running;
-    bool has_worked;    // for the pool, since its login or its return from the fall-back pool
+    bool has_worked; // it mined for the pool since its login or its return from the fall-back pool
     bool is_inherited;  // the test has begun on another connection
-    bool lacks_control; // the node had none when it was last asked
+    bool lacks_control; // the node could not provide a control job at the last request
 };
 
 enum watch_share {
@@ -69,11 +69,11 @@ enum watch_share {
 void watch_begin(struct channel *channel);
 // The miner has ended its connection or channel, or has lost it through rejected shares.
 void watch_note_hang_up(struct channel *channel);
-// The miner gets this job.
+// Records that this job is sent to the miner.
 void watch_note_job(struct channel *channel, const struct sent_job *sent);
 // Call it after the answer. May refuse the miner.
 void watch_note_share(struct channel *channel, const struct sent_job *sent, enum watch_share share);
-// True if a spoiled share of this job is no offence: a ban of a site would end all its tests.
+// True if a spoiled share of this job must not count towards a ban, which would end a site's tests.
 bool watch_excuses(const struct channel *channel, const struct job *job);
 struct mono_time watch_deadline(const struct channel *channel);
 void watch_tick(struct channel *channel);

@@ -15,16 +15,16 @@
 #include "node/base/time.h"
 #include "node/coin/header.h"
 
-#define UPSTREAM_EXTRANONCE_MAX 32    // bytes of each part
-#define UPSTREAM_COINBASE_MAX   65536 // the same
-#define UPSTREAM_WORDS_SIZE     160   // A longer text of the pool is cut.
-// The first job waits so long for a difficulty and a version mask that the pool sends after it.
+#define UPSTREAM_EXTRANONCE_MAX 32    // bytes of extranonce1, and of extranonce2
+#define UPSTREAM_COINBASE_MAX   65536 // bytes of each of the two parts of a coinbase
+#define UPSTREAM_WORDS_SIZE     160   // longer messages from the pool are truncated
+// The first job waits this long for a difficulty and a version mask that the pool sends after it.
 #define UPSTREAM_SETTLE_MS 2000
 
 // A job of the pool. Its coinbase consists of before, extranonce1, extranonce2 and after; only
 // extranonce2 is free. All pointers are borrowed.
 struct upstream_job {
-    // Of this job; never reused, also not by later connections with another `number`.
+    // Never reused, not even by later connections if their upstream_options.number differs.
     uint64_t id;
     struct hash256 prev; // as in the header
     const uint8_t *before;
@@ -40,16 +40,16 @@ struct upstream_job {
     uint32_t bits;
     uint32_t time;
     bool is_clean;     // earlier jobs are stale
-    double difficulty; // of a share; submit no easier one
+    double difficulty; // minimum difficulty of a share
 };
 
 struct upstream_share {
-    uint64_t job; // its id
+    uint64_t job; // id of the job
     const uint8_t *extranonce2;
     uint32_t time;
     uint32_t nonce;
     uint32_t version; // of the header
-    uint64_t miner;   // any number of the caller's, which the answer repeats
+    uint64_t miner;   // chosen by the caller; returned in upstream_answer
 };
 
 // The pool's answer to a share.
@@ -66,19 +66,19 @@ enum upstream_end {
     UPSTREAM_REFUSED, // the pool refuses this user name
     UPSTREAM_INVALID, // the pool sent something that is not Stratum, or an unusable job
     UPSTREAM_MEMORY,
-    // Found by the owner of the connection
+    // The caller detects the following, not the engine.
     UPSTREAM_UNREACHABLE, // no connection, or a certificate that is not valid
     UPSTREAM_REJECTING,   // the pool rejects most shares
-    UPSTREAM_CLOSED,      // by the pool
+    UPSTREAM_CLOSED,      // the pool closed the connection
     UPSTREAM_RECONNECT,   // the pool asks too often to connect again
     UPSTREAM_ENDS_COUNT
 };
-const char *upstream_end_text(enum upstream_end end); // "silent"
+const char *upstream_end_text(enum upstream_end end); // a label such as "silent"
 
 // The pool's request to connect again (client.reconnect).
 struct upstream_reconnect {
-    const char *host; // printable ASCII; "": the same
-    uint16_t port;    // 0: the same
+    const char *host; // printable ASCII; "": the current host
+    uint16_t port;    // 0: the current port
     int64_t wait_ms;  // before the new connection
 };
 
@@ -87,7 +87,7 @@ struct upstream_events {
     void (*send)(void *context, const void *bytes, size_t size);
     void (*job)(void *context, const struct upstream_job *job);
     void (*answered)(void *context, const struct upstream_answer *answer);
-    // A text of the pool for its miners, or a request that is not followed. Printable ASCII.
+    // The pool's message to its miners, or a request that the engine ignores. Printable ASCII.
     void (*message)(void *context, const char *text);
     // The connection stays usable until the caller or the pool closes it.
     void (*reconnect)(void *context, const struct upstream_reconnect *request);
@@ -102,12 +102,12 @@ struct upstream_options {
     uint32_t version_mask; // bits that miners want to change
     uint32_t number;       // of the connection; part of the ids of its jobs
     double difficulty_min; // requested by BIP 310; 0: none
-    // Suggested if the pool begins below it. If the first job is still below it, the pool may have
-    // applied it silently, so close the connection. 0: none.
+    // Difficulty to suggest if the pool starts lower; 0: none. If the first job is still lower, the
+    // pool may have applied the suggestion silently, so the caller should close the connection.
     double difficulty_asked;
     int64_t answer_ms;    // longest wait for an answer
     int64_t first_job_ms; // longest wait for the first job after the login
-    int64_t job_ms;       // the same for each further job
+    int64_t job_ms;       // longest wait for each further job
 };
 
 struct upstream;
@@ -123,7 +123,7 @@ struct mono_time upstream_next_deadline(const struct upstream *upstream);
 // Sends mining.suggest_difficulty if this lowers the pool's difficulty. Returns the value as it was
 // sent, or 0. Call it only after the first job.
 double upstream_suggest(struct upstream *upstream, double difficulty);
-// Sends a share, even if a clean job has replaced its own: the pool decides whether it is stale.
+// Sends a share, even if a clean job has replaced its job: the pool decides if it is stale.
 // False if the job is unknown or the connection has ended: nothing is sent. Else `answered`
 // follows, unless the connection ends first.
 bool upstream_submit(struct upstream *upstream, const struct upstream_share *share, struct now now);

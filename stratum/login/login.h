@@ -16,16 +16,16 @@ struct login {
 // connection without another miner will be closed. `password` is NULL in Stratum V2.
 bool login_read(struct channel *channel, const struct line_value *name,
                 const struct line_value *password, struct login *login, struct error *message);
-// Authorizes the channel. Returns false if its device is refused; `id` is answered then. Else
-// answer the request, then call login_begin: miners take the first message for the answer.
+// Authorizes the channel. If the device is refused, answers `id` and returns false. Otherwise
+// answer the request before calling login_begin: miners treat the first message as the answer.
 bool login_accept(struct channel *channel, const struct login *login, const struct request_id *id);
 void login_begin(struct channel *channel);
-// Adds a further worker to an authorized channel; a proxy with hundreds of them may send more
-// shares. Returns NULL, or the message for a worker that wants to be paid in another way.
+// Adds another worker to an authorized channel; a proxy with hundreds of workers may send more
+// shares. Returns NULL, or an error message if the worker asks to be paid in another way.
 const char *login_add_worker(struct channel *channel, const struct login *login);
 // The user name for a share. Every worker of the channel's address is accepted, authorized or not.
 // Returns NULL for another address. `other` stores the name if it is not the channel's own.
-// The work is done, so another mode in the name is only listed as ignored.
+// The share is already mined, so a solo option in its name is only listed as ignored.
 const struct user_name *login_find_user(struct channel *channel, const struct line_value *text,
                                         struct user_name *other);
 

@@ -20,7 +20,7 @@ enum login_fields_fault {
     LOGIN_FIELDS_UNCLEAR_SOLO,   // text that may mean solo, or a bad percentage
     LOGIN_FIELDS_TWO_MODES,      // solo and pool, or two percentages in one field
     LOGIN_FIELDS_SECOND_ADDRESS, // an address that would not be paid
-    LOGIN_FIELDS_CUT_SOLO,       // a cut may have changed the percentage
+    LOGIN_FIELDS_CUT_SOLO,       // truncation may have changed the percentage
 };
 
 struct login_fields {
@@ -29,19 +29,20 @@ struct login_fields {
     char aux[ADDRESS_SIZE_MAX + 1]; // the address on the auxiliary chain, "none", or ""
     bool has_mode;                  // solo or pool is asked for
     const char *bad_team_in;        // "user name" or "password"; NULL if no team is invalid
-    enum login_fields_fault fault;  // the first one
-    // For public pages: it has no bare word of the password and no value of an unknown key.
+    enum login_fields_fault fault;  // the first fault found
+    // Ignored options. Public pages show them, so bare words of the password and values of unknown
+    // keys are left out.
     char ignored[MINER_OPTIONS_IGNORED_SIZE];
 };
 
 // `password` is NULL if the protocol has none. Where both fields set a difficulty, a team or a
 // percentage, the password has priority.
-// Firmware may have cut the fields, which the list of ignored options then says.
+// If firmware may have truncated a field, the list of ignored options mentions it.
 // After a likely cut, a last option that could have been longer does not take effect.
 void login_fields_parse(const struct line_value *user, const struct line_value *password,
                         struct login_chains chains, struct login_cuts cuts,
                         struct login_fields *fields);
-// The same for the user name of a share, without the check of the worker name.
+// Like login_fields_parse, for the user name of a share. Does not check the worker name.
 void login_fields_parse_name(const struct line_value *user, const struct aux_chain *aux,
                              struct login_fields *fields);
 

@@ -1,5 +1,5 @@
-// The options of a miner as the node understood them, and their canonical text, in which they are
-// passed on to another pool.
+// The parsed options of a miner, and their canonical text, in which they are passed on to another
+// pool.
 #ifndef SHOAL_STRATUM_LOGIN_MINER_OPTIONS_H
 #define SHOAL_STRATUM_LOGIN_MINER_OPTIONS_H
 
@@ -10,7 +10,7 @@
 #include "node/coin/script.h"
 
 #define MINER_OPTIONS_TEXT_SIZE    224 // holds every canonical text and its zero
-#define MINER_OPTIONS_IGNORED_SIZE 80  // of the list of options that had no effect, with its zero
+#define MINER_OPTIONS_IGNORED_SIZE 80  // size of the list of ignored options, with its zero
 
 // A zeroed struct has no options.
 struct miner_options {

@@ -8,7 +8,7 @@
 
 // True if the text contains "solo", also as "S0LO", "sollo" or with a Cyrillic o.
 bool option_guess_has_solo(struct text_span text);
-// True if the whole word is a typing error of "solo", or another pool's word for a like mode.
+// True if the whole word is a typing error of "solo", or another pool's word for a similar mode.
 bool option_guess_is_near_solo(struct text_span word);
 // True if the text contains an address of any coin, also one with a wrong character.
 bool option_guess_has_address(struct text_span text);

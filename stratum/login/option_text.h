@@ -1,5 +1,5 @@
-// Splits a user name or password into items, whatever the keyboard, firmware or proxy has made of
-// it. What an item means is up to login_fields.c.
+// Splits a user name or password into items. It tolerates the changes that keyboards, firmware and
+// proxies make to the text. login_fields.c interprets the items.
 #ifndef SHOAL_STRATUM_LOGIN_OPTION_TEXT_H
 #define SHOAL_STRATUM_LOGIN_OPTION_TEXT_H
 
@@ -16,7 +16,7 @@ struct option_text {
     char typed[OPTION_TEXT_MAX + UTF8_SIZE_MAX + 1];
     size_t typed_size;
     bool is_cut; // it was longer than OPTION_TEXT_MAX
-    // The same with ASCII for fullwidth forms, without invisible characters, and with one space for
+    // `typed` with ASCII for fullwidth forms, without invisible characters, and with one space for
     // each run of blanks and quotes that is not next to a '='.
     char plain[OPTION_TEXT_MAX + UTF8_SIZE_MAX + 1];
     size_t size;
@@ -31,16 +31,16 @@ struct text_span option_text_typed(const struct option_text *text, size_t begin,
 // The text between separators, which are + , ; @ and spaces: "d=0.5.miner1". Spans and offsets are
 // of the plain text.
 struct option_item {
-    size_t begin, end;       // with the separators before it
-    bool has_plus;           // among these separators
-    bool has_comma;          // or a semicolon
+    size_t begin, end;       // the range includes the separators before the item
+    bool has_plus;           // these separators include a '+'
+    bool has_comma;          // they include a comma or a semicolon
     bool has_at;             // the last of them is '@'
     struct text_span whole;  // "d=0.5.miner1"
     struct text_span body;   // "d=0.5"
     struct text_span key;    // "d": the body up to '=' or ':'
     struct text_span value;  // "0.5"
     struct text_span suffix; // ".miner1": from the first dot that is not a decimal point
-    char sign;               // between key and value; 0 if there is none
+    char sign;               // the character between key and value; 0: none
 };
 
 // Replaces *item by the next one; a zeroed item starts at the beginning. False at the end.

@@ -53,7 +53,7 @@ struct names {
 // A zeroed struct is an empty set. Names beyond LIMIT_SESSION_USERS are not counted. `seed` is
 // secret, so that clients cannot construct colliding names.
 void names_add(struct names *names, const struct user_name *name, uint64_t seed);
-// The same for a saved slot, whatever the seed was then.
+// Adds the hash from a saved slot, even if it was made with another seed.
 void names_add_hash(struct names *names, uint32_t hash, uint64_t seed);
 void names_clear(struct names *names);
 

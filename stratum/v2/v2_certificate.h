@@ -11,7 +11,7 @@
 #define V2_CERTIFICATE_SIZE 74
 
 struct v2_certificate {
-    uint16_t version; // 0
+    uint16_t version; // always 0
     uint32_t valid_from;
     uint32_t valid_until;
     uint8_t signature[CURVE_SIGNATURE_SIZE];
@@ -24,8 +24,8 @@ enum v2_certificate_result {
     V2_CERTIFICATE_WRONG_SIGNATURE,
 };
 
-// Signs a static key. The certificate is valid from a day ago, because clocks of miners are
-// unreliable, for 30 days. False if the authority's secret is invalid.
+// Signs a static key. The certificate's 30 days begin a day in the past, because the clocks of
+// miners are unreliable. False if the authority's secret is invalid.
 bool v2_certificate_sign(struct v2_certificate *certificate,
                          const uint8_t authority_secret[CURVE_SECRET_SIZE],
                          const struct curve_x *key, struct wall_time now, const struct env *env);

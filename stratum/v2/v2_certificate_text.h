@@ -1,5 +1,5 @@
-// The text forms in which a server key travels to an offline authority, and its certificate back.
-// The reader accepts what editors, mail programs and terminals make of a text. No I/O.
+// Text forms for sending a server key to an offline authority, and for returning its certificate.
+// The reader tolerates the changes that editors, mail programs and terminals make. No I/O.
 #ifndef SHOAL_STRATUM_V2_V2_CERTIFICATE_TEXT_H
 #define SHOAL_STRATUM_V2_V2_CERTIFICATE_TEXT_H
 
@@ -15,7 +15,7 @@
 #define V2_SERVER_KEY_TEXT_SIZE  (sizeof V2_SERVER_KEY_PREFIX - 1 + V2_URL_KEY_SIZE)
 #define V2_CERTIFICATE_TEXT_SIZE 281
 
-#define V2_CERTIFICATE_FILE_MAX 4096 // bytes that are worth reading; UTF-16 takes 562
+#define V2_CERTIFICATE_FILE_MAX 4096 // maximum bytes to read; a certificate in UTF-16 takes 562
 
 // CERTIFICATE of the specification (04-Protocol-Security.md, 4.5.3). A handshake leaves out the two
 // keys, which the client has.

@@ -13,8 +13,8 @@ enum v2_detected {
     V2_DETECTED_PROXY, // binary header of a load balancer
 };
 
-// `bytes` are all that the client has sent, at least one. Takes one hello in 10^8 for another
-// protocol, as its bytes are random.
+// `bytes` is all that the client has sent, at least one byte. A V2 hello consists of random bytes,
+// so one in 10^8 is mistaken for another protocol.
 enum v2_detected v2_detect(const void *bytes, size_t size);
 
 #endif

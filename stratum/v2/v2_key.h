@@ -1,6 +1,6 @@
 // Key pairs for the handshake of Stratum V2 (v2_noise.h), and a stock of them that is made in
-// advance: a pair costs as much CPU as the rest of a handshake, and many miners connect at once
-// after an outage.
+// advance: a pair costs as much CPU as all other steps of a handshake, and many miners connect at
+// once after an outage.
 #ifndef SHOAL_STRATUM_V2_V2_KEY_H
 #define SHOAL_STRATUM_V2_V2_KEY_H
 

@@ -182,12 +182,12 @@ struct v2_set_group_channel {
 struct v2_extensions {
     uint16_t request_id;
     struct v2_bytes extensions; // requested, supported or, in an error, unsupported
-    struct v2_bytes required;   // of an error
+    struct v2_bytes required;   // set only in an error message
 };
 
 struct v2_message {
     enum v2_message_type type;
-    struct v2_bytes rest; // received behind the last field: fields of extensions
+    struct v2_bytes rest; // bytes after the last field, added by extensions
     union {
         struct v2_setup_connection setup_connection;
         struct v2_setup_connection_success setup_connection_success;
@@ -202,7 +202,7 @@ struct v2_message {
         struct v2_update_channel update_channel;
         struct v2_channel_reason channel_reason;
         struct v2_set_extranonce_prefix set_extranonce_prefix;
-        struct v2_submit submit; // both kinds
+        struct v2_submit submit; // standard or extended
         struct v2_submit_success submit_success;
         struct v2_submit_error submit_error;
         struct v2_set_new_prev_hash set_new_prev_hash;

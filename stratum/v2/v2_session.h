@@ -17,11 +17,11 @@ struct v2_group {
 struct v2_session {
     struct v2_frame_cipher cipher; // to the client
     struct v2_frame_reader reader;
-    // Of the session's channels, in their order. A search thus reads none but the one that it
-    // finds.
+    // The ids and numbers of the session's channels, in the same order. With these arrays, a search
+    // touches only the channel that it finds.
     uint64_t *ids, *numbers;
     LIST_HEAD(, v2_group) groups;
-    uint32_t next_number; // of a channel or group
+    uint32_t next_number; // number for the next channel or group
     bool is_set_up;
     bool wants_standard_jobs; // its devices cannot read extended jobs
 };
@@ -49,10 +49,10 @@ void v2_channel_attach(struct channel *channel);
 void v2_channel_write_error(struct session *session, uint32_t request, const char *code);
 struct channel *v2_channel_find(const struct session *session, uint32_t number); // NULL: unknown
 struct channel *v2_channel_find_id(const struct session *session, struct channel_id id);
-// Tells the miner and closes the channel.
+// Notifies the miner and closes the channel.
 void v2_channel_end(struct channel *channel, enum stratum_close reason);
-// The same with this error code. If the channel is the only one, the connection is closed, so that
-// the miner fails over.
+// Ends the channel with this error code. If the channel is the only one, the connection is closed,
+// so that the miner fails over.
 void v2_channel_refuse(struct channel *channel, const char *code);
 #define V2_EXTRANONCE_TOO_LARGE "min-extranonce-size-too-large"
 void v2_channel_free(struct channel *channel);
@@ -60,7 +60,7 @@ void v2_channel_free(struct channel *channel);
 // v2_group.c
 // Adds an opening channel to the group that suits it, or a restored one to that of its group_id.
 void v2_group_join(struct channel *channel);
-void v2_group_leave(struct channel *channel); // if it has one
+void v2_group_leave(struct channel *channel); // does nothing if it is in no group
 // True if the channel's group has further members, and all of them can have its next job.
 bool v2_group_can_share(const struct channel *channel);
 // A job serves the whole group, so its grains must suit the largest miner.

@@ -26,7 +26,7 @@ enum v2_url_result v2_url_parse(const char *text, struct v2_url *url);
 const char *v2_url_result_text(enum v2_url_result result);
 // The text form of the key, as in a URL.
 void v2_url_write_key(const struct curve_x *authority, char out[V2_URL_KEY_SIZE]);
-// The reverse. False if the text is incomplete or has a typing error.
+// Parses the text form of a key. False if the text is incomplete or has a typing error.
 bool v2_url_read_key(const char *text, size_t size, struct curve_x *key);
 
 #endif
