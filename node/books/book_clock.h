@@ -1,5 +1,5 @@
-// The time of the books and of notifications. They delete and overwrite records by age, so they
-// follow the machine's clock only as far as the blocks of the own coin daemon confirm it.
+// The clock for the books and notifications. Both delete and overwrite records by age, so they
+// follow the machine's clock only as far as the blocks of the node's coin daemon confirm it.
 //
 // After a start the clock is unconfirmed. The time is then the machine's, and records must not age
 // by it. A block within two hours of the clock confirms it. From then on the time runs with the
@@ -13,7 +13,7 @@
 #include <stdbool.h>
 #include "node/base/time.h"
 
-// Zeroed at the start. For the functions that only read it, NULL is a clock that is always right.
+// Starts zeroed. The read-only functions accept NULL, which stands for a correct clock.
 struct book_clock {
     bool is_confirmed;
     int64_t offset_ms;         // wall time minus monotonic time, once it is confirmed
@@ -23,11 +23,11 @@ struct book_clock {
 // Call it at each turn of the loop. block_s: Unix time of the daemon's newest block; 0: unknown.
 void book_clock_follow(struct book_clock *clock, int64_t block_s, struct now now);
 
-// Converts a reading of the machine's clocks.
+// Converts a reading of the machine's clocks to this clock's time.
 struct now book_clock_now(const struct book_clock *clock, struct now now);
 bool book_clock_is_confirmed(const struct book_clock *clock);
-// The time by which records age: that of book_clock_now, as far as the blocks have come. 0 until a
-// block was seen.
+// The time by which records age: book_clock_now, but only as far as blocks have confirmed it. 0
+// until a block was seen.
 struct wall_time book_clock_reached(const struct book_clock *clock, struct now now);
 
 #endif

@@ -1,5 +1,5 @@
-// The books of a node: what it records about miners and payments. They learn from the events of
-// mining and from the share-chain. Documents read them; consensus does not depend on them.
+// The books of a node: what it records about miners and payments. They are fed by mining events and
+// by the share-chain. Documents read them; consensus does not depend on them.
 #ifndef SHOAL_NODE_BOOKS_BOOKS_H
 #define SHOAL_NODE_BOOKS_BOOKS_H
 
@@ -41,9 +41,10 @@ struct books {
 
 // Opens the standings, which may take long and need only the share-chain.
 bool books_open_standings(struct books *books, struct error *error);
-// Opens the others, which need the latest records of the store. Both fail if it cannot be read.
+// Opens the other books, which need the store's latest records. Both open functions fail if the
+// store cannot be read.
 bool books_open(struct books *books, struct error *error);
-// Saves and frees those that are open.
+// Saves and frees the books that are open.
 void books_close(struct books *books);
 // Puts into the store the records that the books otherwise save only at intervals. With a counter,
 // each call saves a part, as miner_book_save_some does, and the last one returns true. With NULL,
@@ -52,10 +53,10 @@ bool books_save(struct books *books, size_t *done);
 
 void books_apply(struct books *books, const struct event *event);
 
-// Where mining stands.
+// The state of mining, as input for books_follow.
 struct books_tips {
     bool is_behind;                 // the node catches up with its pool
-    const struct hash256 *aux_prev; // the auxiliary block that its work builds on; NULL: none
+    const struct hash256 *aux_prev; // auxiliary block that the jobs build on; NULL: none
     int64_t block_s;                // Unix time of the daemon's newest block; 0: unknown
 };
 // At the end of a turn of the loop: each book takes one short step.

@@ -1,7 +1,7 @@
 // The work that the share-chain has credited to each address of this node, per day of UTC. A
 // statement compares it with the work accepted here (payments/coverage.h). The standings have only
-// the last week, so this book copies their days to the store, for as long as statements reach.
-// Guests of a public node get no copies.
+// the last week, so this book copies their days to the store, and keeps them for the period that
+// statements cover. Guests of a public node get no copies.
 #ifndef SHOAL_NODE_BOOKS_CREDITED_DAYS_H
 #define SHOAL_NODE_BOOKS_CREDITED_DAYS_H
 

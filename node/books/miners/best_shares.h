@@ -9,15 +9,15 @@
 #define BEST_SHARES_MAX 10
 
 struct best_share {
-    double difficulty; // that its hash reached
+    double difficulty; // the difficulty that its hash reached
     struct wall_time at;
     char worker[LIMIT_WORKER_NAME + 1]; // "" for none
 };
 
 struct best_shares {
-    double bar; // a share must exceed it to enter; 0 while there is room
+    double bar; // difficulty that a new share must exceed; 0 while there is room
     size_t count;
-    struct best_share items[BEST_SHARES_MAX]; // the best first; of equal ones the earlier entry
+    struct best_share items[BEST_SHARES_MAX]; // best first; in a tie, the earlier one first
 };
 
 // Adds the share if it exceeds the bar.

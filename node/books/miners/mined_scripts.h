@@ -1,9 +1,9 @@
-// The script hashes (P2SH) that have done work for the pool's coin at this node, as the statements
-// have it at the start: also in earlier pools, and if the book of miners has dropped them. They
-// stay in memory, because a login cannot wait for the disk.
+// The script hashes (P2SH) that have done work for the pool's coin at this node. They are loaded
+// from the work records at the start, so they include those of earlier pools and those that the
+// book of miners has dropped. They stay in memory, because a login cannot wait for the disk.
 //
-// RECORD_MINED_HERE would not do. It names no coin, so it also has the scripts of an earlier pool
-// of Bitcoin, which are just the ones that Litecoin must refuse.
+// RECORD_MINED_HERE cannot be used instead. It names no coin, so it also has the scripts of an
+// earlier pool of Bitcoin, which are exactly the ones that Litecoin must refuse.
 #ifndef SHOAL_NODE_BOOKS_MINERS_MINED_SCRIPTS_H
 #define SHOAL_NODE_BOOKS_MINERS_MINED_SCRIPTS_H
 
@@ -12,8 +12,8 @@
 
 #define MINED_PREFIX_SIZE 8
 
-// The beginning of the hash, for each script and day. The list needs no limit of its own: guests
-// can add 2,048 records a day (work_days.c), which take 18 MB here after three years.
+// One hash prefix for each script and day. The list needs no limit of its own: guests can add 2,048
+// records a day (work_days.c), which take 18 MB here after three years.
 struct mined_scripts {
     uint8_t (*items)[MINED_PREFIX_SIZE]; // sorted
     size_t count, capacity;

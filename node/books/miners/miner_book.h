@@ -20,7 +20,7 @@
 
 #define MINER_NAME_SIZE (LIMIT_WORKER_NAME + 1)
 #define MINER_KIND_SIZE 48
-#define WORKERS_AHEAD   12 // a walk over all workers loads the one so many places ahead
+#define WORKERS_AHEAD   12 // prefetch distance in a walk over all workers
 
 struct miner_book;
 struct work_days;
@@ -28,7 +28,7 @@ struct work_days;
 struct miner_book_options {
     const struct env *env;
     struct store *store;
-    const struct book_clock *clock; // the one whose time the caller passes in
+    const struct book_clock *clock; // the source of the times that the caller passes in
     double hashes_per_difficulty;   // work of a share of difficulty 1
     size_t addresses_max;
     size_t workers_max; // in total
@@ -38,7 +38,7 @@ struct miner_book_options {
 struct miner_book *miner_book_new(const struct miner_book_options *options, struct now now);
 // Saves all changes. NULL is allowed.
 void miner_book_free(struct miner_book *book, struct now now);
-// The work for statements. The book adds its shares, ticks, saves and frees it.
+// The daily work for statements. The book owns it, adds shares to it, and ticks and saves it.
 struct work_days *miner_book_days(struct miner_book *book);
 
 // Events of the Stratum engine: a session was authorized, has ended, or one of its shares got a
@@ -48,17 +48,17 @@ void miner_book_connected(struct miner_book *book, const struct stratum_session_
 void miner_book_gone(struct miner_book *book, struct channel_id channel, struct now now);
 void miner_book_checked(struct miner_book *book, const struct stratum_checked_share *checked,
                         struct now now);
-// Instead of miner_book_gone, if the node has ended the session for no fault of the miner.
+// Replaces miner_book_gone if the node has ended the session for no fault of the miner.
 void miner_book_sent_away(struct miner_book *book, struct channel_id channel, struct now now);
 // The last hashrate of one device of the session's worker, in hashes per second: sets its initial
 // difficulty. 0 if unknown.
 double miner_book_speed(const struct miner_book *book, struct channel_id channel);
 void miner_book_set_speed(struct miner_book *book, struct channel_id channel, double hashrate);
 // Removes an absent worker, or with the name NULL all absent workers of the address. Returns their
-// number. Of many workers, the next ticks remove the rest.
+// number. If there are many, later ticks finish the removal.
 size_t miner_book_remove(struct miner_book *book, const struct script *payout, const char *name,
                          struct now now);
-// Saves a part of the changes. Call it regularly; if it returns true, within milliseconds.
+// Saves some changes. Call it regularly, and again within milliseconds if it returns true.
 bool miner_book_tick(struct miner_book *book, struct now now);
 // Whether a worker or address that the owner uses was left out in the last hour, because the book
 // is at its limit.
@@ -66,8 +66,8 @@ bool miner_book_is_full(const struct miner_book *book, struct now now);
 
 // Saves all changes at once.
 void miner_book_save(struct miner_book *book, struct now now);
-// The same in short turns: repeat it with the same counter, from 0, until it returns true. A large
-// book leaves its hashrates to the log.
+// Saves all changes in short steps. Start with *done = 0 and repeat until it returns true. A large
+// book does not save its hashrates; they are restored from the log.
 bool miner_book_save_some(struct miner_book *book, size_t *done, struct now now);
 // Makes the ticks merge a long log now, so that a start replays ten minutes at most. Repeat it
 // until it returns true.
@@ -93,7 +93,7 @@ struct miner_view {
 
 // The states of a worker, the most urgent first.
 enum worker_state {
-    WORKER_AWAY,   // not connected, with an accepted share since WORKER_INACTIVE_MS
+    WORKER_AWAY,   // not connected, with an accepted share within WORKER_INACTIVE_MS
     WORKER_SILENT, // connected, but no accepted share for a long time
     WORKER_LOW,    // below WORKER_LOW_PART of its usual hashrate
     WORKER_MINING,
@@ -101,10 +101,10 @@ enum worker_state {
     WORKER_STATES_COUNT
 };
 
-// "away"
+// The name of a state, such as "away".
 const char *worker_state_text(enum worker_state state);
 
-// What a worker does, by its shares. A login changes its state, but is no work.
+// What a worker does, judged by its shares. A login changes worker_state, but is not work.
 enum worker_activity {
     ACTIVITY_NONE,    // inactive
     ACTIVITY_WAITING, // connected without a share yet: it starts, or has this node as a backup
@@ -115,9 +115,9 @@ enum worker_activity {
     ACTIVITIES_COUNT
 };
 
-// What documents show of a worker just as the book keeps it.
+// Properties of a worker that documents show unchanged.
 struct worker_facts {
-    // Of its last connection.
+    // From the worker's last connection.
     char device[MINER_KIND_SIZE];
     struct team team;                                 // its name is "" for none
     uint8_t solo_percent;                             // not saved
@@ -131,13 +131,13 @@ struct worker_facts {
 struct worker_view {
     const char *name; // "" for none
     const struct worker_facts *facts;
-    uint32_t connections; // of its own, or the one of its proxy
+    uint32_t connections; // its own connections, or that of its proxy
     bool is_guest;
     enum worker_state state;
     struct wall_time since; // when the state began; of a mining worker: when it connected
     enum worker_activity activity;
     struct wall_time stopped_at; // with ACTIVITY_STOPPED
-    // Of a connected worker: is_low, has_rejects and the figures behind them.
+    // For a connected worker: is_low, has_rejects and the figures that they are based on.
     const struct worker_pace *pace;
     struct miner_figures figures;
 };
@@ -150,16 +150,16 @@ struct worker_counts {
 struct miner_stretch {
     int64_t begins_at; // s since 1970
     int64_t length_s;
-    int64_t passed_s; // part of it after the first share of the address; 0: it started later
+    int64_t passed_s; // time covered since the address's first share; 0: that came later
     double hashes;
     uint32_t accepted, rejected;
 };
 
-// 144 times ten minutes, 168 hours, and 360 times ten seconds. Workers have only the first two.
+// 144 steps of ten minutes, 168 of an hour, and 360 of ten seconds. Workers have no MINER_HOUR.
 enum miner_history { MINER_DAY, MINER_WEEK, MINER_HOUR };
 
 size_t miner_book_count(const struct miner_book *book);
-// True if it has an address that only guests have used.
+// True if the book has an address that only guests have used.
 bool miner_book_has_guests(const struct miner_book *book);
 // Calls `visit` for every address, in no particular order.
 void miner_book_each(const struct miner_book *book, struct now now,
@@ -170,16 +170,16 @@ bool miner_book_find(const struct miner_book *book, const struct script *payout,
 // The best shares of an address; with NULL those of all addresses.
 void miner_book_best_shares(const struct miner_book *book, const struct script *payout,
                             struct best_shares *best);
-// Parts of a hashrate, from 0 to 1, by the way in which each worker's time was divided at its last
+// Fractions of a hashrate, from 0 to 1, according to how each worker's time was divided at its last
 // share. The sum of the first three is 1.
 struct miner_parts {
     double pool;
     double solo_here; // at this node
     double foreign;   // for a fall-back pool, in a split or not
-    double solo;      // here and there
+    double solo;      // at this node or at a fall-back pool
 };
-// payout: NULL for all addresses. From WORKERS_COUNTED_AHEAD on, those are the parts
-// that miner_book_tick has found a few seconds ago.
+// payout: NULL for all addresses. With WORKERS_COUNTED_AHEAD workers or more, the result is the one
+// that miner_book_tick computed a few seconds ago.
 struct miner_parts miner_book_parts(const struct miner_book *book, const struct script *payout,
                                     enum rate_span span, struct now now);
 bool miner_book_find_worker(const struct miner_book *book, const struct script *payout,
@@ -187,7 +187,7 @@ bool miner_book_find_worker(const struct miner_book *book, const struct script *
 
 struct worker;
 
-// What a long list needs to choose workers and to sort them.
+// The fields needed to filter and sort a long list of workers.
 struct worker_line {
     const struct worker *worker; // for miner_book_view_worker; valid until the book changes
     const struct script *payout;
@@ -195,14 +195,14 @@ struct worker_line {
     const struct rate *rate;
     const struct wall_time *share_at;
     enum worker_state state;
-    bool has_separator; // in its name, so that it can be in a group (worker_group.h)
+    bool has_separator; // its name has a separator, so it can be in a group (worker_group.h)
     struct wall_time since;
 };
 void miner_book_view_worker(const struct worker *worker, struct now now, struct worker_view *view);
-// The same without the hashrates, which take most of the time; they are NAN.
+// As miner_book_view_worker, but faster: it leaves the hashrates NAN.
 void miner_book_glance_worker(const struct worker *worker, struct now now,
                               struct worker_view *view);
-// The last worker of a walk that takes several turns. A zeroed struct is its beginning.
+// The last worker visited by a walk that takes several turns. Zero it to start a walk.
 struct worker_place {
     struct script payout;
     char name[MINER_NAME_SIZE];
@@ -215,15 +215,15 @@ size_t miner_book_next_lines(const struct miner_book *book, const struct script 
                              struct worker_place *place, struct now now,
                              struct worker_line lines[WORKER_LINES_MAX]);
 typedef void worker_found(void *context, const struct script *payout, const struct worker *worker);
-// The same for callers that read whole workers of all addresses, `most` at a time.
+// As miner_book_next_lines, but visits whole workers of all addresses, `most` at a time.
 size_t miner_book_next_workers(const struct miner_book *book, struct worker_place *place,
                                size_t most, worker_found *found, void *context);
-// Numbers of workers by state. payout: NULL for all addresses. From WORKERS_COUNTED_AHEAD on, a
-// state that only time has changed can take a few seconds to count.
+// Numbers of workers by state. payout: NULL for all addresses. With WORKERS_COUNTED_AHEAD workers
+// or more, a change of state caused by time alone can take a few seconds to show.
 #define WORKERS_COUNTED_AHEAD 2048
 struct worker_counts miner_book_count_workers(const struct miner_book *book,
                                               const struct script *payout, struct now now);
-// The same by activity, for the workers of all addresses that are no guests.
+// Numbers of workers by activity, for all addresses. Guests are left out.
 struct activity_counts {
     size_t of[ACTIVITIES_COUNT];
 };
@@ -232,11 +232,11 @@ struct activity_counts miner_book_count_own(const struct miner_book *book, struc
 struct miner_span {
     enum miner_history history;
     struct now now;
-    const char *worker; // NULL: all of the address
+    const char *worker; // NULL: all workers of the address
 };
-// The periods of the span up to now, oldest first, including those without shares. The newest is
-// still running. payout: NULL for all addresses together. Day and week come from
-// the store. False if a read is late: periods without shares in memory then have no passed_s.
+// Visits the periods of the span up to now, oldest first, including those without shares. The
+// newest is still running. payout: NULL for all addresses together. Day and week come from the
+// store. False if a read is pending: periods without shares in memory then have no passed_s.
 bool miner_book_each_stretch(const struct miner_book *book, const struct script *payout,
                              const struct miner_span *span,
                              void (*visit)(void *context, const struct miner_stretch *stretch),

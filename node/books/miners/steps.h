@@ -1,5 +1,6 @@
 // The shares in numbered steps of time, for the part of a chart that is in memory. Each worker has
-// such a list, so it is packed: a step with shares takes about seven bytes, any other none. No I/O.
+// such a list, so it is packed: a step with shares takes about seven bytes, and an empty step takes
+// none. No I/O.
 #ifndef SHOAL_NODE_BOOKS_MINERS_STEPS_H
 #define SHOAL_NODE_BOOKS_MINERS_STEPS_H
 
@@ -17,9 +18,9 @@ struct steps;
 void steps_add(struct steps **list, uint32_t number, struct bucket more);
 // A new list with the steps from `first` to `last`.
 struct steps *steps_copy(const struct steps *list, uint32_t first, uint32_t last);
-// Drops all other steps.
+// Keeps only the steps from `first` to `last`.
 void steps_keep(struct steps **list, uint32_t first, uint32_t last);
-// Adds the steps from `first` on to so many buckets.
+// Adds `count` steps, starting at `first`, to the buckets.
 void steps_read(const struct steps *list, int64_t first, struct bucket *buckets, int64_t count);
 
 // A walk from the newest step to the oldest. The list must not change meanwhile.

@@ -3,9 +3,9 @@
 //   RECORD_WORKER_CHART     be32 quarter || stored_key -> a version, and periods with shares
 //   RECORD_WORKER_HISTORY   stored_key -> a version, and released_rings.h
 //
-// A record has a quarter of a day, counted from 1970, because each merge writes the newest anew.
-// After the next day, the periods of a day merge into hours; after a week they are removed. Rings
-// never change: a chart adds them to the newer shares until they are a week old.
+// A record covers only a quarter of a day, counted from 1970, because each merge rewrites the
+// newest record. After the next day, the periods of a day merge into hours; after a week they are
+// removed. Rings never change: a chart adds them to the newer shares until they are a week old.
 #ifndef SHOAL_NODE_BOOKS_MINERS_WORK_CHART_H
 #define SHOAL_NODE_BOOKS_MINERS_WORK_CHART_H
 
@@ -29,22 +29,22 @@ struct stored_key stored_key_of(const struct script *payout, const char *name);
 // Adds a row to the periods that are still in the log.
 void work_chart_add(struct steps **periods, const struct work_sum *sum);
 // Stores the periods. Each replaces a stored one with fewer shares, so a merge can be repeated, and
-// needs no mark. False if a read was late.
+// needs no mark. False if a read is pending.
 bool work_chart_merge(struct store *store, const struct stored_key *owner,
                       const struct steps *periods);
-// Removes this day of a worker, and its rings.
+// Removes a worker's chart records of this day, and its rings.
 void work_chart_remove(struct store *store, const struct stored_key *worker, int64_t day);
 
 struct chart_query {
     struct stored_key owner;
-    const struct steps *periods; // that are not merged yet
+    const struct steps *periods; // periods that are not merged yet
     int64_t first_day;           // earlier records belong to a removed worker of this name
     bool is_week;
     int64_t first; // number of the first step: seconds since 1970 / its length
     int64_t count;
     double hashes_per_difficulty;
 };
-// Fills the zeroed steps of a day or a week. False if a read was late.
+// Fills the zeroed steps of a day or a week. False if a read is pending.
 bool work_chart_read(struct store *store, const struct chart_query *query, struct bucket *steps);
 
 // A walk through the old records. A zeroed struct is its beginning.

@@ -16,9 +16,9 @@
 #include "stratum/stratum.h"
 
 #define WORK_DAYS_KEPT     1100
-#define WORK_WORKERS_MAX   131072 // of an address on one day, as many as the node lists
+#define WORK_WORKERS_MAX   131072 // per address and day; as many as the node lists
 #define WORK_ADDRESSES_MAX 4096   // in memory besides those of the statistics
-#define WORK_SAVED_AT_ONCE 4096   // workers, in a tick
+#define WORK_SAVED_AT_ONCE 4096   // workers per tick
 
 struct work_days;
 
@@ -31,7 +31,7 @@ void work_days_free(struct work_days *days);
 void work_days_add(struct work_days *days, const struct stratum_checked_share *share,
                    struct now now);
 void work_days_save(struct work_days *days); // all changes at once
-// Saves changes for a commit that begins anyway. Addresses take turns while the budget is short.
+// Adds changes to a commit that is starting anyway. Addresses take turns while the budget is low.
 void work_days_join_commit(struct work_days *days, struct now now);
 // Saves changes, merges the log and removes old days. Call it regularly.
 void work_days_tick(struct work_days *days, struct now now);
@@ -43,10 +43,10 @@ MUST_USE enum found work_days_read_part(struct work_days *days, const struct scr
 // Moves the key to the next day and address with work. FOUND_NO: there is none.
 MUST_USE enum found work_days_next(const struct work_days *days, struct work_key *key);
 
-// Whether a visitor may get a statement now. Anyone may ask for years, so that visitors together
-// get a part of the event loop's time only.
+// Whether a visitor may get a statement now. A request may cover years, so all visitors together
+// are limited to a fraction of the event loop's time.
 bool work_days_may_read(struct work_days *days, struct now now);
-// Counts a finished statement: its days, and the workers of all these days.
+// Charges a finished statement to that limit: its days, and the workers of all these days.
 void work_days_charge(struct work_days *days, size_t days_count, size_t workers_count);
 
 #endif

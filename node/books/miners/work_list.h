@@ -29,7 +29,7 @@ void work_list_clear(struct work_list *list);
 void work_list_append(struct work_list *list, const struct worker_work *work);
 // Adds the work of each worker of `more` to that of the same name.
 void work_list_add(struct work_list *list, const struct work_list *more);
-// The same, and clears `more`.
+// As work_list_add, then clears `more`.
 void work_list_take(struct work_list *list, struct work_list *more);
 // Keeps only this part.
 void work_list_cut(struct work_list *list, struct work_part part);
@@ -37,7 +37,7 @@ void work_list_cut(struct work_list *list, struct work_part part);
 // Encodes the sum of the list and a stored value, which may be empty.
 void work_list_encode(const struct work_list *list, struct bytes_view stored, uint64_t mark,
                       struct buffer *out);
-// 0 for the value of an earlier release.
+// Returns 0 for a value written by an earlier release.
 uint64_t work_list_decode_mark(struct bytes_view value);
 // Replaces the list by the readable part of the value.
 void work_list_decode(struct work_list *list, struct bytes_view value);

@@ -2,8 +2,8 @@
 // A start replays it, so all other records of miners need to be written only once an hour.
 //
 // The key of RECORD_WORK_LOG is an ascending be64 number; its value is a version and a page of
-// rows. Rows contain their script and name, so a damaged record costs no other one. The empty key
-// has a u32 that outlives the rows: the first period that can take more shares.
+// rows. Rows contain their script and name, so a damaged record does not affect the others. The
+// empty key has a u32 that outlives the rows: the first period that can take more shares.
 //
 // A record that sums up rows contains a *mark*: the number of the first record of the log that it
 // lacks. Sum and mark change in one put, so each row counts once, wherever a crash ends the puts.
@@ -22,9 +22,9 @@
 // Shares within one period and one day. Work is counted in shares of difficulty 1.
 struct work_sum {
     double work;
-    double own_work; // for statements: without that for a fall-back pool
+    double own_work; // for statements: excludes work for a fall-back pool
     uint32_t at_s;   // Unix time of the last share
-    uint32_t period; // in the charts: that of at_s, unless the clock is wrong
+    uint32_t period; // chart period: that of at_s, unless the clock is wrong
     uint16_t accepted;
     uint8_t rejected;
     uint8_t verdict; // enum stratum_verdict of the first rejected one
@@ -33,7 +33,7 @@ bool work_sum_is_empty(const struct work_sum *sum);
 
 enum logged_row_kind {
     WORK_OF_WORKER,
-    WORK_OF_ADDRESS, // its name is that of the worker with the best share
+    WORK_OF_ADDRESS, // `name` is the worker with the best share
     WORK_FORGOTTEN,  // the worker was removed from the statistics
 };
 
@@ -45,7 +45,7 @@ struct logged_row {
     double best_difficulty; // of the last share, if it is among the best; else 0
 };
 
-// A row leaves out what it has in common with the one before it in the record.
+// Values of the previous row in the record. A row omits those that it would repeat.
 struct work_log_context {
     struct script payout;
     char name[LIMIT_WORKER_NAME + 1];
@@ -55,7 +55,7 @@ struct work_log_context {
 struct work_log {
     struct store *store;   // borrowed
     uint64_t first, next;  // numbers of the oldest record, and of the one in `page`
-    uint64_t highest_mark; // that the replay has seen
+    uint64_t highest_mark; // the highest one seen during the replay
     uint32_t open_period;  // as stored; 0: none
     struct buffer page;    // rows that are not in the store yet
     struct work_log_context last;
@@ -71,7 +71,7 @@ void work_log_append(struct work_log *log, const struct logged_row *row);
 // Puts all appended rows into the store, and returns the mark of a sum that includes them.
 uint64_t work_log_mark(struct work_log *log);
 // Whether a sum with this mark includes the row that is being replayed. Marks 0 and 1 include none.
-// The log goes on behind the mark, even if a repair has dropped the records before it.
+// New records are numbered from the mark on, even if a repair has dropped the records before it.
 bool work_log_is_included(struct work_log *log, uint64_t mark);
 void work_log_put_open_period(struct work_log *log, uint32_t period);
 // Removes some records before the mark. True if none is left.

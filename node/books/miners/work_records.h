@@ -2,9 +2,11 @@
 // be32 day since 1970 || script, and a work_list as their value.
 //
 // Adding work to a day (RECORD_WORK_DAY) needs its record. Until that is read, the work waits in
-// memory as a rest, and the log keeps its rows. The work of a day is its record plus its rest.
+// memory as a *remainder*, and the log keeps its rows. The work of a day is its record plus its
+// remainder.
 //
-// Earlier releases stored their rests (RECORD_WORK_REST). A day with a mark includes such a rest.
+// Earlier releases stored their remainders (RECORD_WORK_REST). A day with a mark includes such a
+// remainder.
 #ifndef SHOAL_NODE_BOOKS_MINERS_WORK_RECORDS_H
 #define SHOAL_NODE_BOOKS_MINERS_WORK_RECORDS_H
 
@@ -23,7 +25,7 @@ struct work_key {
 // Sets *next to the key if that lies between *after and *next.
 void work_key_narrow(const struct work_key *after, const struct work_key *key,
                      struct work_key *next);
-// The same with the first key of this kind above *after. False if the read is late.
+// As above, with the first stored key of this kind after *after. False if the read is pending.
 bool work_key_narrow_stored(struct store *store, enum record_kind kind,
                             const struct work_key *after, struct work_key *next);
 
@@ -38,24 +40,24 @@ struct day_key work_key_encode(const struct script *payout, int64_t day);
 // The store is borrowed. NULL if it cannot be read.
 struct work_records *work_records_new(const struct env *env, struct store *store);
 void work_records_free(struct work_records *records);
-// Adds the work to the rest of its day, and clears the list. The day then includes the log up to
-// the mark. Does not use the store.
+// Adds the work to the remainder of its day, and clears the list. The day then includes the log up
+// to the mark. Does not use the store.
 void work_records_add(struct work_records *records, const struct work_key *day,
                       struct work_list *work, uint64_t mark);
-// The mark of the stored day; 0: none. False if the read is late.
+// The mark of the stored day; 0: none. False if the read is pending.
 bool work_records_read_mark(const struct work_records *records, const struct work_key *day,
                             uint64_t *mark);
 // Replaces the list by this part of the work of the day.
 MUST_USE enum found work_records_read(struct work_records *records, const struct script *payout,
                                       int64_t day, struct work_part part, struct work_list *list);
-// Calls work_key_narrow with the first stored key above *after, and with those of the rests. False
-// if the read is late.
+// Calls work_key_narrow with the first stored key above *after, and with those of the remainders.
+// False if the read is pending.
 bool work_records_narrow(const struct work_records *records, const struct work_key *after,
                          struct work_key *next);
-// Adds a few rests to their days. Call it regularly. False if a read was late.
+// Adds a few remainders to their days. Call it regularly. False if a read is pending.
 bool work_records_settle(struct work_records *records);
 bool work_records_is_settled(const struct work_records *records);
-// Visits the key of each rest, without a value.
+// Visits the key of each remainder, without a value.
 void work_records_each_rest(const struct work_records *records, record_visitor *visitor,
                             void *context);
 // False if the bytes are not the key of a record.

@@ -1,5 +1,6 @@
-// The work with which the node began after its last restore. A restored node counts on from the
-// totals of its backup, so a database that has higher totals needs these to find the new work.
+// The work with which the node began after its last restore. A restored node continues counting
+// from the totals of its backup, so a database that has higher totals needs the backup's totals to
+// find the new work.
 //
 //   RECORD_WORK_RESTORED   nothing                -> struct work_restore
 //                          key of RECORD_WORK_DAY -> a work_list

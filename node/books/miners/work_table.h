@@ -9,16 +9,16 @@
 #include "node/base/map.h"
 #include "node/books/miners/work_chart.h"
 
-// Around midnight, the log has rows of two days. Each day uses the place of its number % OPEN_DAYS.
+// Around midnight, the log has rows of two days. A day's index is its number % OPEN_DAYS.
 #define OPEN_DAYS 2
 
 struct work_entry {
     struct work_address *address;
     struct worker *worker;      // NULL: not in the statistics
-    struct steps *periods;      // of its chart, as far as their rows are in the log
+    struct steps *periods;      // chart periods whose rows are still in the log
     double day_work[OPEN_DAYS]; // in the log, but not in the record of the day
     struct work_sum unlogged;
-    uint16_t named_day; // the last one on which it had a row in the statement
+    uint16_t named_day; // the last day on which it had a row in the statement
     char name[];
 };
 
@@ -31,13 +31,13 @@ struct day_names {
 struct work_address {
     uint64_t key;
     struct script payout;
-    bool has_unlogged; // or one of its entries has
-    bool is_of_owner;  // not only guests have work in its statement
+    bool has_unlogged; // the address or one of its entries has unlogged shares
+    bool is_of_owner;  // its statement includes work that is not from guests
     struct work_sum unlogged;
     struct open_day {
         int64_t number;
         bool has_work; // in day_work or unlogged of an entry
-        uint64_t mark; // of its record, during the replay
+        uint64_t mark; // mark of the day's record, during the replay
     } days[OPEN_DAYS];
     struct day_names names;
     struct payout_group *group;  // NULL: not in the statistics
@@ -58,7 +58,7 @@ enum work_walk { WALK_LOG, WALK_COMMIT, WALK_MERGE, WALKS_COUNT };
 struct work_table {
     struct map *addresses;
     TAILQ_HEAD(, work_address) all;
-    TAILQ_HEAD(, work_address) unlisted; // those without a group, the idlest first
+    TAILQ_HEAD(, work_address) unlisted; // addresses without a group, longest idle first
     size_t unlisted_count;
     struct day_names names; // of today
     struct table_cursor cursors[WALKS_COUNT];
@@ -73,7 +73,7 @@ struct work_address *work_table_find_address(const struct work_table *table,
 struct work_address *work_table_get_address(struct work_table *table, const struct script *payout);
 struct work_entry *work_address_find(const struct work_address *address, const char *name);
 struct work_entry *work_address_get(struct work_address *address, const char *name);
-// NULL makes it the last of the unlisted addresses.
+// With a NULL group, the address moves to the end of `unlisted`.
 void work_table_set_group(struct work_table *table, struct work_address *address,
                           struct payout_group *group);
 // Frees the entries without a worker and without work, from index `first` to before `end`.
@@ -86,7 +86,8 @@ void work_table_remove(struct work_table *table, struct work_address *address);
 size_t work_address_seek(const struct work_address *address, const char *after);
 // The index of the next entry of the cursor's address.
 size_t table_cursor_index(const struct table_cursor *cursor);
-// Moves behind so many entries of its address; behind all, to the next address.
+// Moves the cursor past the first `count` entries of its address. If that is all of them, it moves
+// to the next address.
 void table_cursor_move(struct table_cursor *cursor, size_t count);
 
 #endif

@@ -32,12 +32,12 @@ struct worker_walk {
     const struct worker_order *order;
     size_t block, at;
 };
-// Begins after so many workers.
+// Starts a walk after the first `skipped` workers.
 struct worker_walk worker_order_walk(const struct worker_order *order, size_t skipped);
 // Begins after the place of this worker, which need not be in the list.
 struct worker_walk worker_order_walk_after(const struct worker_order *order,
                                            const struct script *payout, const char *name);
-// NULL at the end. Loads what the state of a later worker needs into the cache.
+// Returns NULL at the end. Prefetches the state of a later worker.
 struct worker *worker_order_next(struct worker_walk *walk);
 
 #endif

@@ -18,10 +18,10 @@
 #define WORKER_INACTIVE_MS (INT64_C(3) * 86400 * 1000)
 // An inactive worker is forgotten after this time.
 #define WORKER_FORGOTTEN_MS (INT64_C(30) * 86400 * 1000)
-// Parts of the usual hashrate: below the first a worker is low, from the second on no longer.
+// Fractions of the usual hashrate. A worker is low below the first, and recovers at the second.
 #define WORKER_LOW_PART  0.5
 #define WORKER_WELL_PART 0.75
-// A worker has many rejects from this part of its shares on.
+// The fraction of rejected shares at which has_rejects is set.
 #define WORKER_REJECTED_PART 0.1
 
 struct worker_pace {
@@ -35,10 +35,10 @@ struct worker_pace {
     bool is_low;         // below WORKER_LOW_PART of usual
     bool has_rejects;    // at least WORKER_REJECTED_PART
     float hashrate;      // hashes per second
-    float usual;         // what it was compared with; stays the same while the worker is low
+    float usual;         // the reference hashrate; frozen while the worker is low
     float rejected_part; // of all shares
     struct mono_time low_since;
-    struct worker_trend trend; // finds smaller losses; it rests while the worker is low
+    struct worker_trend trend; // finds smaller losses; paused while the worker is low
 };
 
 // Begins a new stretch: after a connection or a silence, time without work does not count.

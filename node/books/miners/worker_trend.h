@@ -1,15 +1,16 @@
 // Whether a worker has lost a part of its hashrate for long, as with a dead hashboard. It is *slow*
 // after 1,500 shares below WORKER_SLOW_PART of its usual hashrate.
 //
-// The trend has a usual hashrate of its own. The average of a day includes pauses, and would follow
-// a worker with few shares down before these prove the loss. No I/O and no clock.
+// The trend has a usual hashrate of its own. The daily average is unsuitable: it includes pauses,
+// and for a worker with few shares it would fall before enough shares prove the loss. No I/O and no
+// clock.
 #ifndef SHOAL_NODE_BOOKS_MINERS_WORKER_TREND_H
 #define SHOAL_NODE_BOOKS_MINERS_WORKER_TREND_H
 
 #include <stdbool.h>
 #include <stdint.h>
 
-// Parts of the usual hashrate: below the first a worker is slow, from the second on no longer.
+// Fractions of the usual hashrate. A worker is slow below the first, and recovers at the second.
 #define WORKER_SLOW_PART      0.8f
 #define WORKER_RECOVERED_PART 0.9f
 
@@ -18,10 +19,10 @@ struct worker_trend {
     // The current sample
     float hashes, seconds;
     float share_hashes; // the mean of its shares, each weighted by its work
-    // The suspect samples in a row
+    // Consecutive samples that suggest a loss
     float suspect_sum;
     uint8_t suspect_count;
-    uint8_t usual_samples, recent_samples; // behind `usual` and `hashrate`, up to a limit
+    uint8_t usual_samples, recent_samples; // samples in `usual` and in `hashrate`; capped
     // Results
     bool is_slow;
     float slow_seconds;
@@ -34,7 +35,7 @@ struct worker_trend {
 void worker_trend_add(struct worker_trend *trend, float hashes, float seconds, float day_hashrate);
 // Takes the hashrate of the next shares as the usual one.
 void worker_trend_forget(struct worker_trend *trend);
-// Whether `hashrate` rests on enough shares.
+// Whether `hashrate` is based on enough shares.
 bool worker_trend_is_known(const struct worker_trend *trend);
 
 #endif

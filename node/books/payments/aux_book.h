@@ -1,6 +1,6 @@
-// Auxiliary addresses beside each payout address, from the shares of the payout window and all
-// newer links. A node could write its operator's own auxiliary address into the shares of its
-// miners: here every other node shows it.
+// The auxiliary addresses named with each payout address, from the shares of the payout window and
+// all newer links. A node could write its operator's own auxiliary address into the shares of its
+// miners; with this book, every other node would show that.
 //
 // The book follows the best chain link by link. It is empty in a pool without an auxiliary chain.
 #ifndef SHOAL_NODE_BOOKS_PAYMENTS_AUX_BOOK_H
@@ -39,10 +39,10 @@ double aux_book_paid_part(const struct aux_book *book, const struct script *payo
 // rule checks the bits in a share, so this is the median of the newest links.
 uint32_t aux_book_bits(const struct aux_book *book);
 
-// The work of the newest links by the tip of the auxiliary chain that it builds on. Fractions of
-// it; all 0 while unknown.
+// Fractions of the work of the newest links, by the auxiliary tip that the work builds on. All 0
+// while unknown.
 struct aux_tips {
-    double known;   // to the node's own auxiliary daemon
+    double known;   // the node's own auxiliary daemon has the tip
     double unknown; // blocks found on such a tip may be worthless
     double none;    // of nodes without an auxiliary daemon
 };

@@ -1,5 +1,5 @@
-// The breakdowns of blocks (sharechain/breakdown.h) that a node has at hand: the last few that were
-// requested, whole and in memory, and the lines of its own addresses, in the store for good.
+// The breakdowns of blocks (sharechain/breakdown.h) that a node keeps. The last few requested ones
+// are cached in memory. The lines of the node's own addresses are stored permanently.
 #ifndef SHOAL_NODE_BOOKS_PAYMENTS_BREAKDOWNS_H
 #define SHOAL_NODE_BOOKS_PAYMENTS_BREAKDOWNS_H
 
@@ -17,7 +17,7 @@ const struct breakdown *breakdowns_find(const struct breakdowns *recent, enum co
 // Takes over the lines, and displaces the oldest breakdown.
 const struct breakdown *breakdowns_add(struct breakdowns *recent, const struct breakdown *made);
 
-// Visitors have one budget together. A step of a tally costs 1, and so do a thousand lines.
+// All visitors share one budget. Each step of a tally costs 1, as does each thousand lines.
 bool breakdowns_admit_visitor(struct breakdowns *recent, struct mono_time now);
 void breakdowns_charge_visitor(struct breakdowns *recent, size_t lines_count);
 

@@ -39,12 +39,12 @@ struct coinbase_search {
     uint8_t last[STORE_KEY_SIZE_MAX]; // as in the record
     size_t last_size;
 };
-// Searches some hundred payments, and gives each of their blocks that has no record one without a
-// txid. FOUND_NO: all payments of the coin have been searched.
+// Searches a few hundred payments. For each of their blocks that has no record, it adds a record
+// without a txid. FOUND_NO: all payments of the coin have been searched.
 MUST_USE enum found coinbases_search(struct store *store, enum coin coin,
                                      struct coinbase_search *search);
 // Advances *last to the next older record without a txid; height 0: from the newest one on. Reads
-// some hundred records at most. After FOUND_LATER, the next call continues from *last.
+// a few hundred records at most. After FOUND_LATER, the next call continues from *last.
 MUST_USE enum found coinbases_next_unknown(struct store *store, struct block_coinbase *last);
 
 #endif

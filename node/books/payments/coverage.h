@@ -1,6 +1,6 @@
 // Finds whether a statement lacks work. Shares do not name their node, so the evidence is that the
 // share-chain credits more work to the address than this node has accepted, beyond chance. Single
-// days are tested for a fail-over, and the whole period for a small, steady part. No I/O.
+// days are tested for a fail-over, and the whole period for a small, steady shortfall. No I/O.
 #ifndef SHOAL_NODE_BOOKS_PAYMENTS_COVERAGE_H
 #define SHOAL_NODE_BOOKS_PAYMENTS_COVERAGE_H
 

@@ -10,17 +10,17 @@
 #include "sharechain/store/record.h"
 
 struct earlier_book {
-    // By the numbers of node/io/pool/pool_coins.h
+    // Indexed by the coin numbers of node/io/pool/pool_coins.h
     bool has_coin[COINS_RECORDED_MAX]; // the pool pays it, or it has payments or gaps
     struct gaps gaps[COINS_RECORDED_MAX];
-    struct gaps forgotten; // as in forgotten.h, for the stores that are to be taken in again
+    struct gaps forgotten; // as in forgotten.h, for the stores that are to be imported again
     // The payout scripts that have mined at this node.
     struct script *miners;
     size_t miners_count, miners_capacity;
-    // Those of them that are known to be no guests.
+    // The subset of `miners` that are known not to be guests.
     struct script *owners;
     size_t owners_count, owners_capacity;
-    bool has_guests; // one of the others is known to be a guest
+    bool has_guests; // at least one of `miners` is known to be a guest
 };
 
 // Needs a struct that is zeroed except for its gaps (earlier_gaps_load). False if the store cannot

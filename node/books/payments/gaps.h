@@ -6,7 +6,7 @@
 
 #include "node/base/codec.h"
 
-#define GAPS_MAX 32 // of a coin; beyond that, the two closest become one
+#define GAPS_MAX 32 // per coin; beyond that, the two closest gaps are merged
 
 // The numbers are stored.
 enum gap_cause {
@@ -14,11 +14,11 @@ enum gap_cause {
     GAP_NO_BLOCKS,    // the daemon does not supply the blocks of that time
     GAP_NO_SHARES,    // an earlier release has left out a block whose miners it did not know
     GAP_NO_DAEMON,    // no daemon of the coin is set, or its chain has not been read yet
-    // Of earlier pools (earlier_gaps.h), and of repairs
+    // Caused by earlier pools (earlier_gaps.h) or by repairs
     GAP_LEFT_POOL, // the pool may have paid for work that was still in its window
-    GAP_DAMAGED,   // a store has lost records; also the one in use
-    GAP_NOT_TAKEN, // its store could not be read, or did not fit on the disk
-    // Of earlier releases
+    GAP_DAMAGED,   // an earlier store, or the one in use, has lost records
+    GAP_NOT_TAKEN, // an earlier store could not be read, or did not fit on the disk
+    // Caused by earlier releases
     GAP_NO_SOLO, // their scan has skipped solo blocks
     GAP_CAUSES_COUNT
 };
@@ -40,7 +40,7 @@ struct gaps {
 const char *gap_cause_word(enum gap_cause cause);
 const char *gap_cause_text(enum gap_cause cause);
 
-// Extends a gap of the same cause that it overlaps or touches.
+// Adds the gap, or extends one of the same cause that it overlaps or touches.
 void gaps_add(struct gaps *gaps, const struct gap *gap);
 void gaps_remove(struct gaps *gaps, size_t index);
 

@@ -21,7 +21,7 @@
 //
 //   UNCHECKED -> CURRENT   they were compared with the block's state, and saved or removed
 //   CURRENT -> UNCHECKED   the block enters or leaves the chain or a dispute, or gets its outputs
-//   any -> LATE(_LOOKUP)   a read of the store was late; no payment has changed
+//   any -> LATE(_LOOKUP)   a read returned FOUND_LATER (a *late* read); no payment has changed
 //   LATE -> CURRENT        a later attempt has succeeded; UNCHECKED if the block is still pending
 //
 // Invariants:
@@ -63,7 +63,7 @@
 //                     block from the coin's network is a gap, until the daemon has caught up.
 //   no daemon         Every new block stays PENDING, so the records of payments, and the files made
 //                     of them, get nothing. The view lists its outputs as *unconfirmed*. Headers
-//                     prove work but not validity, so they change no state: they only tell which
+//                     prove work but not validity, so they change no state: they only show which
 //                     blocks of the pool's own coin to store, and which have lost their race. These
 //                     blocks are not final, so they stay beyond the limit of 2000. Of the auxiliary
 //                     chain, the newest 500 stay in memory. The first daemon decides all of them as
@@ -75,7 +75,7 @@
 //                     outage, or one whose check the stop has cut short, is handled as above.
 //   a repair          The payments of the blocks in memory are written again. All older blocks are
 //                     read again, and are a gap until then (ledger_repair.c).
-//   a crash           Finds and their fates are committed at once, the rest within 30 s. Lost work
+//   a crash           Finds and their fates are committed at once, all else within 30 s. Lost work
 //                     is repeated: the scan resumes at its saved position, and the check at the
 //                     first tip completes payments that were saved or removed in part. Those of
 //                     mature blocks are completed when the ledger is loaded.
@@ -104,11 +104,11 @@ bool ledger_is_loaded(const struct ledger *ledger);
 
 // Adding blocks
 
-// Adds a block, or what its record lacks so far. `facts` has no state; its outputs are copied.
-// Records stay at their address until the next ledger_follow, those found here for good.
+// Adds a block, or completes its existing record. `facts` has no state; its outputs are copied.
+// Records stay at their address until the next ledger_follow; those of finds never move.
 struct ledger_block *ledger_add(struct ledger *ledger, const struct ledger_block *facts);
-// The same for a block that a miner of this node has found. It gets its number and is committed at
-// once. A solo block needs no outputs.
+// As ledger_add, for a block that a miner of this node has found. It gets its number and is
+// committed at once. A solo block needs no outputs.
 struct ledger_block *ledger_add_found(struct ledger *ledger, const struct ledger_block *facts);
 // Commits a change of the block's fate, and checks its state again.
 void ledger_save_fate(struct ledger *ledger, struct ledger_block *block);
@@ -123,10 +123,10 @@ MUST_USE enum found ledger_read_bytes(struct ledger *ledger, const struct ledger
 void ledger_add_pair(struct ledger *ledger, const struct payee *payee);
 void ledger_add_gap(struct ledger *ledger, enum coin coin, const struct gap *gap);
 // Takes one step of the work that needs no daemon: it adds the block of a new share, follows the
-// headers, repeats late payments, and removes an old block. Call it at every turn of the event
-// loop; it is cheap if there is nothing new. True if the next call should follow soon.
+// headers, retries payments that wait for the disk, and removes an old block. Call it at every turn
+// of the event loop; it is cheap if there is nothing new. True if the next call should follow soon.
 bool ledger_follow(struct ledger *ledger);
-// Call when a repair has lost records of STORE_META (ledger_repair.c). False if a read is late.
+// Call when a repair has lost records of STORE_META (ledger_repair.c). False if a read is pending.
 bool ledger_renew(struct ledger *ledger, int64_t now_s);
 // True until ledger_follow has written the payments of all blocks in memory.
 bool ledger_has_late_payments(const struct ledger *ledger);
@@ -136,8 +136,8 @@ bool ledger_has_late_payments(const struct ledger *ledger);
 // tip: that of the coin's daemon; NULL while none works. With a new tip, all states that can
 // change are checked again.
 void ledger_set_tip(struct ledger *ledger, enum coin coin, const struct watch_tip *tip);
-// Writes up to `max` questions for the daemon and returns their number. They come again until they
-// are answered.
+// Writes up to `max` questions for the daemon and returns their number. They are repeated until
+// they are answered.
 size_t ledger_questions(struct ledger *ledger, enum coin coin, struct watch_question *questions,
                         size_t max);
 
@@ -159,9 +159,9 @@ void ledger_review_disputes(struct ledger *ledger, enum coin coin, bool is_cut_o
 
 // Lost blocks (ledger_losses.c)
 
-// What the node sees of a coin's chain, besides its headers.
+// Evidence about a coin's chain, other than its headers.
 struct ledger_sight {
-    // That of a current daemon, else a borrowed one; NULL: none.
+    // The template of an up-to-date daemon, else a borrowed one; NULL: none.
     const struct block_template *block_template;
     bool is_daemon_behind;
     bool is_borrowing; // miners work on a borrowed template
@@ -169,7 +169,7 @@ struct ledger_sight {
 // Renews the verdicts. Call it at every turn of the event loop, and at the time that it returns.
 struct mono_time ledger_find_losses(struct ledger *ledger, enum coin coin,
                                     const struct ledger_sight *sight, struct now now);
-// Call for each new share. One with false auxiliary bits may have a block's work unnoticed.
+// Call for each new share: one with false auxiliary bits may be an unnoticed block.
 void ledger_note_share(struct ledger *ledger, const struct new_share *news);
 // Takes a daemon's result for a block that another node has found.
 // is_handed: a borrower has found the block on a template of this node.
@@ -182,15 +182,16 @@ bool ledger_loss_is_settled(const struct ledger *ledger, const struct ledger_blo
 
 // The height of the next block to read. False if there is none.
 bool ledger_scan_height(const struct ledger *ledger, enum coin coin, int64_t *height);
-// Takes the beginning of that block; NULL: the daemon does not supply it. Returns true if this
-// begins a gap. After a late read of the store, the same block is the next one again.
+// Processes the first bytes of that block; NULL: the daemon does not supply it. Returns true if
+// this begins a gap. If a read of the store is still pending, the same block is requested again.
 bool ledger_scan_block(struct ledger *ledger, enum coin coin, const uint8_t *bytes, size_t size);
-// The same for the blocks that the scan has passed, after a long outage or because no daemon
-// supplied them. They come newest first.
+// As the two functions above, for blocks that the scan has skipped, after a long outage or because
+// no daemon supplied them. They come newest first.
 bool ledger_unread_height(struct ledger *ledger, enum coin coin, int64_t *height);
 bool ledger_unread_block(struct ledger *ledger, enum coin coin, const uint8_t *bytes, size_t size);
-// The same for the blocks of payments that lack their transaction id. ledger_seek_txid looks for
-// the next one, at some hundred records a call, and returns true if it should be called again.
+// Likewise for the blocks of payments that lack their transaction id. ledger_seek_txid looks for
+// the next one, reads a few hundred records per call, and returns true if it should be called
+// again.
 bool ledger_seek_txid(struct ledger *ledger, enum coin coin);
 bool ledger_txid_height(const struct ledger *ledger, enum coin coin, int64_t *height);
 void ledger_txid_block(struct ledger *ledger, enum coin coin, const uint8_t *bytes, size_t size);
@@ -198,7 +199,7 @@ void ledger_txid_block(struct ledger *ledger, enum coin coin, const uint8_t *byt
 void ledger_retry(struct ledger *ledger, enum coin coin);
 // True if no daemon works, or if more than its newest block is unread.
 bool ledger_scan_is_behind(const struct ledger *ledger, enum coin coin);
-// Sets whether that has lasted so long that the unread blocks count as a gap.
+// Sets whether the scan has been behind for so long that the unread blocks count as a gap.
 void ledger_set_stalled(struct ledger *ledger, enum coin coin, bool is_stalled);
 
 // Reading. The functions that take a ledger read only its memory.
@@ -214,9 +215,9 @@ struct ledger_list {
 };
 // All blocks, by height.
 struct ledger_list ledger_blocks(const struct ledger *ledger, enum coin coin);
-// Those found here, by number.
+// The blocks found here, by number.
 struct ledger_list ledger_found(const struct ledger *ledger, enum coin coin);
-// The number of solo blocks found here, or of the others.
+// The number of blocks found here: solo blocks if is_solo, else pool blocks.
 size_t ledger_count_found(const struct ledger *ledger, enum coin coin, bool is_solo);
 // True if the block has a share of this pool, is or was in the coin's chain, and is new enough to
 // have its outputs.
@@ -229,10 +230,10 @@ enum header_evidence ledger_header_evidence(const struct ledger *ledger,
 
 // The pace of the daemon's branch, or else of the best headers.
 struct pace ledger_pace(const struct ledger *ledger, enum coin coin);
-// The same, unless the daemon disagrees about the upgrade: its rules decide when coins can be
-// spent.
+// As ledger_pace, except if the daemon disagrees with the pool about the upgrade: the daemon's
+// rules decide when coins can be spent.
 struct pace ledger_depth_pace(const struct ledger *ledger, enum coin coin);
-// The nearest height that is at least the time of so many levels above or below this one.
+// The nearest height that is at least `levels` levels of time above or below `height`.
 int64_t ledger_height_above(const struct ledger *ledger, enum coin coin, int64_t height,
                             int64_t levels);
 int64_t ledger_height_below(const struct ledger *ledger, enum coin coin, int64_t height,
@@ -249,7 +250,7 @@ int64_t ledger_tip_height(const struct ledger *ledger, enum coin coin);
 // The height up to which the ledger's blocks have a state that is not disputed; -1 while that is
 // unknown.
 int64_t ledger_checked_height(const struct ledger *ledger, enum coin coin);
-// The same, but only as far as the ledger has all blocks that it can find.
+// As ledger_checked_height, but only as far as the ledger has all blocks that it can find.
 int64_t ledger_complete_height(const struct ledger *ledger, enum coin coin);
 // The time of the best header or of the newest link, whichever is later.
 int64_t ledger_newest_time(const struct ledger *ledger);
@@ -260,7 +261,7 @@ int64_t ledger_last_arrival(const struct ledger *ledger, enum coin coin);
 // The times in which payments of this coin may be missing, as of `now_s`. It may be a coin of an
 // earlier pool.
 void ledger_gaps(const struct ledger *ledger, enum coin coin, int64_t now_s, struct gaps *gaps);
-// The same from a store that no ledger has loaded, such as that of an earlier pool.
+// As ledger_gaps, from a store that no ledger has loaded, such as that of an earlier pool.
 // FOUND_NO: there is none.
 MUST_USE enum found ledger_read_gaps(struct store *store, enum coin coin, int64_t now_s,
                                      struct gaps *gaps);

@@ -19,11 +19,11 @@ enum block_state {
 enum block_offer {
     OFFER_NONE,
     OFFER_DUE_UNACCEPTED, // no daemon has accepted it; it waits for its bytes from the disk
-    OFFER_DUE_MISSING,    // the daemon's chain lacks it; it waits in the same way
+    OFFER_DUE_MISSING,    // the daemon's chain lacks it; it also waits for its bytes
     OFFER_SENT,           // no daemon has reported a result since
 };
 
-// What the node of the finder knows in addition.
+// Additional data that only the finder's node has.
 struct block_find {
     uint64_t number;  // 1, 2, ... among the coin's blocks found here; 0: found elsewhere
     int64_t found_at; // Unix time
@@ -32,7 +32,7 @@ struct block_find {
     bool has_fate;            // a daemon has reported a final result
     enum block_fate fate;
     char reason[128];
-    uint64_t found_ns; // of net_clock_ns; 0: found before this start
+    uint64_t found_ns; // by net_clock_ns; 0: found before this start
     bool is_carried;   // it comes from the store of an earlier pool
     bool is_kept;      // the whole block is in the store, to be submitted again
     enum block_offer offer;
@@ -42,8 +42,8 @@ struct block_find {
 enum payments_state {
     PAYMENTS_UNCHECKED,   // not compared since the block was added, loaded or changed
     PAYMENTS_CURRENT,     // they agree; for an orphan this means that there are none
-    PAYMENTS_LATE,        // the read for the comparison was late
-    PAYMENTS_LATE_LOOKUP, // the read for payments that are older than this record was late
+    PAYMENTS_LATE,        // the read for the comparison returned FOUND_LATER
+    PAYMENTS_LATE_LOOKUP, // a read for payments older than this record returned FOUND_LATER
 };
 
 // The block that the best headers have at the height of a pending block of the pool's own coin.
@@ -60,7 +60,7 @@ struct block_upkeep {
     bool is_stored;        // the store has a record of the block with its outputs
     bool is_settled;       // it is not in the chain, and too deep to return
     bool is_doubted;       // it is mature, but needs a check even if a higher one is mature, too
-    bool may_lack_records; // a repair may have lost any of them, so all are written again
+    bool may_lack_records; // a repair may have lost its records, so all are written again
     uint64_t arrival;      // order in which the blocks were added
     // The serial numbers of the daemon's tips at the open question and at the last answered one.
     uint64_t asked, checked; // 0: none
@@ -81,25 +81,25 @@ enum block_loss {
     LOSS_UNDELIVERED,
     LOSS_STALE,
 };
-// "race"; NULL for the first two.
+// The name of a loss, such as "race"; NULL for LOSS_NONE and LOSS_FALSE_CLAIM.
 const char *block_loss_text(enum block_loss loss);
 
 // What this node has observed of a block. The numbers are stored.
 enum loss_sign {
-    SIGN_WORK = 1 << 0,     // its hash meets the bits of the own daemon
+    SIGN_WORK = 1 << 0,     // its hash meets the bits of the node's daemon
     SIGN_HANDED = 1 << 1,   // a borrower has found it on a template of this node
-    SIGN_TAKEN = 1 << 2,    // an own daemon has taken a peer's copy
-    SIGN_REJECTED = 1 << 3, // or has rejected one
+    SIGN_TAKEN = 1 << 2,    // a daemon of this node has accepted a peer's copy
+    SIGN_REJECTED = 1 << 3, // a daemon of this node has rejected a peer's copy
     SIGN_WAS_IN_CHAIN = 1 << 4,
     SIGN_REPLACED = 1 << 5,    // the chain has gone on without it
     SIGN_CONTESTED = 1 << 6,   // its rival came at about the same time
     SIGN_OVERDUE = 1 << 7,     // it had no rival, and still did not arrive
     SIGN_STALE = 1 << 8,       // it builds on a block that the chain had long left
-    SIGN_DEAD_TIP = 1 << 9,    // it was found here while the own daemon was behind
+    SIGN_DEAD_TIP = 1 << 9,    // it was found here while the node's daemon was behind
     SIGN_FALSE_BITS = 1 << 10, // its share claims other bits than the chain requires
     SIGN_GIVEN_UP = 1 << 11,   // it was found here, and this node can no longer deliver it
     SIGN_DOUBTED = 1 << 12,    // a lender has taken it, but the lent tips do not confirm that
-    SIGN_DISPUTED = 1 << 13,   // the own daemon has it, but the coin may have left its branch
+    SIGN_DISPUTED = 1 << 13,   // the node's daemon has it, but the coin may have left its branch
 };
 
 #define LOSS_REASON_SIZE 48
@@ -108,11 +108,11 @@ struct loss_record {
     enum block_loss verdict;
     uint32_t signs;
     int64_t fault_at;              // Unix time at which a fault became known
-    char reason[LOSS_REASON_SIZE]; // of SIGN_REJECTED
+    char reason[LOSS_REASON_SIZE]; // the daemon's reason, with SIGN_REJECTED
     // Private to the ledger
     bool is_watched, is_stored;
     uint32_t stored_signs;
-    uint32_t rival_time;      // in the header of the daemon's block at its height; 0: not read
+    uint32_t rival_time;      // header time of the daemon's block at this height; 0: not read
     struct mono_time seen_at; // when it was found here, or first seen by this process
 };
 
@@ -121,9 +121,9 @@ struct ledger_block {
     struct hash256 id;
     struct hash256 txid; // of its coinbase; zero: only the store may have it (coinbases.h)
     int64_t height;
-    uint32_t time; // in its header; of a solo block of an earlier release: found_at
+    uint32_t time; // header time; found_at for a solo block of an earlier release
     enum block_state state;
-    bool is_solo; // it pays only its finder, and is no share
+    bool is_solo; // it pays only its finder, and is not a share
     uint64_t value_sats;
     struct coinbase_output *outputs; // NULL: unknown
     size_t outputs_count;
@@ -138,8 +138,8 @@ struct ledger_block {
     bool is_link;
     uint32_t bits;        // with COIN_AUX, only the share vouches for them
     double work_expected; // hashes needed on average for such a block
-    // With COIN_OWN: credited by the pool since its previous block; not above 0: unknown.
-    // For a fast block, work on slow blocks counts a tenth, as its chance was.
+    // With COIN_OWN: work credited by the pool since its previous block; 0 or less: unknown. For a
+    // fast block, work on slow blocks counts a tenth, in proportion to its chance.
     double work_done;
 
     struct block_find find;
@@ -170,7 +170,7 @@ static inline bool block_has_share(const struct ledger_block *block)
     return !block->is_solo && block->payout_script.size > 0;
 }
 
-// The header has the time of the job, which can be half a minute older.
+// Prefers the time of the find: the header has the job's time, which can be 30 s older.
 static inline int64_t block_found_at(const struct ledger_block *block)
 {
     return block_is_found_here(block) ? block->find.found_at : (int64_t)block->time;
@@ -210,7 +210,7 @@ static inline bool block_is_refused(const struct ledger_block *block)
            (block->find.fate == BLOCK_REJECTED || block->find.fate == BLOCK_STALE);
 }
 
-// The words of the daemon or lender that has not taken the block; empty if there are none.
+// The reason given by the daemon or lender that did not accept the block; empty if there is none.
 static inline const char *block_loss_reason(const struct ledger_block *block)
 {
     if (!block_is_found_here(block))

@@ -1,8 +1,8 @@
-// Reads the payments of a period to many addresses, in pages of bounded cost. For the file of all
-// miners of a node or a pool.
+// Reads the payments of a period to many addresses, in pages of bounded cost. Used for the export
+// of all miners of a node or a pool.
 //
-// Keys have heights, not times. The walk learns from the payments that it passes which heights lie
-// well before and after the period, and seeks past these at all further addresses.
+// Keys have heights, not times. From the payments that it reads, the walk derives which heights lie
+// well before and after the period, and seeks past these for all further addresses.
 #ifndef SHOAL_NODE_BOOKS_PAYMENTS_PAYMENT_WALK_H
 #define SHOAL_NODE_BOOKS_PAYMENTS_PAYMENT_WALK_H
 
@@ -48,9 +48,9 @@ struct payment_page {
 // Sets the cursor from its text, or for NULL to the beginning. False if the text is invalid.
 bool payment_walk_resume(struct payment_walk *walk, const char *text);
 void payment_walk_write_cursor(const struct payment_walk *walk, char out[PAYMENT_WALK_CURSOR_SIZE]);
-// Reads the next page, which may be empty, and moves the cursor. A late read ends the page;
-// FOUND_LATER if the walk has not advanced or the page lacks its txids: resume it from the same
-// cursor then. Clear the page after any result.
+// Reads the next page, which may be empty, and moves the cursor. A pending read ends the page.
+// Returns FOUND_LATER if the walk has not advanced or the page lacks its txids; resume from the
+// same cursor in that case. Clear the page after any result.
 MUST_USE enum found payment_walk_read(struct store *store, struct payment_walk *walk,
                                       struct payment_page *page);
 void payment_page_clear(struct payment_page *page);

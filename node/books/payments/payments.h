@@ -13,10 +13,10 @@
 
 // Saves the payments of a block that is on the daemon's chain, or removes those of one that is not.
 // Saved ones keep their time, and a change that a crash has interrupted is completed. Other
-// missing ones are noticed only with may_lack_records. False if a read is late; nothing has changed
-// then.
+// missing ones are noticed only with may_lack_records. False if a read is pending; nothing has
+// changed then.
 bool payments_set(struct store *store, const struct ledger_block *block, bool is_in_chain);
-// Finds the saved payments of the block, and sets *time to theirs.
+// Finds the saved payments of the block, and sets *time to their time.
 MUST_USE enum found payments_find(struct store *store, const struct ledger_block *block,
                                   uint32_t *time);
 // True if this key of a payment is that of its block's first output. Sets height and id then.
@@ -67,7 +67,7 @@ struct payments_scripts {
 MUST_USE enum found payments_read_payees(struct store *store, enum coin coin,
                                          const struct script *after, struct payments_scripts *page);
 
-// Saves that a miner has named these two addresses together:
+// Records that a miner has named these two addresses together:
 //   RECORD_PAIR           size of payout || payout || size of aux || aux -> version
 //   RECORD_REVERSE_PAIR   size of aux || aux || size of payout || payout -> version
 void payments_add_pair(struct store *store, const struct payee *payee);
@@ -81,7 +81,7 @@ MUST_USE enum found payments_read_payouts(struct store *store, const struct scri
                                           struct payments_scripts *page);
 
 // Earlier releases saved no pairs, and a repair or a restore can lose some. Saves a mark that the
-// auxiliary payments up to this time may lack theirs, so that documents can say so:
+// auxiliary payments up to this time may lack their pairs, so that documents can say so:
 //   RECORD_UNPAIRED   -> version || time
 void payments_mark_unpaired(struct store *store, int64_t until_s);
 // Sets *until_s to that time, or to 0 without the mark. It takes one read.

@@ -1,5 +1,5 @@
 // The last tips of a coin's chain, and when this node saw them. ledger_losses.c compares them with
-// the time at which it learned of a block. Heights ascend, and may have gaps.
+// the time at which the node first saw a block. Heights ascend, and may have gaps.
 #ifndef SHOAL_NODE_BOOKS_PAYMENTS_TIP_TRAIL_H
 #define SHOAL_NODE_BOOKS_PAYMENTS_TIP_TRAIL_H
 
@@ -11,7 +11,7 @@
 struct trail_tip {
     struct hash256 id;
     int64_t height;
-    uint32_t bits, time; // of the first template on it; 0: unknown
+    uint32_t bits, time; // from the first template on this tip; 0: unknown
     struct mono_time seen_at;
 };
 

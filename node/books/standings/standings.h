@@ -28,10 +28,10 @@ struct standings;
 struct standings *standings_new(const struct env *env, struct sharechain *chain,
                                 struct store *store);
 void standings_free(struct standings *standings);
-// Counts towards the tip of the best chain, and saves, for a few milliseconds. Returns true if it
-// should be called again soon. Call it whenever the chain may have changed (it is cheap otherwise),
-// but not from an event of the chain. While the node catches up, it saves only to outrun pruning.
-// A late read ends the step; the next call continues at the same link.
+// Spends a few milliseconds on counting links towards the best tip and on saving. Returns true if
+// it should be called again soon. Call it whenever the chain may have changed (it is cheap
+// otherwise), but not from an event of the chain. While the node catches up, it saves only to stay
+// ahead of pruning. A pending read ends the step; the next call continues at the same link.
 bool standings_follow(struct standings *standings, bool is_catching_up);
 
 enum standings_kind {
@@ -67,7 +67,7 @@ uint32_t standings_period_start(const struct standings *standings, enum standing
                                 uint32_t *seconds);
 
 struct standings_entry {
-    struct u256 rank; // in a list: what it is ordered by, the largest first
+    struct u256 rank; // sort key in a list, the largest first
     enum standings_subject subject;
     struct script script; // of an address or a member
     struct team team;     // of a team or a member
@@ -153,7 +153,7 @@ struct standings_stats {
     size_t rows[STANDINGS_SUBJECTS_COUNT];
     size_t milestones;
     size_t bytes;
-    uint64_t rebuilds; // returns to an older state, and new beginnings
+    uint64_t rebuilds; // rollbacks to an older state, and restarts from scratch
 };
 void standings_stats(const struct standings *standings, struct standings_stats *stats);
 

@@ -90,7 +90,7 @@ struct standings_row *state_row(struct standings_state *state, enum standings_su
 void state_add_milestone(struct standings_state *state, const struct milestone *milestone);
 // Counts the link after state->at.
 void state_count(struct standings_state *state, const struct counted_link *link);
-// As 256-bit little-endian integers.
+// Compares the hashes as 256-bit little-endian integers.
 bool hash_is_lower(const struct hash256 *a, const struct hash256 *b);
 
 // standings_save.c
@@ -117,9 +117,9 @@ struct saved_states {
 // the store cannot be read.
 bool saved_load(struct saved_states *saved, const struct sharechain *chain,
                 struct standings_state *state);
-// Also takes the first step.
+// Begins a save, and takes its first step.
 void saved_begin(struct saved_states *saved, const struct standings_state *state);
-// Writes the next pieces while is_saving. The state must not change until then.
+// Writes the next pieces while is_saving. The state must not change during the save.
 void saved_step(struct saved_states *saved, const struct standings_state *state);
 
 // standings.c
