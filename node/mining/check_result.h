@@ -11,7 +11,7 @@
 enum self_check_state {
     SELF_CHECK_NOT_YET, // no daemon has judged a block since the start
     SELF_CHECK_VALID,
-    // The daemon has refused the block of a miner's share. The own work continues.
+    // The daemon has refused the block of a miner's share. The node's work continues.
     SELF_CHECK_REFUSED,
     // The daemon has refused the block of a fresh job, so miners get no own work of this coin.
     SELF_CHECK_STOPPED,
@@ -28,7 +28,7 @@ struct self_check_result {
     // try had no result.
     struct wall_time checked_at;
     char daemon[SELF_CHECK_TEXT_SIZE]; // its URL, without user and password
-    char reason[SELF_CHECK_TEXT_SIZE]; // the daemon's words, on one line; empty for a valid block
+    char reason[SELF_CHECK_TEXT_SIZE]; // the daemon's message, on one line; empty if valid
     char user[SELF_CHECK_TEXT_SIZE];   // of the share's miner; empty for the block of a fresh job
     int64_t height;
     size_t payouts_count; // outputs of the coinbase that pay a miner

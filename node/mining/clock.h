@@ -1,8 +1,8 @@
 // Checks this machine's clock. It changes no time that the node uses: a node that corrected its
 // clock by its peers could be manipulated by them (docs/protocol/p2p.md, Clocks).
 //
-// The blocks of the own daemon prove that a clock is behind: the median time of the last eleven is
-// in the past, unless most of the coin's miners date their blocks ahead. No link credits shares
+// The blocks of the node's daemon prove that a clock is behind: the median time of the last eleven
+// is in the past, unless most of the coin's miners date their blocks ahead. No link credits shares
 // from such a clock, so the node does not serve miners. The peers' time is displayed and explains
 // why a node cannot join; it stops work only together with the blocks, and never solo work.
 #ifndef SHOAL_NODE_MINING_CLOCK_H
@@ -22,7 +22,7 @@ struct swarm;
 struct clock_view {
     int64_t ahead_s;            // error of this clock; below 0: behind; 0: no error found
     bool is_refused;            // no work is created with this clock
-    bool is_disputed;           // by its peers, even if they are too few to prove an error
+    bool is_disputed;           // peers disagree, even if too few to prove an error
     char text[CLOCK_TEXT_SIZE]; // the error, lower case, without full stop; "" if none
     // If one or two peers suggest that the clock keeps the node from joining: a space and a
     // sentence, to follow the advice on that problem. Else "".
@@ -38,7 +38,7 @@ struct node_clock {
     int64_t least_ms;             // lower limit of real time minus monotonic clock, from the blocks
     struct mono_time valid_until; // of least_ms
     struct clock_view refused;    // last result of clock_refuses_work
-    bool is_solo;                 // as last passed to it
+    bool is_solo;                 // as last passed to clock_refuses_work
 };
 
 // Times in Unix seconds, durations in seconds.
@@ -48,7 +48,7 @@ struct clock_evidence {
     int64_t block_time;  // of the block that the work builds on; 0: unknown
     int64_t pool_time;   // start of the pool
     int64_t ahead_of_peers_s;
-    int64_t ahead_of_few_s; // the same, also from only one or two peers
+    int64_t ahead_of_few_s; // as ahead_of_peers_s, but one or two peers suffice
     bool is_held_back;      // the node may not mint because of its peers: not joined, or behind
     bool is_solo;           // it mines solo until it has joined (plan_is_alone)
 };

@@ -12,8 +12,8 @@
 struct node_core {
     const struct config *config; // a reload changes some keys
     const struct pool *pool;
-    bool is_built_in; // the pool is, so its policy applies (docs/protocol/protocol.md, Built-in
-                      // pools)
+    bool is_built_in;      // the policy of built-in pools applies
+                           // (docs/protocol/protocol.md, Built-in pools)
     uint32_t switch_level; // as in struct node_options
     struct net_loop *loop;
     struct log *log;
@@ -23,7 +23,7 @@ struct node_core {
     void (*publish)(void *context, const struct event *event);
     void *context;
 
-    struct now started; // a process that takes over continues it
+    struct now started; // carried over in a live upgrade
     struct now process_started;
     bool is_stopping;
 };

@@ -20,9 +20,9 @@ enum credit_group { CREDIT_OWNER, CREDIT_GUESTS, CREDIT_GROUPS_COUNT };
 
 struct credit_sample {
     int64_t slot;
-    double weight;     // of all shares of the slot
-    struct hash256 id; // of one of them. It is secret: a stranger would credit only that one
-    enum share_credit verdict; // SHARE_CREDIT_PENDING: it is not ripe
+    double weight;             // total of all shares in the slot
+    struct hash256 id;         // the sampled share; secret, or an attacker would credit only it
+    enum share_credit verdict; // SHARE_CREDIT_PENDING: not decided yet
 };
 
 struct credit_strike {
@@ -30,7 +30,7 @@ struct credit_strike {
     struct level level;
     double lost_part;
     bool is_aux_only; // the shares have lost only their auxiliary credit
-    // Of the last strike that was news.
+    // Level and time of the last strike that was reported to the owner.
     struct level told_level;
     struct wall_time told_at;
 };
@@ -44,7 +44,7 @@ struct credit_set {
 // The values are stored.
 enum credit_phase { CREDIT_MINING, CREDIT_RESTING, CREDIT_RETURNED, CREDIT_PHASES_COUNT };
 
-// The caller sets the first three members; the rest is zero at first.
+// The caller sets the first three members; the other members start zeroed.
 struct credit_watch {
     const struct env *env;          // borrowed
     const struct sharechain *chain; // borrowed
@@ -52,7 +52,7 @@ struct credit_watch {
 
     struct credit_set sets[CREDIT_GROUPS_COUNT];
     int64_t judged_slot;
-    uint8_t count;           // of the owner's strikes that are not forgiven
+    uint8_t count;           // the owner's strikes that are not yet forgiven
     enum credit_phase phase; // CREDIT_RETURNED lasts for one window after a rest
     struct level rest_until, forgive_at;
 };
@@ -61,12 +61,12 @@ struct credit_watch {
 bool credit_watch_applies(const struct credit_watch *watch);
 bool credit_watch_is_resting(const struct credit_watch *watch);
 
-// An own share. It is left out if it is detached or not in the chain.
+// Adds a share of this node, unless it is detached or not in the chain.
 void credit_watch_add(struct credit_watch *watch, enum credit_group group,
                       const struct hash256 *id);
 
 struct credit_news {
-    bool has_strike[CREDIT_GROUPS_COUNT]; // of which the owner must be told
+    bool has_strike[CREDIT_GROUPS_COUNT]; // a strike must be reported to the owner
     bool has_rest_ended;
     bool wants_save;
 };
@@ -78,14 +78,14 @@ void credit_watch_rejoin(struct credit_watch *watch);
 
 struct credit_figures {
     size_t samples, lost_samples;
-    double lost_part; // of their weight; NaN without samples
+    double lost_part; // fraction of the samples' weight; NaN without samples
     bool is_aux_only; // as in struct credit_strike
     int64_t levels;   // since the slot of the oldest one began
 };
-// Of the ripe samples, as they were last judged.
+// Figures for the samples that have a verdict, as they were last judged.
 struct credit_figures credit_watch_figures(const struct credit_watch *watch,
                                            enum credit_group group);
-// Of all the owner's samples of the last window, by the best chain of this moment.
+// Figures for all the owner's samples of the last window, judged by the current best chain.
 struct credit_figures credit_watch_present_loss(const struct credit_watch *watch);
 
 // Writes or reads the stored record. A damaged one leaves the watch empty, and returns false.

@@ -1,5 +1,5 @@
 // All that a node needs to mine, and how its parts are connected. Each part uses only those before
-// it in the struct; what flows the other way arrives by the callbacks in mining.c.
+// it in the struct; calls in the other direction go through the callbacks in mining.c.
 //
 // The layers above follow mining through its events (node/event.h). They may read the
 // parts, and change them through their functions only.
@@ -42,7 +42,7 @@ struct mining {
     struct node_own_shares own_shares;
     struct node_miners miners;
     struct firsts firsts;
-    bool has_tidied_bans; // the stored ones that had ended, once after the start
+    bool has_tidied_bans; // expired bans were removed from the store; done once per start
 };
 
 // For sharechain_new. Call mining_init before the share-chain gets objects.

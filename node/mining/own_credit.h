@@ -1,5 +1,5 @@
-// Connects the credit watch to the node: gives it the own shares, keeps its record, logs its
-// strikes, and tells the work whether the node rests.
+// Connects the credit watch to the node: passes it the node's shares, stores its record, logs its
+// strikes, and reports to work.c whether the node rests from the pool.
 #ifndef SHOAL_NODE_MINING_OWN_CREDIT_H
 #define SHOAL_NODE_MINING_OWN_CREDIT_H
 
@@ -14,7 +14,7 @@ struct own_credit {
 
 void own_credit_init(struct own_credit *credit, const struct node_core *core,
                      struct node_work *work);
-// False if the store cannot be read: a node must not forget its rest for that.
+// False if the store cannot be read, because a read error must not end a rest from the pool.
 bool own_credit_load(struct own_credit *credit, struct error *error);
 void own_credit_save(struct own_credit *credit);
 void own_credit_share_checked(struct own_credit *credit,

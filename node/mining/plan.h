@@ -12,10 +12,10 @@ enum daemon_offer {
     // Without a template:
     DAEMON_OFFER_STARTING, // the node has just started
     DAEMON_OFFER_LATE,     // they have not failed, but their template takes long
-    DAEMON_OFFER_NONE,     // there is no daemon, or all have failed or sync
-    // With one:
+    DAEMON_OFFER_NONE,     // there is no daemon, or all have failed or are syncing
+    // With a template:
     DAEMON_OFFER_EXPIRED,  // no daemon has confirmed it for too long
-    DAEMON_OFFER_DOUBTED,  // all have failed since it came
+    DAEMON_OFFER_DOUBTED,  // all daemons have failed since the template arrived
     DAEMON_OFFER_BEHIND,   // its daemon does not get the coin's new blocks (chain_lag.h)
     DAEMON_OFFER_TRAILING, // it may be behind: the node cannot be sure yet
     DAEMON_OFFER_GOOD,
@@ -39,8 +39,8 @@ enum pools_offer {
 struct coin_facts {
     enum daemon_offer daemon;
     enum peers_offer peers;
-    bool is_dubious;  // the daemon may have left the coin's chain, but no better work is known
-    bool lags;        // the daemon steadily gets new blocks late (node/books/efficiency.h)
+    bool is_dubious; // the daemon may have left the coin's chain, but no better work is known
+    bool lags;       // the daemon keeps getting new blocks after the node (node/books/efficiency.h)
     bool is_lead_new; // the peers have been ahead for a moment only
     bool is_refused;  // the daemon refuses the node's blocks (self_check.h)
     bool disagrees;   // the daemon has other rules for fast blocks than the pool (agreement.h)
@@ -54,9 +54,9 @@ struct work_facts {
     bool lacks_solo_peer; // no peer accepts an empty block without a share
     bool is_drained;
     bool is_disk_full;
-    bool is_resting;   // from a pool that drops the node's shares (credit_watch.h)
-    bool is_built_in;  // the pool is, so a node that is not synced may mine solo
-    bool is_sync_long; // it will not end within the wait for a fall-back pool
+    bool is_resting;   // the node rests from a pool that drops its shares (credit_watch.h)
+    bool is_built_in;  // in a built-in pool, a node that is not synced may mine solo
+    bool is_sync_long; // the sync will outlast the wait for a fall-back pool
     // Each of these is the cause in words, or NULL if it does not apply.
     const char *wrong_clock;
     const char *not_synced;
@@ -121,13 +121,13 @@ struct work_plan {
 struct work_plan plan_choose(const struct work_facts *facts);
 // True if the node's jobs are solo, or would be if it made any.
 bool plan_is_solo(const struct work_facts *facts);
-// True if that is so because the node has not joined a built-in pool, whatever other reason it has.
+// True if one reason for solo jobs is that the node has not joined its built-in pool.
 bool plan_is_alone(const struct work_facts *facts);
 // True if the source of this coin is a daemon that is behind.
 bool plan_is_behind(const struct work_facts *facts, const struct work_plan *plan, enum coin coin);
 // True if the daemon works and accepts the node's blocks, but lags.
 bool plan_is_lagging(const struct coin_facts *facts);
-// True if the miners get the same under both plans, at the same time.
+// True if the miners get the same work under both plans, at the same time.
 bool plan_moves_alike(const struct work_plan *a, const struct work_plan *b);
 // The public name of a reason: "daemon_behind". It never changes.
 const char *plan_reason_code(enum work_reason reason);

@@ -4,9 +4,9 @@
 // The same readings of the clock make a trace for each new or found block, which is published once,
 // as EVENT_TRACE, when it ends:
 //
-//   - That of a new block ends with the last miner's job, or with work on the next block.
-//   - That of a found block ends when all daemons have answered and all peers were written to. It
-//     ends without the rest after STOPWATCH_FIND_MS, or if it is the oldest of too many.
+//   - A new block's trace ends with the last miner's job, or with work on the next block.
+//   - A found block's trace ends when all daemons have answered and all peers were written to. It
+//     ends incomplete after STOPWATCH_FIND_MS, or if it is the oldest of too many.
 #ifndef SHOAL_NODE_MINING_STOPWATCH_H
 #define SHOAL_NODE_MINING_STOPWATCH_H
 
@@ -17,17 +17,17 @@
 struct node_core;
 
 #define STOPWATCH_ANSWERS_MAX 64 // per session, between two writes to its socket
-#define STOPWATCH_RELAYS_MAX  32 // own shares being relayed; bits of the words `owed`
+#define STOPWATCH_RELAYS_MAX  32 // own shares being relayed; one bit of `owed` each
 #define STOPWATCH_FINDS_MAX   8  // found blocks whose trace is open
 #define STOPWATCH_FIND_MS     60000
 
 // Measured times, each with a histogram.
 enum stopwatch_stage {
     STAGE_SUBMIT,
-    STAGE_WORK_MADE, // for a new block, as the next two
+    STAGE_WORK_MADE, // this and the next two measure a new block
     STAGE_FIRST_NOTIFIED,
     STAGE_LAST_NOTIFIED,
-    STAGE_FIRST_PEER, // of an own share
+    STAGE_FIRST_PEER, // this and the next measure the relay of an own share
     STAGE_LAST_PEER,
     STAGE_BLOCK,
     STAGE_COMMIT,
@@ -46,14 +46,14 @@ struct stopwatch_relay {
 struct stopwatch_find {
     struct trace trace;
     bool is_relay_due;             // its share goes to the peers in this turn
-    struct stopwatch_relay *relay; // of that share; NULL before and after
+    struct stopwatch_relay *relay; // NULL unless that share is being relayed
 };
 
 struct stopwatch {
     const struct node_core *core;
     uint64_t (*clock)(void); // net_clock_ns, except in tests
     struct metrics_histogram stages[STAGES_COUNT];
-    uint64_t committed_bytes; // of STAGE_COMMIT
+    uint64_t committed_bytes; // bytes written in STAGE_COMMIT
 
     uint64_t received_ns;                  // time of the first read in this turn; 0: none
     uint64_t marks[STOPWATCH_ANSWERS_MAX]; // receive times of answers that wait for the next write
@@ -67,7 +67,7 @@ struct stopwatch {
     uint64_t turn_ended_ns, turn_idle_ns;
 };
 
-// Call before reading bytes of a miner: the time when its submits were received.
+// Call before reading a miner's bytes. Records when its submits were received.
 void stopwatch_received(struct stopwatch *watch);
 // The Stratum engine's events of the same names.
 uint64_t stopwatch_submit_arrived(const struct stopwatch *watch);
@@ -100,7 +100,7 @@ struct stopwatch_answer {
     size_t daemon; // its index; 0 for the lender
     bool is_taken;
     const char *fate, *reason;
-    uint64_t found_ns; // of the block, if this answer ends STAGE_BLOCK; else 0
+    uint64_t found_ns; // when the block was found, if this answer ends STAGE_BLOCK; else 0
 };
 // A trace keeps the first answer of each index, also if a reload has replaced that daemon.
 void stopwatch_block_answered(struct stopwatch *watch, const struct stopwatch_answer *answer);

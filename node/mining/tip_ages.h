@@ -1,6 +1,6 @@
-// Finds that new blocks are steadily old when they reach the node's work. Either this machine's
-// clock is ahead, or the source of the templates is late. Unlike clock.h this needs no peers, but
-// it cannot tell the two causes apart, and so stops no work.
+// Detects that new blocks are consistently old when they reach the node's work. Either this
+// machine's clock is ahead, or the source of the templates delivers them with a delay. Unlike
+// clock.h this needs no peers, but it cannot tell the two causes apart, and so stops no work.
 #ifndef SHOAL_NODE_MINING_TIP_AGES_H
 #define SHOAL_NODE_MINING_TIP_AGES_H
 
@@ -19,12 +19,12 @@ struct tip_arrival {
 
 enum tips_state { TIPS_UNDECIDED, TIPS_CURRENT, TIPS_OLD };
 
-// Begins as zeros.
+// Starts zeroed.
 struct tip_ages {
     enum tips_state state;
     struct tip_arrival last;
     struct tip_arrival first_old;
-    unsigned old_count; // in a row, from first_old on
+    unsigned old_count; // consecutive old tips, starting with first_old
 };
 
 // Call at each turn of the loop with the block that the template builds on.

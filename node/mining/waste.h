@@ -1,5 +1,5 @@
-// Finds out what became of each share of the owner's miners, and how late the daemons get new
-// blocks. node/books/efficiency.h keeps the counts.
+// Finds out what became of each share of the owner's miners, and with what delay the daemons get
+// new blocks. node/books/efficiency.h keeps the counts.
 //
 // New blocks of the pool's own coin are known by their headers. Those of the auxiliary chain are
 // known by the shares of other nodes, and by a lender's templates.
@@ -17,10 +17,10 @@ struct node_waste {
     // State
     struct coin_waste {
         double accepted;                 // work on the newest jobs of the node, since the start
-        struct lateness jobs;            // measures that work
-        struct lateness daemon;          // measures milliseconds
-        struct mono_time daemon_late_at; // when it last adopted a block late
-        // The shares of other nodes, by which new blocks become known.
+        struct lateness jobs;            // measures the work on outdated blocks
+        struct lateness daemon;          // measures the daemon's delay in milliseconds
+        struct mono_time daemon_late_at; // when the daemon last adopted a block with a delay
+        // Arrivals of other nodes' shares, which reveal new blocks.
         bool has_had_news;
         struct mono_time news_at;
         double news_gap_ms; // a moving average

@@ -14,18 +14,18 @@
 #include "sharechain/sharechain.h"
 
 #define CHAIN_PORT_AHEAD_S     60          // a link's time may be this far ahead of the clock
-#define CHAIN_PORT_HOLD_S      600         // up to here, the link is held until its time has come
+#define CHAIN_PORT_HOLD_S      600         // a link up to this far ahead is held until its time
 #define CHAIN_PORT_HELD_BYTES  (4u << 20)  // held links of all sources
 #define CHAIN_PORT_HELD_SOURCE (16u << 10) // held links of one source
 #define CHAIN_PORT_HELD_BODY   8192 // larger bodies are requested later, when the link is due
 #define CHAIN_PORT_FORK_MAX                                                                        \
     SHARECHAIN_DEEP_FORK             // deeper forks are followed only if the local daemon agrees
 #define CHAIN_PORT_WORK_LINKS   2880 // a share credited within these links proves work
-#define CHAIN_PORT_HASHES_MAX   4096 // in progress
-#define CHAIN_PORT_EMPTY_BLOCKS 16   // without a share that go to the daemon within the next time
+#define CHAIN_PORT_HASHES_MAX   4096 // hashes in progress
+#define CHAIN_PORT_EMPTY_BLOCKS 16   // most blocks without a share per CHAIN_PORT_EMPTY_MS
 #define CHAIN_PORT_EMPTY_MS     8000
 #define CHAIN_PORT_AUX_TIPS     3
-#define CHAIN_PORT_FAILURES_MAX 5 // starts that were too late; each one doubles the next
+#define CHAIN_PORT_FAILURES_MAX 5 // cap on chain_port.failures
 
 struct chain_port;
 
@@ -48,17 +48,17 @@ void chain_port_hashed(struct chain_port *port, uint64_t token, const struct has
 // NULL: the node borrows its templates, and the best header decides.
 void chain_port_set_daemon_tip(struct chain_port *port, const struct hash256 *id);
 
-// The block of the topic keys, by the headers that the node has, and the one that preceded it in
-// this role (docs/protocol/p2p.md, Records). In a short chain they are the pool's anchor.
+// The block from which the topic keys are derived, according to the node's headers, and the
+// previous such block (docs/protocol/p2p.md, Records). In a short chain they are the pool's anchor.
 void chain_port_topic_blocks(const struct chain_port *port, struct hash256 blocks[2]);
 
 // The auxiliary chain has a new tip at the local daemon; bits: those that its next block needs.
 // Auxiliary blocks of other nodes are accepted on the newest CHAIN_PORT_AUX_TIPS ones.
 void chain_port_add_aux_tip(struct chain_port *port, const struct hash256 *id, uint32_t bits);
 
-// Late reads of the store have arrived: the next tick repeats what has waited for them.
+// Call when pending reads of the store have finished. The next tick retries the waiting work.
 void chain_port_disk_answered(struct chain_port *port);
-// Repeats late reads, adds held links whose time has come, and does a step of sharechain_tidy.
+// Retries pending reads, adds held links that are due, and does a step of sharechain_tidy.
 void chain_port_tick(struct chain_port *port, struct now now);
 struct mono_time chain_port_next_deadline(const struct chain_port *port);
 
@@ -67,9 +67,9 @@ struct chain_port_stats {
     size_t held_bytes;
     uint64_t ignored; // shares too far from the tip or ahead of the clock, and cheap detached ones
     uint64_t deep_forks_refused;
-    uint64_t replacements; // of the own chain by one that does not continue it
+    uint64_t replacements; // times that the local chain was replaced by one that does not extend it
     uint64_t deep_forks;   // followed forks of more than CHAIN_PORT_FORK_MAX links
-    uint32_t links_left;   // of the own chain, at the last of these two
+    uint32_t links_left;   // local links abandoned in the last replacement or deep fork
 };
 void chain_port_stats(const struct chain_port *port, struct chain_port_stats *stats);
 

@@ -40,25 +40,25 @@ struct chain_proof {
     struct trail trail; // begins with `from`, if that is known
     struct hash256 from;
     uint32_t from_height;
-    uint32_t served_from;  // the peer serves all that links above this height need
-    bool is_from_own;      // the own chain can check what follows `from`
+    uint32_t served_from;  // the peer has all data for the links above this height
+    bool is_from_own;      // the local chain can check what follows `from`
     bool is_from_other;    // the other chain has `from`
     uint32_t first_height; // of its first skeleton
-    uint32_t own_lowest;   // the own chain can check what follows a link from this height on
+    uint32_t own_lowest;   // lowest link height whose successors the local chain can check
     bool is_memory_only;   // it keeps no more skeletons than fit into memory
-    bool is_partial;       // and has dropped them
+    bool is_partial;       // it has dropped its skeletons for that reason
     bool is_beside;        // accepted for the other chain
-    bool is_complete;      // that chain has all its links, and waits for the daemon until:
+    bool is_complete;      // that chain has all links, and awaits the daemon until daemon_until
     struct mono_time daemon_until;
-    uint32_t serial;         // of the skeletons in the store; 0: they are in `skeletons`
+    uint32_t serial;         // key of the stored skeletons; 0: they are in `skeletons`
     struct buffer skeletons; // u16 size || bytes
 };
 
-// For cheap headers of peers (chain_port_headers.c).
+// Rate limits for low-work headers from peers (chain_port_headers.c).
 struct header_budget {
     struct token_bucket common, paid;
-    struct hash256 link; // the last one of a proof
-    size_t link_paid;    // headers that it was asked to pay for
+    struct hash256 link; // the last link of a proof
+    size_t link_paid;    // headers charged to that link's work
 };
 
 struct chain_port {
@@ -68,26 +68,26 @@ struct chain_port {
     struct pow_memory *pow_memory;
     struct held_link *held_first, **held_last;
     size_t held_count, held_bytes;
-    struct port_hashes *hashes; // of both ports
+    struct port_hashes *hashes; // shared with the port in `beside`
     struct mono_time tidy_at;
-    struct mono_time retry_at;       // of what waits for the disk
+    struct mono_time retry_at;       // next retry of work that waits for the disk
     struct chain_proof *proofs;      // all open proofs
-    uint32_t locator_lowest;         // of the last locator: it has no own link below this height
-    uint32_t locator_served;         // and as served_from of a proof
-    bool wants_whole_proof;          // the next one must begin at the peer's oldest link
-    struct hash256 stuck_link;       // that ends if this link becomes valid; zeros: none
-    struct mono_time whole_proof_at; // earliest time at which a stuck fetch may set that again
+    uint32_t locator_lowest;         // the last locator has no local link below this height
+    uint32_t locator_served;         // served_from for proofs that answer that locator
+    bool wants_whole_proof;          // the next proof must begin at the peer's oldest link
+    struct hash256 stuck_link;       // clears wants_whole_proof once it is valid; zeros: none
+    struct mono_time whole_proof_at; // a stuck fetch may not set wants_whole_proof before this
     bool expects_better;             // a partial proof had more work, so the next ones are stored
-    uint64_t refetches;              // of the other chain, for any reason
-    unsigned failures;               // versions 1 and 2: starts that were too late
+    uint64_t refetches;              // times that the other chain was fetched again
+    unsigned failures; // versions 1 and 2: fetches that began too high; each doubles the depth
     // The port of the other chain, whose `chain` is NULL while there is none. It has no `beside`.
     struct chain_port *beside;
     struct network_chain beside_table;
-    struct mono_time other_until; // then the other chain is discarded, if it is abandoned
-    bool is_contradicted;         // of that port: what it has taken on trust is wrong
+    struct mono_time other_until; // when the other chain is discarded, if it is abandoned
+    bool is_contradicted;         // set in `beside`: data accepted on trust has proved wrong
     struct hash256 daemon_tip;    // zeros: not known
-    bool has_no_daemon;           // the best header takes the place of its tip
-    bool is_daemon_tip_late;      // its header is being read
+    bool has_no_daemon;           // the best header stands in for the daemon's tip
+    bool is_daemon_tip_late;      // the header of daemon_tip is being read
     struct aux_tip {
         struct hash256 id;
         uint32_t bits; // of the next block; 0: none
@@ -95,14 +95,14 @@ struct chain_port {
     struct ring aux_tips_ring;
     struct admitted_block {
         struct hash256 id;
-        struct mono_time until; // the place is free from then on
+        struct mono_time until; // when this slot becomes free
     } admitted[CHAIN_PORT_EMPTY_BLOCKS];
-    struct hash256 relayed; // the last block that came with its share, until it comes without
+    struct hash256 relayed; // last block that came with its share, to skip its second copy
     struct u256 easiest_id; // no valid share has a larger id, on chains where the id shows the work
     struct token_bucket waiting_hashes; // see may_hash
     struct header_budget header_budget;
-    struct buffer late_headers;     // the rest of the last answer that had to wait for the disk
-    struct log_budget follow_lines; // a peer can repeat them with one proof
+    struct buffer late_headers;     // remaining headers of the last answer that waited for the disk
+    struct log_budget follow_lines; // limits log lines that a peer can repeat with one proof
     uint64_t ignored;
     uint64_t deep_forks_refused, deep_forks_logged;
 };
@@ -116,7 +116,7 @@ void port_hold(struct chain_port *port, const struct share_arrival *arrival, str
 bool port_holds(const struct chain_port *port, const struct hash256 *id);
 void port_drop_held(struct chain_port *port);
 void port_drop_held_of(struct chain_port *port, uint32_t source);
-// Adds those whose time has come.
+// Adds the held links that are due.
 void port_release_held(struct chain_port *port, struct now now);
 struct mono_time port_held_deadline(const struct chain_port *port);
 
@@ -157,7 +157,7 @@ size_t port_link_locator(void *context, uint32_t oldest, struct hash256 *ids);
 bool proof_has_more_work(const struct chain_proof *proof);
 // The height of the root for a new node. FOUND_NO, and -1, if the proof does not reach it.
 MUST_USE enum found proof_start(const struct chain_proof *proof, int64_t *start);
-// False without a store.
+// Returns false if there is no store.
 bool proof_move_to_store(struct chain_proof *proof);
 // The lowest header that an open proof needs; INT64_MAX if there is none.
 int64_t proofs_lowest_header(const struct chain_port *port);

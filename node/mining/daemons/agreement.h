@@ -5,7 +5,7 @@
 //   prev of the daemon's template    verdict
 //   is a good header                 by the template's bits and value
 //   has headers that were refused    DIFFERS
-//   is still being fetched           the last one stands, also while no daemon works
+//   is still being fetched           unchanged; likewise while no daemon works
 //
 // A daemon differs only if it or the pool has reached fast blocks. Before that, other bits show
 // another chain, on which the node makes no jobs at all.
@@ -17,7 +17,7 @@
 
 enum agreement_state { AGREEMENT_UNKNOWN, AGREEMENT_SAME, AGREEMENT_DIFFERS };
 
-// It begins as zeros.
+// Starts zeroed.
 struct agreement {
     enum agreement_state state;
     struct hash256 refused_tip; // the last tip of a daemon with a header that the pool refuses

@@ -12,7 +12,7 @@
 //   - at a new tip, unless it was refused: if the daemon's chain ends below it, if it has just left
 //     that chain, or if it is outside the chain and no daemon was reachable.
 //
-// If the read of the bytes is late, it is repeated at each turn of the loop.
+// If the read of the bytes is pending, it is repeated at each turn of the loop.
 //
 // A block on a borrowed template has no bytes here. Its fate is "accepted" or "unreachable", as the
 // borrower reports it. At the lender, blocks_handed.h keeps it.
@@ -55,7 +55,7 @@ void blocks_keep(struct node_blocks *blocks, struct ledger_block *block, const v
 // Submits a block of the pool's own coin that a peer has relayed.
 void blocks_submit_relayed(struct node_blocks *blocks, const struct hash256 *id, const void *bytes,
                            size_t size);
-// Sends the transactions of an auxiliary block to the peers, which make the rest from its share.
+// Sends an auxiliary block's transactions to the peers, which rebuild the block from its share.
 void blocks_relay_aux(struct swarm *swarm, const struct hash256 *share,
                       const struct block_template *block_template);
 // Call when the daemons or the books have been opened. Once both are, it submits the kept blocks
@@ -63,12 +63,12 @@ void blocks_relay_aux(struct swarm *swarm, const struct hash256 *share,
 void blocks_resume(struct node_blocks *blocks);
 // Call at the end of each turn of the loop.
 void blocks_turn_ended(struct node_blocks *blocks, struct now now);
-// Call after it. in_work: the coin's template that miners work on; NULL: none.
+// Call after blocks_turn_ended. in_work: the coin's template that miners work on; NULL: none.
 void blocks_find_losses(struct node_blocks *blocks, const struct block_template *in_work,
                         struct now now);
 // True once after a daemon has rejected a borrower's block, which has a template of this node.
 bool blocks_take_rejection(struct node_blocks *blocks);
-// Records the result of a block that was handed over, unless the own daemon's chain has it.
+// Records the result of a block that was handed over, unless the node's daemon's chain has it.
 // failure: why it was not delivered; NULL if the lender reports that it has submitted the block.
 void blocks_lender_result(struct node_blocks *blocks, const struct hash256 *id,
                           const char *failure);

@@ -13,14 +13,14 @@
 
 #include "node/mining/daemons/daemons.h"
 
-// Each costs a block's work, so only a test chain reaches this number. The oldest then gives way.
+// Each costs a block's work, so only a test chain reaches this limit. The oldest is then dropped.
 #define BLOCKS_HANDED_MAX 32
 
 struct kept_block {
     struct hash256 id;
     int64_t height;
     uint32_t time;     // in its header
-    uint64_t sequence; // of its put; 0: it was read from the store
+    uint64_t sequence; // sequence number of its put; 0: it was read from the store
     bool is_answered, is_taken;
     struct mono_time offer_at; // MONO_NEVER while it is being submitted
     struct mono_time answer_due;

@@ -9,11 +9,12 @@
 //   SUSPECTED  they lead by that work
 //   BEHIND     they have led for ten minutes             no new tip for 20 minutes
 //
-// A block of this pool or of a borrower is no new tip here, because it reaches the daemon without
-// the coin's peers.
-// A lag outlasts a restart of the daemon and a live upgrade, because neither solves it.
+// A block of this pool or of a borrower does not count as a new tip, because it reaches the daemon
+// without the coin's peers. A lag outlasts a restart of the daemon and a live upgrade, because
+// neither solves it.
 //
-// Two signs of the own coin are too weak to move miners, and only warn: `is_on_fork`, `is_still`.
+// For the pool's own coin, two signs are too weak to move miners, and only warn: `is_on_fork`,
+// `is_still`.
 //
 // Test chains need more evidence. Their headers may be cheap, so a daemon that gets blocks on
 // another branch is not behind. They may pause for hours, so an auxiliary daemon is behind only if
@@ -28,17 +29,17 @@ struct ledger;
 
 enum lag_state { LAG_UNKNOWN, LAG_NONE, LAG_SUSPECTED, LAG_BEHIND };
 
-// It begins as zeros.
+// Starts zeroed.
 struct chain_lag {
     enum lag_state state;
-    struct mono_time since; // the headers have led, or the auxiliary tip has stood still
+    struct mono_time since; // when the headers took the lead, or the auxiliary tip last changed
     struct hash256 tip;     // of the daemon; zero before its first template
     int64_t height;         // of that tip
-    // Of the best header, or of the highest auxiliary tip in a share since the daemon's last one.
+    // Height of the best header, or of the highest auxiliary tip named by a share since the
+    // daemon's last new tip.
     int64_t pool_height;
-    bool
-        is_on_fork; // it refuses a branch that is far ahead, so its own rules may be the wrong ones
-    bool is_still;  // it has had no new block for hours, although no header leads it
+    bool is_on_fork; // the daemon refuses a branch that is far ahead; its rules may be wrong
+    bool is_still;   // the daemon has had no new block for hours, but no header is ahead
     struct mono_time tip_at; // when its last tip came from the coin's network
     struct hash256 dead_end; // a best header of a test chain that the daemon's peers do not follow
 };
@@ -57,9 +58,10 @@ void chain_lag_judge(struct chain_lag *lag, const struct lag_evidence *evidence,
 // True if the daemon seems to get no blocks from the coin's network. This only delays payments, so
 // it needs less evidence than LAG_BEHIND, which moves miners.
 bool chain_lag_is_cut_off(const struct chain_lag *lag, enum coin coin, struct now now);
-// True in that case, and if the daemon's chain lacks blocks that the headers have.
+// True if chain_lag_is_cut_off, or if the daemon's chain lacks blocks that the headers have.
 bool chain_lag_lacks_blocks(const struct chain_lag *lag, enum coin coin, struct now now);
-// The daemon's template has expired. The time until its next one counts for a lag that this shows.
+// Call when the daemon's template expires. If the next template shows a lag, the time in between
+// counts towards it.
 void chain_lag_interrupt(struct chain_lag *lag);
 // Writes or reads the state for a live upgrade.
 void chain_lag_fields(struct codec *codec, struct chain_lag *lag);

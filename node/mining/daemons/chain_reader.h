@@ -1,10 +1,11 @@
-// Reads the chain of one coin's daemons for the ledger: gives it their tip, takes its questions to
-// the daemon in use, and brings it blocks from any daemon that has them. blocks.c owns it.
+// Reads the chain of one coin's daemons for the ledger. It passes on their tip, sends the ledger's
+// questions to the daemon in use, and fetches blocks from any daemon that has them. blocks.c owns
+// it.
 //
 // One request runs at a time, and the ledger's questions come first. Reading a block takes two
 // requests: the id at its height, then its bytes.
 //
-//   time-out, failure  The request ends without an answer, and the ledger learns nothing. The next
+//   time-out, failure  The request ends without an answer, and the ledger gets no result. The next
 //                      one follows after a second, or when a daemon works again.
 //   refused block      A daemon that refuses the block, or gives no usable answer five times, is
 //                      replaced by the next one. After the last, the ledger leaves the block
@@ -34,7 +35,7 @@ struct chain_reader {
     struct net_timer *timer;
     struct watch_tip tip;
     struct mono_time tip_at;       // when it was first seen
-    struct mono_time behind_since; // of the ledger's scan; 0: it is not behind
+    struct mono_time behind_since; // when the ledger's scan fell behind; 0: it is not behind
     struct mono_time ask_at;       // the earliest time of the next request
     size_t unanswered;             // questions of the last request
     // The next block to read
@@ -46,9 +47,9 @@ struct chain_reader {
     unsigned tries;        // at that daemon
     struct mono_time requested_at, read_at;
     // Old blocks
-    size_t old_daemon;        // supplied the last one, so it is asked first
+    size_t old_daemon;        // supplied the last old block, so it is asked first
     struct mono_time seek_at; // the earliest time of the next step for transaction ids
-    uint64_t arrivals;        // watch_arrivals at the last look
+    uint64_t arrivals;        // watch_arrivals at the last check
     bool has_refused;         // a block was refused since the last retry
     int64_t retry_ms;
     struct mono_time retry_at;

@@ -33,9 +33,8 @@ struct node_daemons {
         struct mono_time until;
     } left[NODE_DAEMONS_LEFT_MAX]; // replaced daemons, oldest first
     size_t left_count;
-    bool has_had_url; // in this process
-    struct chain_lag
-        lag; // of the daemon whose template is the newest; sources.c keeps it up to date
+    bool has_had_url;     // a URL was configured at some time in this process
+    struct chain_lag lag; // of the daemon with the newest template; updated by sources.c
 };
 
 // Opens the configured daemons, in place of those in use; if it fails, they stay. Without the key
@@ -44,11 +43,11 @@ bool daemons_open(struct node_daemons *daemons, struct error *error);
 // The sought daemon has a template, and counts as a configured one from now on. False if none is
 // sought.
 bool daemons_adopt(struct node_daemons *daemons);
-// Takes the lag that the process before a live upgrade has seen.
+// Restores the lag that the previous process measured before a live upgrade.
 void daemons_continue(struct node_daemons *daemons, const struct chain_lag *lag);
 // The number of daemons in use. Without a configured one, it is the one on this machine.
 size_t daemons_count(const struct node_daemons *daemons);
-// True if the coin has no daemon, or if all have failed or sync.
+// True if the coin has no daemon, or if all have failed or are syncing.
 bool daemons_fail(const struct node_daemons *daemons);
 // True if a daemon works, and follows the coin's chain as far as the node can tell.
 bool daemons_are_current(const struct node_daemons *daemons);
@@ -61,7 +60,7 @@ int64_t daemons_poll_ms(const struct config *config);
 void daemons_configure(const struct node_daemons *daemons);
 void daemons_submit_block(const struct node_daemons *daemons, const struct hash256 *id,
                           const uint8_t *block, size_t size);
-// Frees the daemons replaced first, once their time is over and they have reported a result for
+// Frees the oldest replaced daemons, once their time is over and they have reported a result for
 // every block.
 void daemons_turn_ended(struct node_daemons *daemons, struct now now);
 void daemons_close(struct node_daemons *daemons);

@@ -8,7 +8,7 @@
 struct device_figures {
     double watts;         // drawn by the whole device; NaN: unknown
     double temperature_c; // of its chips or boards; NaN: unknown
-    double hashrate;      // by its own count, for all its pools; NaN: unknown
+    double hashrate;      // as the device reports it, for all its pools; NaN: unknown
 };
 
 // Reads the answer of AxeOS to /api/system/info, or of the cgminer API to a command of devices.c.

@@ -32,7 +32,7 @@ struct borrow_status {
     struct mono_time since; // of this state
     // While BORROW_ACTIVE:
     enum borrow_source source;
-    struct hash256 lender; // its node id; zeros, like the next, with BORROW_EMPTY_BLOCKS
+    struct hash256 lender; // node id; it and the endpoint are zero with BORROW_EMPTY_BLOCKS
     struct endpoint lender_endpoint;
     struct mono_time template_at; // arrival of the newest template
     struct mono_time empty_since; // with BORROW_EMPTY_BLOCKS
@@ -44,7 +44,7 @@ struct borrow_status {
     bool has_spoiled_block;        // else it has sent an invalid template
     bool is_bar_lasting;           // see borrower_bars.h; barred_until may then be MONO_NEVER
     // Since the start:
-    uint64_t lenders_left; // for a fault
+    uint64_t lenders_left; // lenders dropped because of a fault
     uint64_t blocks_handed_over;
 };
 

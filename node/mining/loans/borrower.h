@@ -1,8 +1,8 @@
 // Borrowed templates (docs/protocol/borrowing.md): a source of templates beside the daemons. plan.h
 // decides when a coin needs it, and the network chooses the lenders (dht/loans/loan.h). This part
-// applies the trust, and keeps the newest template: that of a lender (borrower_check.h), or else
-// an empty block (borrower_empty.h). Found blocks go to their lender (borrower_handed.h), empty
-// ones to all peers (borrower_offers.h).
+// applies the trust settings, and keeps the newest template: that of a lender (borrower_check.h),
+// or else an empty block (borrower_empty.h). Found blocks go to their lender (borrower_handed.h),
+// empty ones to all peers (borrower_offers.h).
 //
 // The states of a coin (enum borrow_state):
 //
@@ -50,7 +50,7 @@ bool borrower_is_allowed(const struct node_borrower *borrower, enum coin coin);
 void borrower_want(struct node_borrower *borrower, enum coin coin, bool is_wanted);
 // The template to mine on, which the borrower owns; NULL if there is none.
 struct block_template *borrower_template(const struct node_borrower *borrower, enum coin coin);
-// Takes a borrowed template of the process that this one continues.
+// Restores a borrowed template of the previous process in a live upgrade.
 void borrower_continue(struct node_borrower *borrower, enum coin coin,
                        struct block_template *block_template);
 // False while the template is an empty block, and no peer with a daemon accepts one without a
@@ -64,11 +64,11 @@ struct borrowed_block {
     struct hash256 id;
     struct bytes_view bytes;
 };
-// Sends it to the lender of its template, or an empty block to all peers, and later reports its
-// fate. The caller adds it to the ledger in the same turn, with the bytes of an empty block.
+// Sends the block to the lender of its template, or an empty block to all peers, and later reports
+// its fate. The caller adds it to the ledger in the same turn, with the bytes of an empty block.
 void borrower_hand_over(struct node_borrower *borrower, const struct borrowed_block *block);
 
-// Call after a change of the configuration, which may end a bar however soon it is undone.
+// Call after each configuration change: even one that is soon undone may end a lender's bar.
 void borrower_configure(struct node_borrower *borrower);
 // Call at the end of each turn of the loop, before work is made.
 void borrower_turn_ended(struct node_borrower *borrower, struct now now);

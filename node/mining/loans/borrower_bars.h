@@ -1,5 +1,6 @@
-// The lasting bars of one coin: trusted lenders that have spoiled a block. Blocks are days apart,
-// so the short bar of the network would not save the next one. A bar is stored, and ends when:
+// The lasting *bars* (bans) of one coin, for trusted lenders that have spoiled a block. Blocks are
+// days apart, so the network engine's short bar would not protect the next block. A bar is stored,
+// and ends when:
 //
 //   - the owner turns borrowing off, or no longer trusts the lender;
 //   - the best headers build on the block, or an own daemon's chain has it;
@@ -19,10 +20,10 @@ struct lasting_bar {
 };
 
 struct borrower_bars {
-    struct node_blocks *blocks; // borrowed, like the next
+    struct node_blocks *blocks; // borrowed, as is `swarm`
     struct swarm *swarm;
     bool is_loaded;
-    struct lasting_bar items[LOAN_BARRED_MAX]; // a further bar replaces the first
+    struct lasting_bar items[LOAN_BARRED_MAX]; // when full, a new bar replaces the first
     size_t count;
 };
 

@@ -11,7 +11,7 @@
 #define AUX_TIPS_MAX       32
 
 // No header proves an auxiliary tip, so its age counts from the first template that named it.
-// It begins as zeros.
+// Starts zeroed.
 struct lent_aux_tips {
     struct seen_tip {
         struct hash256 prev;
@@ -21,7 +21,7 @@ struct lent_aux_tips {
 
 struct borrower_evidence {
     const struct sharechain *chain;
-    struct lent_aux_tips *aux_tips; // the checks add to them
+    struct lent_aux_tips *aux_tips; // updated by the checks
     int64_t aux_height;             // of the template in use; 0: none
     struct now now;
 };

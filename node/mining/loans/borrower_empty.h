@@ -1,6 +1,6 @@
 // Chooses the header for empty blocks, and makes their template (docs/protocol/borrowing.md, Empty
-// blocks). Of a peer's template only the prev counts. All other fields come from the headers and
-// the clock.
+// blocks). Only the prev of a peer's template is used; the template *follows* that header. All
+// other fields come from the headers and the clock.
 //
 // A header proves work, but its block may be invalid or withheld. So the choice is:
 //
@@ -19,14 +19,14 @@
 #define EMPTY_FOLLOWED_MS 60000
 #define EMPTY_AGE_MAX_S   7200
 
-// It begins as zeros.
+// Starts zeroed.
 struct empty_choice {
     struct hash256 followed;
     struct mono_time followed_until;
     bool is_led; // the best header has more work than the followed one
     struct mono_time led_since;
-    struct mono_time solo_until; // a peer with a daemon accepts blocks without a share
-    bool has_old_tip;            // the last call has left out a tip for its age
+    struct mono_time solo_until; // until then, a peer with a daemon accepts solo blocks
+    bool has_old_tip;            // the last call skipped a tip because it was too old
     struct hash256 parent;       // of the last template
     struct mono_time parent_since;
 };

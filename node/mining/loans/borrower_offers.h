@@ -1,5 +1,5 @@
-// The empty blocks that were found here without a daemon: has the network offer them to all peers,
-// and reports their fate. The ledger keeps their bytes, so the offers continue after a restart.
+// Offers the empty blocks that were found here without a daemon to all peers, and reports their
+// fate. The ledger keeps their bytes, so the offers continue after a restart.
 //
 // The node never adds the header of such a block itself. It arrives when a peer builds on it.
 //
@@ -22,14 +22,14 @@ enum offer_state { OFFER_OPEN, OFFER_FOLLOWED, OFFER_MISSING };
 struct empty_offer {
     struct hash256 id;
     int64_t height;
-    struct buffer bytes; // until the network has them
+    struct buffer bytes; // kept until they are passed to the network engine
     bool is_offered;
     enum offer_state state;
     struct mono_time missing_at;
 };
 
 struct borrower_offers {
-    struct node_blocks *blocks; // borrowed, like the next
+    struct node_blocks *blocks; // borrowed, as is `swarm`
     struct swarm *swarm;
     struct empty_offer items[OFFERS_MAX]; // oldest first
     size_t count;

@@ -13,7 +13,7 @@
 // - Only the templates of a working own daemon are lent, and none while the self-check stops their
 //   work. The header of their prev can be served. An offer outlasts its tip by seconds at most.
 // - A block is completed once. Each tip takes at most LENDER_BLOCKS_PER_TIP blocks.
-// - The lender does not judge a coinbase: its daemon does. The block is no find of this node, and
+// - The lender does not judge a coinbase: its daemon does. The block is not this node's find, and
 //   it is relayed only if peers will accept it as the block of its share.
 #ifndef SHOAL_NODE_MINING_LOANS_LENDER_H
 #define SHOAL_NODE_MINING_LOANS_LENDER_H
@@ -21,7 +21,7 @@
 #include "dht/loans/loan.h"
 #include "node/mining/core.h"
 
-// One is enough if it is valid. More cost their finders a block's work each, except on test chains.
+// One valid block is enough. Each further one costs a block's work, except on test chains.
 #define LENDER_BLOCKS_PER_TIP 4
 
 struct block_template;
@@ -30,7 +30,7 @@ struct node_blocks;
 struct swarm;
 
 struct lender_view {
-    bool is_on;       // by the key lend-templates
+    bool is_on;       // the setting lend-templates
     bool has_refused; // see struct loan_stats
     size_t borrowers;
     uint64_t blocks_completed; // since the start

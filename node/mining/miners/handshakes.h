@@ -1,10 +1,11 @@
-// Answers the handshakes of Stratum V2 on another thread. One takes as much CPU as ten shares, so
-// thousands of miners that return after an outage would otherwise delay those that mine.
+// Answers the handshakes of Stratum V2 on another thread. A handshake takes as much CPU as ten
+// shares, so thousands of miners that return after an outage would otherwise delay those that mine.
 //
 // Owns the node's keys (v2_keys.h), and a stock of keys for single handshakes, made while no
 // handshake waits. With the authority key, it makes a server key that lasts until the node stops,
-// and signs it daily. Without, it sends the given certificate, also outside its time: miners judge
-// it by their own clocks, and those without the authority's public key not at all.
+// and signs it daily. Without that key, it sends the installed certificate, even outside its
+// validity period: miners check it by their own clocks, or not at all if they lack the authority's
+// public key.
 #ifndef SHOAL_NODE_MINING_MINERS_HANDSHAKES_H
 #define SHOAL_NODE_MINING_MINERS_HANDSHAKES_H
 
@@ -34,8 +35,8 @@ struct handshakes_options {
 struct handshakes *handshakes_new(const struct handshakes_options *options);
 void handshakes_free(struct handshakes *handshakes);
 
-// `answered` follows while the session is open, unless this returns false because too many wait:
-// then close the connection.
+// Queues a handshake; `answered` is called later if the session is still open. Returns false if the
+// queue is full; the caller then closes the connection.
 bool handshakes_add(struct handshakes *handshakes, uint64_t session,
                     const uint8_t hello[V2_NOISE_HELLO_SIZE], struct now now);
 // Uses these keys for further handshakes; connected miners are not affected. False if they are the

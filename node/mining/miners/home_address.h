@@ -8,8 +8,8 @@
 
 // Zeroed at first.
 struct home_address {
-    bool has_share; // since the last look; the caller sets it
-    bool is_lost;   // the machine has `present`, and no longer `known`
+    bool has_share; // a share has arrived since the last check; set by the caller
+    bool is_lost;   // the machine's address has changed from `known` to `present`
     struct ip known, present;
     bool is_loaded;
     struct mono_time look_at;

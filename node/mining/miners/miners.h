@@ -51,7 +51,7 @@ struct node_miners {
     struct net_addresses addresses; // of this machine
     struct mono_time addresses_until;
     struct map *sockets;                        // session id -> struct miner_socket
-    struct miner_socket *recent[MINERS_RECENT]; // used last, by session id; saves look-ups
+    struct miner_socket *recent[MINERS_RECENT]; // cache of `sockets`, by session id
     struct net_timer *timer;                    // next deadline of the engine
     struct hasher *hasher;
     struct handshakes *handshakes;    // NULL before miners_open
@@ -73,7 +73,7 @@ void miners_close_listeners(struct node_miners *miners);
 void miners_set_limits(struct node_miners *miners);
 // New connections with TLS get this certificate. NULL: the one that the node has made.
 void miners_set_certificate(struct node_miners *miners, struct tls_identity *certificate);
-// Takes over an open connection of another node's miner, from which these bytes are the first.
+// Takes over the open connection of another node's miner. data: the first bytes received from it.
 void miners_adopt(struct node_miners *miners, struct net_connection *connection,
                   const uint8_t *data, size_t size);
 // Called after each turn of the loop, which may have changed the engine's next deadline.

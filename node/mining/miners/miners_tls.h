@@ -1,7 +1,7 @@
 // TLS for miners that are set to stratum+ssl://, on the same port as others. Uses the certificate
 // of the dashboard (http-tls-cert), or one that the node makes at its first start and keeps in its
-// data directory. That one has the hosts of http-host and stratum-address; those configured later
-// are served in a certificate that it issues. Logs why a handshake failed.
+// data directory. The latter names the hosts of http-host and stratum-address, and signs a further
+// certificate for hosts configured later. Logs why a handshake failed.
 #ifndef SHOAL_NODE_MINING_MINERS_MINERS_TLS_H
 #define SHOAL_NODE_MINING_MINERS_MINERS_TLS_H
 

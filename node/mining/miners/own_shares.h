@@ -22,8 +22,8 @@ struct node_own_shares {
     struct node_work *work;
     // State
     uint64_t count, links;
-    bool wants_commit; // at the end of the turn, when the books have counted the share
-    uint64_t last_ns;  // time of the last share, of net_clock_ns
+    bool wants_commit; // commit at the end of the turn, after the books have counted the share
+    uint64_t last_ns;  // time of the last share, by net_clock_ns
     struct mono_time surge_log_again_at;
 };
 

@@ -32,17 +32,17 @@ enum v2_authority {
 // Contains a secret, which the owner wipes.
 struct v2_keys {
     enum v2_authority place;
-    uint8_t secret[CURVE_SECRET_SIZE]; // on the node: of the authority; else of the server key
+    uint8_t secret[CURVE_SECRET_SIZE];       // authority key if it is on the node; else server key
     struct v2_whole_certificate certificate; // on the node: only `authority` is set
 };
 
 // Reads the keys. PRIVATE_FILE_MISSING if there is none of the three files. Fails if one is
 // damaged, lacks its counterpart, or is a secret that others can read (`log`: see
-// private_file_read). A certificate outside its time is no failure.
+// private_file_read). An expired or not yet valid certificate is accepted.
 enum private_file v2_keys_read(const char *data, struct log *log, struct v2_keys *keys,
                                struct error *error);
-// The same for the start of a node: without any file, creates an authority key. If that cannot be
-// written, logs it and succeeds: miners are served all the same.
+// As v2_keys_read, for the start of a node: without any file, creates an authority key. If that
+// cannot be written, logs it and succeeds: miners are served all the same.
 bool v2_keys_open(const char *data, const struct env *env, struct v2_keys *keys,
                   struct error *error);
 // False if v2_keys_read fails, so that a node would not start.
@@ -51,7 +51,7 @@ bool v2_keys_are_usable(const char *data);
 // The public server key. Creates the key if there is none.
 bool v2_keys_request(const char *data, const struct env *env, struct curve_x *server,
                      struct error *error);
-// The authority's public key by the certificate, else by authority.key; false if neither is intact.
+// Reads the public key from the certificate, else from authority.key. False if neither is intact.
 bool v2_keys_find_authority(const char *data, struct curve_x *authority);
 // Saves a certificate. Fails and changes nothing unless it is for this server key and valid now.
 bool v2_keys_install(const char *data, const struct v2_whole_certificate *certificate,

@@ -11,7 +11,7 @@
 //   asking    The daemon has the block. Its verdict ends the check.
 //
 // No result is stored. So a fresh job is checked if no share comes soon after the first work, or
-// after a change of daemon, and a stop returns by itself after a restart or a live upgrade.
+// after a change of daemon, and a stop of work recurs after a restart or a live upgrade.
 //
 // A new block, another daemon, or a found block during the call ends a check without a verdict.
 //
@@ -24,11 +24,12 @@
 //   unsupported   the own work returns; another try in ten minutes
 //
 // The result is STOPPED while the own work is stopped, else REFUSED while a refusal is open, else
-// the last other verdict. A refusal is open until the same daemon passes a like block, or for an
-// hour. That of a share opens only when the fresh job has shown that it is no reason to stop.
+// the last other verdict. A refusal is open until the same daemon passes a similar block, or for an
+// hour. The refusal of a share opens only when the fresh job has shown that it is no reason to
+// stop.
 //
 // Invariants:
-// - Only the refusal of a fresh job stops the work. A miner has no say in that job.
+// - Only the refusal of a fresh job stops the work. A miner cannot influence that job.
 // - Refused shares open a refusal at most once a day, so a miner cannot raise alarms at will.
 // - A guest's share is never the sample. It only asks for a fresh job, once an hour.
 // - A block goes only to the daemon whose template it has.

@@ -27,8 +27,7 @@ void ban_list_clear(struct ban_list *list);
 // Both apply the bans that have not ended.
 void bans_apply_to_nodes(const struct ban_list *list, struct network *network, struct now now);
 void bans_apply_to_miners(const struct ban_list *list, struct stratum *stratum, struct now now);
-// Removes the stored bans that have ended by this time. False if a read was late: call it
-// again.
+// Removes the stored bans that have ended by this time. False if a read is pending: call it again.
 MUST_USE bool bans_remove_ended(struct store *store, struct wall_time time);
 
 #endif

@@ -9,7 +9,7 @@
 #include "node/base/log.h"
 
 #define IDENTITY_FILE_NAME "identity.key"
-// Behind a proxy, a node has another identity: other nodes know the address of the usual one.
+// A node behind a proxy uses a separate identity: peers can link the usual one to its address.
 #define IDENTITY_PROXY_FILE_NAME "identity-proxy.key"
 
 enum identity_file {
@@ -26,7 +26,7 @@ enum identity_file identity_file_read(const char *data, struct log *log, unsigne
                                       struct identity *identity, struct error *error);
 // False with an error message.
 bool identity_file_write(const char *data, const struct identity *identity, struct error *error);
-// The same two for IDENTITY_PROXY_FILE_NAME.
+// As the two functions above, for IDENTITY_PROXY_FILE_NAME.
 enum identity_file identity_file_read_proxied(const char *data, struct log *log,
                                               unsigned puzzle_bits, struct identity *identity,
                                               struct error *error);

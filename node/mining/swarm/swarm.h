@@ -25,9 +25,9 @@ struct swarm;
 
 struct swarm_events {
     void *context;
-    // swarm_is_synced may have another answer, or this machine's clock was set.
+    // The result of swarm_is_synced may have changed, or this machine's clock was set.
     void (*changed)(void *context);
-    // Most peers have another time.
+    // This machine's clock differs from that of most peers.
     void (*clock_wrong)(void *context, int64_t ahead_ms);
     // A block of a peer, of either coin. `share` is the share that proves it.
     void (*block_arrived)(void *context, const struct hash256 *share,
@@ -42,7 +42,7 @@ struct swarm_events {
 
 // The value of `rendezvous` in this pool: whether nodes are searched for in the mainline DHT.
 bool swarm_wants_rendezvous(const struct config *config, const struct pool *pool);
-// `secret` is the value of that key.
+// secret: the configured secret of a private pool.
 void swarm_membership(const struct pool *pool, const char *secret, struct membership *membership);
 // A state of rendezvous, as documents name it.
 const char *swarm_rendezvous_text(enum rendezvous_state state);
@@ -58,8 +58,8 @@ struct swarm *swarm_new(const struct node_core *core, struct stopwatch *stopwatc
 bool swarm_open(struct swarm *swarm, struct error *error);
 // Adds the seeds of a changed configuration. Earlier ones stay known until the next start.
 void swarm_configure(struct swarm *swarm);
-// Before swarm_open: this process continues one that was synced. It counts as synced until that
-// time, so that its peers can connect again.
+// Call before swarm_open if this process takes over from a synced one. The node counts as synced
+// until `until`, which gives its peers time to reconnect.
 void swarm_continue(struct swarm *swarm, struct mono_time until);
 // The tag of this node in new shares, SHARE_NODE_TAG_SIZE bytes; zeros without peer-proof.
 const uint8_t *swarm_node_tag(const struct swarm *swarm);
@@ -89,15 +89,15 @@ struct swarm_problem {
     const char *text;   // no capital letter, no full stop; NULL: no problem
     const char *advice; // what to do, in full sentences
     enum swarm_cause cause;
-    // HOST:PORT of those that fail, or NULL. The texts leave them out, because visitors and miners
-    // get the texts.
+    // HOST:PORT of the failing seeds, or NULL. The texts leave them out, because visitors and
+    // miners get the texts.
     const char *seeds;
-    bool may_start_alone; // first-node would end it
+    bool may_start_alone; // setting first-node would solve the problem
     bool mines_apart;
-    const char *secret_advice; // NULL: the secret is no likely cause
-    // Without a text: the node lacks the evidence that the problem is absent.
+    const char *secret_advice; // NULL: the secret is unlikely to be the cause
+    // Set with a NULL text if the node cannot rule the problem out.
     bool is_unknown;
-    struct wall_time since; // of the warning before a change of rules
+    struct wall_time since; // start of the warning about a change of rules
 };
 struct swarm_problem swarm_problem(const struct swarm *swarm);
 // Sentences that precede the advice, with a space after them; "" for most problems.
@@ -141,17 +141,17 @@ void swarm_share_became_valid(struct swarm *swarm, const struct new_share *share
 bool swarm_wants_proof(const struct swarm *swarm);
 void swarm_tip_changed(struct swarm *swarm);
 void swarm_daemon_tip(struct swarm *swarm, const struct hash256 *id);
-// Continues what has waited for reads of the store.
+// Resumes the work that has waited for reads of the store.
 void swarm_store_woken(struct swarm *swarm);
-// The same for the auxiliary chain, with the bits that its next block needs.
+// As swarm_daemon_tip, for the auxiliary chain. bits: those that its next block needs.
 void swarm_aux_tip(struct swarm *swarm, const struct hash256 *id, uint32_t bits);
 // A miner of this node found a block. Its share is valid and already added.
 void swarm_block_found(struct swarm *swarm, const struct hash256 *id,
                        const struct chain_block *block);
 
-// Borrowed templates. These are the functions of dht/network.h, for any time from swarm_new on.
-// A block is handed over at once, or when the network starts. The others take effect at the end of
-// the turn.
+// Borrowed templates. These wrap the functions of dht/network.h, and may be called at any time
+// after swarm_new. A block is handed over at once, or when the network starts. The others take
+// effect at the end of the turn.
 void swarm_trust(struct swarm *swarm, const struct loan_trust *trust);
 void swarm_borrow(struct swarm *swarm, enum coin coin, bool is_wanted);
 void swarm_hand_over(struct swarm *swarm, const struct loan_block *block);
@@ -168,7 +168,7 @@ void swarm_withdraw_block(struct swarm *swarm, const struct hash256 *id);
 // shares (protocol section 7, rule 5). Never in a built-in pool.
 bool swarm_is_cut_off(const struct swarm *swarm);
 bool swarm_has_peers(const struct swarm *swarm);
-// Since the start.
+// True if a peer has connected since the start.
 bool swarm_has_had_peers(const struct swarm *swarm);
 
 struct swarm_view {
@@ -179,10 +179,10 @@ struct swarm_view {
     bool has_rendezvous;
     bool is_first_node;
     bool has_had_peers;     // since the start
-    bool is_alone;          // for NETWORK_ALONE_MS
+    bool is_alone;          // no peer for NETWORK_ALONE_MS
     bool is_first;          // the only node of a new pool
     int64_t clock_ahead_ms; // compared with most other nodes; negative: behind; 0: correct
-    int64_t clock_hint_ms;  // the same, also from only one or two nodes
+    int64_t clock_hint_ms;  // as clock_ahead_ms, but one or two nodes suffice
     uint16_t listen_port;   // 0: no listener
     struct net_udp_stats datagrams;
     char mapping[200];       // state of the port mapping; "" if upnp = 0

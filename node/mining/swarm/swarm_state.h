@@ -29,7 +29,7 @@ struct swarm_stream {
     struct net_connection *connection;
     uint32_t number; // 0 once the engine has closed it
     bool is_inbound;
-    bool is_connected; // of a dial
+    bool is_connected; // an outbound connection is established
     bool has_received;
     uint32_t shares_owed; // for the stopwatch: shares of ours since the last write, one bit each
 };
@@ -77,7 +77,7 @@ struct swarm_bootstrap {
     char name[CONFIG_HOST_SIZE];
     uint16_t port;
     struct net_resolve *resolve; // lookup in progress, or NULL
-    bool has_failed;             // the last lookup
+    bool has_failed;             // the last lookup has failed
 };
 
 #define SWARM_EARLY_BLOCKS_MAX 8
@@ -91,7 +91,7 @@ struct swarm_early_block {
 // The last time that the node had a peer.
 struct swarm_contact {
     bool is_known;
-    bool has_new_secret;       // it has changed since then
+    bool has_new_secret;       // the secret has changed since then
     struct hash256 membership; // a hash of pool and secret
     struct level level;        // of the coin
     // These two are also renewed while the node has no peer.
@@ -120,9 +120,9 @@ struct swarm {
     bool is_alone;
     bool has_had_peers;
     struct mono_time joined; // when the first peer connected, after the start or after is_alone
-    bool knew_peers;         // when the network was created
+    bool knew_peers;         // peers were known when the network was created
     struct mono_time begun;  // when the network was created
-    int64_t clock_ms;        // wall clock less monotonic clock at the end of the last turn
+    int64_t clock_ms;        // wall clock minus monotonic clock at the end of the last turn
     // Sockets
     struct net_listener *listeners[SWARM_SOCKETS_MAX];
     size_t listeners_count;
@@ -151,7 +151,7 @@ struct swarm {
     struct swarm_name names[SWARM_SEEDS_MAX];
     size_t names_count;
     bool has_saved;
-    // Read at the start, because the engine may begin later, when reads can be late.
+    // Loaded at the start, because the engine may begin later, when reads can return FOUND_LATER.
     struct buffer saved;
     struct ban_list bans;
     // Rendezvous
@@ -160,7 +160,7 @@ struct swarm {
     size_t bootstrap_count;
     char unreachable_text[64], unreachable_advice[320], unanswered_advice[512];
     // The share-chain
-    bool proves_work; // peer-proof at the start
+    bool proves_work; // the value of peer-proof at the start
     uint8_t work_salt[RECORD_SALT_SIZE];
     uint8_t node_tag[SHARE_NODE_TAG_SIZE];
     struct hash256 own[SWARM_OWN_MAX]; // shares that may prove our work
@@ -178,7 +178,7 @@ struct swarm {
     char rule_change[64]; // the warning; empty: none
     struct wall_time rule_change_since;
     uint32_t warned_level; // of the last warning, also from an earlier run; 0: none
-    // Loans, for the start of the engine
+    // Loan requests, kept until the engine starts
     struct mono_time poll_headers_at;
     struct loan_trust trust;
     bool borrows[COINS_COUNT];
@@ -199,7 +199,7 @@ bool swarm_parse_endpoint(const char *text, uint16_t default_port, struct endpoi
 
 // swarm_seeds.c.
 bool swarm_seeds_init(struct swarm *swarm, struct error *error);
-// Not for callbacks of the engine.
+// Must not be called from a callback of the engine.
 void swarm_seeds_resolve(struct swarm *swarm);
 void swarm_seeds_clear(struct swarm *swarm);
 // The host name for which this address stands, or NULL.
@@ -237,9 +237,9 @@ bool swarm_contact_load(struct swarm *swarm);
 void swarm_contact_begin(struct swarm *swarm);
 // A peer has connected or left.
 void swarm_contact_note(struct swarm *swarm);
-// Needs the engine.
+// Call only after the engine has started.
 void swarm_contact_save(struct swarm *swarm);
-// True if the node was synced until it restarted with another secret. No peer may have that yet.
+// True if the node was synced until it restarted with a new secret, which all peers may lack.
 bool swarm_contact_continues(const struct swarm *swarm);
 
 // swarm_identity.c.

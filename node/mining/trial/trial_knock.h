@@ -25,7 +25,7 @@ struct trial_knock_options {
     void *context;
 };
 
-// A server that accepts the connection and stays silent never ends it; the caller has a time limit.
+// The caller needs a time-out: the knock never ends if the server accepts and stays silent.
 struct trial_knock *trial_knock_new(struct net_loop *loop,
                                     const struct trial_knock_options *options);
 void trial_knock_free(struct trial_knock *knock);

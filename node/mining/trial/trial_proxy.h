@@ -1,5 +1,5 @@
 // Checks a proxy before it is saved: it must accept a connection and the login. Contacts no other
-// host. Blocks.
+// host. The call blocks.
 #ifndef SHOAL_NODE_MINING_TRIAL_TRIAL_PROXY_H
 #define SHOAL_NODE_MINING_TRIAL_TRIAL_PROXY_H
 

@@ -1,6 +1,6 @@
-// Asks seeds whether they belong to a pool, before they are saved. A DHT of its own does so, from a
-// port of its own, so the pool need not be that of the running node. Seeds that it does not
-// reach get a knock over TCP. Blocks for some seconds.
+// Asks seeds whether they belong to a pool, before they are saved. It uses a separate DHT instance
+// and port, so the pool need not be that of the running node. Seeds that it does not reach get a
+// knock over TCP. Blocks for some seconds.
 #ifndef SHOAL_NODE_MINING_TRIAL_TRIAL_SEEDS_H
 #define SHOAL_NODE_MINING_TRIAL_TRIAL_SEEDS_H
 
@@ -11,7 +11,7 @@
 struct trial_seeds {
     const struct pool *pool;
     const char *secret;  // of a private pool, or ""
-    const char *proxy;   // the value of that key
+    const char *proxy;   // the value of the setting `proxy`
     bool is_first_start; // the setup can wait longer for a proxy
     // The directory with the node's identity. Without one, the trial creates it: that takes
     // seconds.
@@ -23,7 +23,7 @@ struct trial_seeds {
     struct error problem;
 };
 
-// False with the problem, in sentences, unless a seed has answered.
+// True if a seed has answered. Otherwise `problem` explains the failure in sentences.
 bool trial_seeds_run(struct trial_seeds *trial);
 
 #endif

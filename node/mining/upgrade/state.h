@@ -33,7 +33,7 @@ struct upgrade_facts {
 
 #define UPGRADE_CONNECTIONS_MAX 65536 // further miners have to reconnect
 
-// The connections that pass on, in the order of their descriptors.
+// The connections that are handed over, in the order of their descriptors.
 struct upgrade_connections {
     struct miners_connection *items;
     size_t count, capacity;

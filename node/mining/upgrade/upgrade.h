@@ -55,7 +55,7 @@
 
 enum upgrade_state {
     UPGRADE_NONE,
-    UPGRADE_LOADING, // an attempt is in progress, in any of its steps
+    UPGRADE_LOADING, // an attempt is in progress, in any step
     UPGRADE_FAILED,  // this process continues
     UPGRADE_DONE,    // this process has taken over
 };
@@ -89,7 +89,7 @@ struct node_upgrade {
 // Puts into the store all that the node otherwise saves now and then: for a new process, or for a
 // backup. Counter and result are as in books_save.
 bool upgrade_save(struct mining *mining, size_t *done);
-// False with a sentence that says why no attempt can begin now.
+// Returns false with a message that says why no attempt can begin now.
 bool upgrade_can_begin(const struct node_upgrade *upgrade, struct error *error);
 // Begins an attempt, if upgrade_can_begin allows it. A failure appears in `state` and `problem`;
 // after a success this process ends.

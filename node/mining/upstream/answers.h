@@ -12,7 +12,8 @@
 //
 // Hundreds of miners can share a connection, and with it the pool's difficulty, so that each sends
 // a share only now and then. So the answers to all miners together are sampled, too. If 12 of those
-// 20 samples are bad, the pool is to blame once it has lately rejected a dozen miners, and most.
+// 20 samples are bad, the pool is to blame once it has recently rejected the shares of a dozen
+// miners, and these are the majority.
 #ifndef SHOAL_NODE_MINING_UPSTREAM_ANSWERS_H
 #define SHOAL_NODE_MINING_UPSTREAM_ANSWERS_H
 
@@ -25,15 +26,15 @@
 struct answer_samples {
     uint32_t bad;              // a bit for each sample; the lowest is the newest
     unsigned count;            // up to 20
-    int64_t surplus;           // rejected less accepted shares in the newest sample
+    int64_t surplus;           // rejected minus accepted shares in the newest sample
     struct mono_time began_at; // of the newest sample
 };
 
-// All zero at first. It outlasts connections, because pools end those whose shares they reject.
+// Starts zeroed. It outlasts connections, which pools close after rejecting their shares.
 struct pool_answers {
-    struct answers_section *sections; // of the miners; NULL before the first
-    size_t count;                     // of the miners
-    size_t swept;                     // the section that has last dropped its silent ones
+    struct answers_section *sections; // hash table of the miners; NULL before the first
+    size_t count;                     // number of miners
+    size_t swept;                     // the section last cleared of silent miners
     struct answer_samples all;
     struct mono_time judge_at; // the earliest time of the next verdict
 };
@@ -43,14 +44,14 @@ void answers_clear(struct pool_answers *answers);
 // Counts the answer to a share of this miner. Returns true if a verdict is due, which is at most
 // once in five seconds.
 bool answers_count(struct pool_answers *answers, uint64_t miner, bool is_rejected, struct now now);
-// True if the pool has rejected most of the many shares of this miner.
+// True if this miner has sent many shares, and the pool has rejected most of them.
 bool answers_suspect_miner(const struct pool_answers *answers, uint64_t miner);
 
 // The votes on a pool, of all miners that work for it now. They begin zeroed.
 struct pool_votes {
     size_t miners, against, in_favour, recent, recent_bad;
     bool has_waited, has_suspect;
-    bool has_proof; // that the pool works; further votes change nothing
+    bool has_proof; // the pool is proven to work; further votes change nothing
 };
 void answers_vote(const struct pool_answers *answers, uint64_t miner, struct now now,
                   struct pool_votes *votes);

@@ -1,6 +1,6 @@
 // The vote on a fall-back pool after a rejected share. It asks each miner of that pool (answers.h),
 // which takes several turns at a large site, and passes the result to pool_list_judge. No I/O:
-// pool_logins.c continues an open ballot in each turn, and leaves a pool that it has suspended.
+// pool_logins.c continues an open ballot in each turn, and leaves the pool if it is suspended.
 #ifndef SHOAL_NODE_MINING_UPSTREAM_BALLOT_H
 #define SHOAL_NODE_MINING_UPSTREAM_BALLOT_H
 

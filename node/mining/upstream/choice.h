@@ -29,22 +29,22 @@
 #define CHOICE_RETRY_MS       15000 // until a failed pool is tried again; doubles up to the maximum
 #define CHOICE_RETRY_MAX_MS   120000
 #define CHOICE_PROBE_MS       30000   // between two tests of a better pool
-#define CHOICE_HEALTHY_MS     300000  // before the return to it; doubles up to the maximum
-#define CHOICE_DOUBLINGS      6       // of that time
-#define CHOICE_KNOWN_MS       120000  // without a test, it is unknown whether a pool works
+#define CHOICE_HEALTHY_MS     300000  // healthy time needed for a return; doubles after a relapse
+#define CHOICE_DOUBLINGS      6       // most doublings of CHOICE_HEALTHY_MS
+#define CHOICE_KNOWN_MS       120000  // how long the result of a test stays valid
 #define CHOICE_LASTING_MS     3600000 // a return that lasts so long counts as a success
 #define CHOICE_SWITCH_MS      60000   // between a change and the next return
-#define CHOICE_SUSPEND_MS     600000  // doubles up to the maximum with each one soon after
+#define CHOICE_SUSPEND_MS     600000  // doubles, up to the maximum, if it soon recurs
 #define CHOICE_SUSPEND_MAX_MS 4800000
 
 struct choice_pool {
     struct mono_time retry_at;      // not used before; 0: it has not failed lately
     struct mono_time healthy_since; // MONO_NEVER: it does not work, or is unknown
-    struct mono_time worked_at;     // last
-    struct mono_time failed_at;     // the same
+    struct mono_time worked_at;     // when it last worked
+    struct mono_time failed_at;     // when it last failed
     struct mono_time probe_at;
     struct mono_time suspended_until;
-    unsigned suspensions; // each within an hour after the one before
+    unsigned suspensions; // in a row, each within an hour of the previous one
     unsigned failures;    // in a row
     unsigned relapses;    // returns that did not last
 };
@@ -52,8 +52,8 @@ struct choice_pool {
 struct pool_choice {
     size_t count; // 1 to CHOICE_POOLS_MAX
     size_t current;
-    struct mono_time since; // of the current pool
-    bool has_returned;      // to it, from a less preferred one
+    struct mono_time since; // when the current pool was chosen
+    bool has_returned;      // the previous pool was a less preferred one
     struct choice_pool pools[CHOICE_POOLS_MAX];
 };
 
@@ -61,7 +61,7 @@ void choice_init(struct pool_choice *choice, size_t count, struct now now);
 // The pool provides work, to a miner or to a test.
 void choice_worked(struct pool_choice *choice, size_t pool, struct now now);
 // An attempt to use the pool, begun at `began`, has failed. May change the current pool. Attempts
-// that were under way at the pool's last failure belong to that one, and do not count again.
+// that were under way at the pool's last failure belong to that failure, and do not count again.
 void choice_failed(struct pool_choice *choice, size_t pool, struct mono_time began, struct now now);
 // The pool has failed in a way that a test does not show, so it is neither used nor tested for a
 // long time. May change the current pool. The caller ends all attempts to use it.

@@ -13,8 +13,8 @@ struct credentials_miner {
     char address[CREDENTIALS_PART_SIZE];
     char worker[CREDENTIALS_PART_SIZE];
     char aux_address[CREDENTIALS_PART_SIZE];
-    char options[MINER_OPTIONS_TEXT_SIZE]; // that other pools know, as a password
-    char mode[sizeof("solo=100")];         // of these, only solo
+    char options[MINER_OPTIONS_TEXT_SIZE]; // those that other pools support, as a password
+    char mode[sizeof("solo=100")];         // only the solo option
 };
 
 struct credentials {
@@ -29,7 +29,7 @@ void credentials_read_miner(struct credentials_miner *out, const struct stratum_
 // for the miner's options. `patterns` NULL: the login at a node of the same pool.
 void credentials_write(const struct credentials *patterns, const struct credentials_miner *miner,
                        struct credentials *login);
-// Replaces the configured account by stars in a pool's words, which visitors can read.
+// Replaces the configured account with asterisks in a pool's message, which visitors can read.
 void credentials_hide_account(const struct credentials *patterns, char *words);
 
 #endif

@@ -16,9 +16,9 @@
 #include "node/base/time.h"
 
 struct fallback {
-    int64_t after_ms;       // without own work, before miners leave
-    int64_t back_ms;        // with own work, before they return; doubled for each relapse
-    bool has_work;          // the node's own
+    int64_t after_ms;       // time without own work before miners leave
+    int64_t back_ms;        // time with own work before they return; doubles per relapse
+    bool has_work;          // the node has work of its own
     bool is_away;           // miners work for another pool
     unsigned relapses;      // returns in a row that did not last
     struct mono_time since; // when has_work changed
@@ -27,9 +27,9 @@ struct fallback {
 
 void fallback_init(struct fallback *fallback, struct mono_time now);
 void fallback_set_work(struct fallback *fallback, bool has_work, struct mono_time now);
-// The own work will not return soon: miners need not wait for it.
+// The node's work will not return soon: miners need not wait for it.
 void fallback_expect_none(struct fallback *fallback, struct mono_time now);
-// The own work has been missing for this much longer than fallback_set_work has said.
+// Backdates the loss of the node's own work by `ms`.
 void fallback_count_lost_time(struct fallback *fallback, int64_t ms);
 // Ends the time away at once. This return does not count for the relapses.
 void fallback_call_back(struct fallback *fallback);
@@ -37,7 +37,7 @@ void fallback_call_back(struct fallback *fallback);
 void fallback_decide(struct fallback *fallback, bool is_served_there, struct mono_time now);
 // When the next decision is due; MONO_NEVER if only fallback_set_work can lead to one.
 struct mono_time fallback_deadline(const struct fallback *fallback);
-// The number of miners that change at once, every FALLBACK_BATCH_MS.
+// The number of miners that are moved at once, every FALLBACK_BATCH_MS.
 #define FALLBACK_BATCH_MS 250
 size_t fallback_batch(size_t miners);
 

@@ -29,9 +29,9 @@ struct pool_client_options {
     struct log *log;
     const struct pool_url *pool;
     const char *user, *password;
-    bool is_password_secret;                 // it is then removed from the pool's texts
+    bool is_password_secret;                 // remove the password from the pool's messages
     uint32_t number;                         // of the connection (struct upstream_options)
-    double difficulty_min, difficulty_asked; // as there
+    double difficulty_min, difficulty_asked; // as in struct upstream_options
 };
 
 // Copies options and events. NULL if the thread that connects cannot start.

@@ -1,4 +1,4 @@
-// The configured fall-back pools, and the experience with each. No I/O: pool_connection.c reports
+// The configured fall-back pools, and the track record of each. No I/O: pool_connection.c reports
 // jobs, answers and failures, and pool_logins.c asks which pool a login should use.
 //
 // choice.h has the states of a pool, and chooses the one for all logins. This part decides when a
@@ -25,12 +25,12 @@
 struct listed_pool {
     struct pool_url url;
     char text[CONFIG_TEXT_SIZE]; // the URL as configured
-    size_t connections;          // that serve a login; the caller counts them
+    size_t connections;          // connections that serve a login; the caller counts them
     struct pool_terms terms;     // of its last job
     uint64_t accepted, rejected; // shares
-    bool was_suspended;          // and has accepted no share since
+    bool was_suspended;          // it was suspended, and has accepted no share since
     struct pool_warnings warnings;
-    struct mono_time deaf_until; // no connection asks for a floor, because it has confirmed none
+    struct mono_time deaf_until; // it ignored a difficulty floor; request none until then
 
     // Internal from here on.
     unsigned nodes_failed; // nodes of the own pool that have failed in a row
@@ -39,21 +39,21 @@ struct listed_pool {
     struct pool_answers answers;
 };
 
-// The caller sets `warnings.log`; the rest is zero at first.
+// The caller sets `warnings.log`; the other members start zeroed.
 struct pool_list {
     struct listed_pool items[CONFIG_LIST_MAX]; // in the order of the configuration
     size_t count;
     bool has_own_pool;           // one of them is the node's own
-    bool skips_own_pool;         // the caller sets it: that entry of the configuration is left out
+    bool skips_own_pool;         // set by the caller: leave out the node's own pool
     struct credentials patterns; // as configured
-    bool names_workers;          // the owner has set one with {worker}
+    bool names_workers;          // the owner has set a pattern with {worker}
     struct pool_choice choice;   // valid if there are pools
     struct warnings warnings;
 };
 
 // True if the list has the pools and credentials of this configuration.
 bool pool_list_matches(const struct pool_list *list, const struct config *config);
-// Replaces the pools by those of the configuration, without any experience.
+// Replaces the pools by those of the configuration, with empty track records.
 void pool_list_read(struct pool_list *list, const struct config *config, struct now now);
 // Removes all pools, and frees their memory.
 void pool_list_clear(struct pool_list *list);
@@ -69,7 +69,7 @@ struct pool_failure {
     bool is_test;
     bool had_job;
     bool is_steady;        // the pool has closed a connection that had worked for long enough
-    bool is_vain_redirect; // the pool had asked for this connection, and it has hardly worked
+    bool is_vain_redirect; // the pool redirected to this connection, which hardly worked
 };
 // A connection has failed, and no longer counts in `connections`. Returns true if its login should
 // wait before it connects to this pool again.
@@ -89,10 +89,10 @@ struct pool_witnesses {
 bool pool_list_judge(struct pool_list *list, size_t pool, const struct upstream_answer *answer,
                      const struct pool_witnesses *witnesses, struct now now);
 
-// The demands of a login on a pool, and its present one.
+// What a login requires of a pool, and its current pool.
 struct pool_needs {
     struct stratum_needs miners;
-    uint32_t rolled;   // bits that they roll even if a pool forbids it
+    uint32_t rolled;   // version bits that its miners roll even if a pool forbids it
     uint32_t refusing; // bit mask of the pools that refuse its user name, or do not suit it
     size_t present;    // the pool of its connection; CHOICE_NONE: it has none
 };

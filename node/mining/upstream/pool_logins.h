@@ -1,8 +1,8 @@
 // Keeps each login connected to the fall-back pool that it should use, and forwards the shares of
-// its miners. A login is the miners with one user name at a pool. upstreams.c adds the logins, and
-// decides which miners share one. A login ends by itself, a moment after its last miner has left.
-// The first one stays while the pools are probed. A refused or unsuited one stays until that
-// expires, so that its miners do not wait in vain each time they reconnect.
+// its miners. A *login* is the group of miners that share one user name at a pool. upstreams.c adds
+// the logins, and decides which miners share one. A login ends by itself, a moment after its last
+// miner has left. The first login stays while the pools are probed. A refused or unsuited one stays
+// until that state expires, so that its miners do not wait in vain each time they reconnect.
 #ifndef SHOAL_NODE_MINING_UPSTREAM_POOL_LOGINS_H
 #define SHOAL_NODE_MINING_UPSTREAM_POOL_LOGINS_H
 
@@ -40,7 +40,7 @@ struct login_profile {
     struct stratum_needs needs;     // in a login, those of all its miners
 };
 
-// Logins have the numbers below this count, which stay valid until the next turn of the loop.
+// Logins are numbered from 0 to count - 1. The numbers stay valid until the next turn of the loop.
 size_t pool_logins_count(const struct pool_logins *logins);
 // Adds a login without miners, with the last number. False if there is no room. Guests get half
 // of POOL_LOGINS_MAX, and give way to the owner's miners, which changes the numbers.
@@ -51,7 +51,7 @@ void pool_logins_join(struct pool_logins *logins, size_t number, struct channel_
 const struct login_profile *pool_logins_profile(const struct pool_logins *logins, size_t number);
 
 struct login_view {
-    struct stratum_feed *feed; // has its miners
+    struct stratum_feed *feed; // the feed that its miners are on
     enum stratum_group group;
     size_t miners;
     bool yields;     // its miners have the node's own jobs until a pool serves it
@@ -59,14 +59,14 @@ struct login_view {
     bool is_diverted;
     bool is_unsuited; // no pool suits its miners, so they have or will get the node's own jobs
     bool has_work;
-    size_t pool; // of that work
+    size_t pool; // the pool that supplies the work
     struct login_doubts doubts;
     bool is_served; // it has work, or has had some a moment ago
     bool is_idle;   // it has miners, and has had no work for a minute
 };
 struct login_view pool_logins_view(const struct pool_logins *logins, size_t number);
-// Why a split gives no work to the miners that wait on this feed, as a sentence. NULL if it is the
-// feed of no such login.
+// Why a split gives no work to the miners that wait on this feed, as a sentence. NULL if the feed
+// does not belong to such a login.
 const char *pool_logins_obstacle(const struct pool_logins *logins, const struct stratum_feed *feed);
 // The pool whose jobs a miner's assigned feed has; CHOICE_NONE if it has none, or is NULL.
 size_t pool_logins_pool_of(const struct stratum_feed *feed, struct now now);

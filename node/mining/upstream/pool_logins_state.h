@@ -19,8 +19,8 @@
 #include "node/mining/upstream/pool_client.h"
 #include "node/mining/upstream/pool_logins.h"
 
-#define RETRY_MS  15000 // A login whose connection has failed waits so long for the same pool.
-#define CHANGE_MS 5000  // Miners wait so long for a new connection, even if own work is back.
+#define RETRY_MS  15000 // wait before a login retries the pool after a failed connection
+#define CHANGE_MS 5000  // how long miners wait for a new connection, even if own work is back
 
 enum pool_connection_state {
     CONNECTION_CONNECTING,
@@ -39,14 +39,14 @@ struct pool_connection {
     struct pool_url url;
     struct mono_time opened_at;
     struct mono_time job_since;
-    struct mono_time quiet_since; // its last share, or else its first job
-    unsigned redirects;           // requests to connect again that led to it, in quick succession
+    struct mono_time quiet_since; // time of its last share, or else of its first job
+    unsigned redirects;           // reconnect requests in quick succession that led to it
     struct pool_terms terms;      // of its last job
-    struct mono_time renew_at;    // see hold_difficulty; MONO_NEVER: no new connection is due
-    double floor_asked;           // that of the chips, as in struct stratum_demand; 0: none
-    bool has_wished;              // see pass_wish
+    struct mono_time renew_at;    // when to reconnect (hold_difficulty); MONO_NEVER: not due
+    double floor_asked;           // requested difficulty_floor (struct stratum_demand); 0: none
+    bool has_wished;              // a difficulty was suggested to the pool (pass_wish)
     bool has_paid;                // the coinbase of one of its jobs has the address of its login
-    bool is_guest;                // its names are those of a guest
+    bool is_guest;                // it uses a guest's credentials
     uint64_t unanswered;          // shares
     struct pool_connection *next_retired;
 };
@@ -68,23 +68,23 @@ struct pool_login {
     bool has_yielded;      // they have had the node's own jobs while they waited
     struct error obstacle; // why no pool suits them; clear if that is not why they wait
 
-    struct pool_connection *current; // its feed has the miners
-    struct stratum_feed *waiting;    // has them while `current` is NULL, and never has work
+    struct pool_connection *current; // the miners are on its feed
+    struct stratum_feed *waiting;    // the miners' feed while `current` is NULL; never has work
     struct mono_time idle_since;     // when it lost `current`
     struct mono_time served_until;   // without `current`, it expects a new one until then
     struct pool_connection *next;    // replaces `current` with its first job
     struct pool_route redirect;      // for the next connection; none if `redirects` is 0
     uint32_t reduced;                // bit mask of the pools that get `miner.mode` as password
     uint32_t refusing;               // bit mask of the pools that refuse the user name
-    struct mono_time refusing_until; // then they are asked again, unless it has work
+    struct mono_time refusing_until; // when those pools are retried, unless the login has work
     uint32_t unsuitable; // bit mask of the pools with an unusable coinbase or difficulty
-    struct pool_terms unsuitable_terms; // of the latest one
+    struct pool_terms unsuitable_terms; // terms of the latest such pool
     struct mono_time unsuited_until;    // as refusing_until
-    double suggested; // to `suggested_pool`, which has sent no job with it since; 0: none
+    double suggested; // difficulty that `suggested_pool` has not confirmed yet; 0: none
     size_t suggested_pool;
     uint32_t avoided; // bit mask of the pools that serve others, and gave it no job
     struct mono_time avoided_until;
-    size_t wait_pool; // the login connects to it no earlier than wait_until
+    size_t wait_pool; // a pool that the login must not connect to before wait_until
     struct mono_time wait_until;
 };
 
@@ -114,16 +114,16 @@ struct now pool_logins_now(const struct pool_logins *logins);
 // The feed that has the login's miners.
 struct stratum_feed *pool_login_feed(const struct pool_login *login);
 void pool_logins_schedule(struct pool_logins *logins);
-// Lets the timer act on a change in the next turn of the loop, and tells the owner.
+// Lets the timer act on a change in the next turn of the loop, and calls `changed`.
 void pool_logins_wake(struct pool_logins *logins);
 enum upstreams_use pool_login_use(const struct pool_logins *logins, const struct pool_login *login);
-// The login that probes the pools asks on behalf of all miners, so any terms must do.
+// The login that probes the pools asks on behalf of all miners, so it accepts any terms.
 struct pool_needs pool_login_needs(const struct pool_logins *logins,
                                    const struct pool_login *login);
-// Needs change with the miners, and a miner can change its own.
+// Recomputes the login's needs, which change when miners join, leave or change their own needs.
 struct stratum_demand pool_login_update_needs(struct pool_login *login, struct now now);
-// A pool tells its room only after a miner has logged in, and that miner has its extranonce by
-// then. So the store keeps the room of the latest work for the first miners after the next start.
+// A pool reports its extranonce2 size (room) only after a miner has logged in, and that miner has
+// its extranonce by then. So the latest size is stored for the first miners after the next start.
 void pool_logins_store_room(struct pool_logins *logins, size_t room);
 void pool_login_delay(struct pool_login *login, size_t pool, struct mono_time until);
 // The number of the first login of the owner's miners; the count if there is none.
@@ -144,8 +144,8 @@ bool pool_connection_lacks_payment(const struct pool_connection *connection);
 void pool_connection_continue_ballot(struct pool_logins *logins, size_t pool);
 // A test needs a user name, and borrows that of the first login which the pool has not refused.
 void pool_connection_open_test(struct pool_logins *logins, const struct pool_route *route);
-// Connects with the names of this login. NULL if that is not possible now: the pool has then
-// failed.
+// Connects with the credentials of the login `names`. NULL if that is not possible now: the pool
+// has then failed.
 struct pool_connection *pool_connection_open(struct pool_logins *logins,
                                              const struct pool_route *route,
                                              struct pool_login *names);

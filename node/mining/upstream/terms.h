@@ -1,17 +1,17 @@
-// Compares the terms of a fall-back pool with the needs of miners, and words the difference.
+// Compares the terms of a fall-back pool with the needs of miners, and describes a mismatch.
 #ifndef SHOAL_NODE_MINING_UPSTREAM_TERMS_H
 #define SHOAL_NODE_MINING_UPSTREAM_TERMS_H
 
 #include "stratum/stratum.h"
 #include "stratum/client/upstream.h"
 
-// Those of one job.
+// The terms of one job.
 struct pool_terms {
     size_t room; // bytes of extranonce2
     size_t coinbase_size;
     uint32_t version_mask;
     double difficulty;
-    bool is_own_pool; // so presumed limits of the coinbase apply
+    bool is_own_pool; // if set, presumed coinbase limits apply
 };
 
 struct pool_terms terms_of(const struct upstream_job *job);

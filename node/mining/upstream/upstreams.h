@@ -24,7 +24,7 @@ struct upstreams;
 struct upstreams_options {
     struct net_loop *loop;
     const struct env *env;
-    const struct config *config; // the keys upstream-*
+    const struct config *config; // for the upstream-* settings
     struct stratum *stratum;
     struct store *store;
     struct efficiency_tally *efficiency; // counts the pools' answers to the owner's miners
@@ -42,7 +42,7 @@ typedef void upstreams_changed(void *context);
 // Connects to no pool before it has miners. Borrows everything.
 struct upstreams *upstreams_new(const struct upstreams_options *options, upstreams_changed *changed,
                                 void *context);
-// Reads from the store how much extranonce the pool left before. Call it before miners connect.
+// Loads the extranonce2 size that the pool offered last. Call it before miners connect.
 void upstreams_load(struct upstreams *upstreams);
 // Ends all connections at once. Call it just before stratum_free. Accepts NULL.
 void upstreams_free(struct upstreams *upstreams);
@@ -67,22 +67,22 @@ void upstreams_take_diverted(struct upstreams *upstreams, struct upstreams_searc
 
 // These functions concern the miners of one group.
 //
-// Gives a login to miners of the node's own feed; in a split, takes it from guests. The search ends
-// early once it has moved `most` miners.
+// Gives a login to miners of the node's own feed; in a split, takes their login from guests. The
+// search ends early once it has moved `most` miners.
 void upstreams_take_miners(struct upstreams *upstreams, enum stratum_group group, size_t most,
                            struct upstreams_search *search);
-// Moves at most `most` miners back to the own feed: any, or only those that no pool serves. Returns
-// their number.
+// Moves at most `most` miners back to the node's feed: any, or only those that no pool serves.
+// Returns their number.
 size_t upstreams_return_miners(struct upstreams *upstreams, enum stratum_group group, size_t most,
                                bool only_unserved);
 // The number of the owner's miners that have had no work from any pool for a minute.
 size_t upstreams_count_idle(const struct upstreams *upstreams, enum stratum_group group);
-// Disconnects those miners and such guests, so that they fail over.
+// Disconnects those miners, and equally idle guests, so that they fail over.
 void upstreams_disconnect_idle(struct upstreams *upstreams, enum stratum_group group);
 
 enum upstreams_use {
     UPSTREAMS_FALL_BACK, // The miners have no other work, so one that no pool suits is refused.
-    UPSTREAMS_PREFERRED, // The same, but a miner that no pool serves gets the node's own jobs.
+    UPSTREAMS_PREFERRED, // As above, but a miner that no pool serves gets the node's own jobs.
     UPSTREAMS_SPLIT, // A miner that no pool suits keeps the node's own work, and its connection.
 };
 void upstreams_set_use(struct upstreams *upstreams, enum stratum_group group,
@@ -112,11 +112,11 @@ struct upstreams_pool {
     double difficulty;           // of its last job; 0: none
 };
 struct upstreams_view {
-    size_t group_miners[STRATUM_GROUPS_COUNT]; // with a login that does not yield to the own work
+    size_t group_miners[STRATUM_GROUPS_COUNT]; // miners whose login does not yield to own work
     size_t unsuited;  // the owner's miners that stay with the node because no pool suits them
     bool is_yielding; // a miner of the owner has the node's own jobs, because no pool serves it
     bool is_refusing; // a login has no work, and a pool has refused its user name lately
-    bool is_owner_refused; // that login is not of guests
+    bool is_owner_refused; // such a login belongs to the owner's miners
     bool is_serving;       // a login has work, or has had some a moment ago
     bool is_waiting;       // a login has no connection with work
     struct upstreams_shares shares;

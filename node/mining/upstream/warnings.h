@@ -1,5 +1,5 @@
-// Tells the operator about trouble with fall-back pools, in log lines and in texts for the status.
-// The caller reports each incident. This part words it, and keeps repetitions out of the log.
+// Reports trouble with fall-back pools, in log lines and in texts for the status. The caller
+// reports each incident. This part writes the message, and keeps repetitions out of the log.
 #ifndef SHOAL_NODE_MINING_UPSTREAM_WARNINGS_H
 #define SHOAL_NODE_MINING_UPSTREAM_WARNINGS_H
 
@@ -8,7 +8,7 @@
 #include "node/mining/upstream/credentials.h"
 #include "stratum/client/upstream.h"
 
-// The warnings about all pools together. The caller sets `log`; the rest is zero at first.
+// The warnings about all pools together. The caller sets `log`; the other members start zeroed.
 struct warnings {
     struct log *log;
     uint64_t rejected; // shares since the last log line about them
@@ -23,17 +23,17 @@ void warnings_rejected(struct warnings *all, const char *reason, struct now now)
 // A failed connection to this address has lost shares. `total` counts those of all connections.
 void warnings_lost(struct warnings *all, const struct pool_url *url, uint64_t total,
                    struct now now);
-// A worker that should have this user name gets that of another one.
+// A worker that should have this user name has to share another worker's name.
 void warnings_shared_name(struct warnings *all, const char *user, size_t limit);
 
-// The warnings about one pool. The caller sets the two pointers; the rest is zero at first.
+// The warnings about one pool. The caller sets the two pointers; the other members start zeroed.
 struct pool_warnings {
     struct warnings *all;
     const char *url;      // as configured
     struct error failure; // the last one; the caller clears it when the pool works again
-    struct error terms;   // why they do not suit a miner
+    struct error terms;   // why the pool's terms do not suit a miner
     struct mono_time terms_until, terms_log_again_at;
-    struct error suspicion; // that it rejects the shares of a single miner
+    struct error suspicion; // warning that the pool rejects a single miner's shares
     struct mono_time suspicion_until;
     bool is_payment_logged;
     bool refuses_options;
@@ -56,10 +56,10 @@ void warnings_suspect(struct pool_warnings *pool, const char *miner, const char 
 // The most important reason why the pool does not suit some miners; "" if it suits all.
 const char *warnings_text(const struct pool_warnings *pool, struct now now);
 
-// What is true of any of the owner's logins at a pool. It may last for good, and do no harm.
+// Conditions found in any of the owner's logins at a pool. They may be permanent and harmless.
 struct login_doubts {
     bool shares_name;   // a worker mines under the name of another, against the owner's setting
-    bool lacks_payment; // its coinbase has never had the miner's address
+    bool lacks_payment; // the pool's coinbase has never had the miner's address
 };
 const char *warnings_doubt_text(const struct login_doubts *doubts); // "" if there is none
 

@@ -15,7 +15,7 @@ struct address_parts {
     uint32_t window_links;
 };
 
-// Reads the parts for the anchor of a mint, unless they are those of that link.
+// Reads the parts for the anchor of a mint, unless they were already read for that link.
 void address_parts_update(struct address_parts *parts, const struct env *env,
                           struct sharechain *chain, const struct mint *mint);
 void address_parts_clear(struct address_parts *parts);
@@ -23,7 +23,7 @@ void address_parts_clear(struct address_parts *parts);
 double address_parts_get(const struct address_parts *parts, const struct script *script);
 
 struct grain_wish {
-    double part;           // of the address
+    double part;           // the address's fraction of the pool
     uint32_t window_links; // 0 gives the finest grains that one connection may have
     double hashrate;       // of the connection
     double difficulty_min; // the miner submits no easier share

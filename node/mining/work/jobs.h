@@ -5,8 +5,8 @@
 
 #include "node/mining/work/work.h"
 
-// The scripts that shares of this work pay: without a template of the auxiliary chain only the own
-// one (protocol section 9).
+// The scripts that shares of this work pay. Without an auxiliary template, that is only the script
+// of the pool's own coin (protocol section 9).
 struct payee jobs_payee(const struct node_workbase *base, const struct payee *payee);
 // Fills in the share_info that the shares of a job commit to.
 void jobs_share_info(const struct node_workbase *base, const struct payee *payee,

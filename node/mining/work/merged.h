@@ -49,9 +49,9 @@ void merged_block_arrived(struct node_merged *merged, const struct hash256 *shar
 void merged_await(struct node_merged *merged);
 // True while the first work should wait for the first template.
 bool merged_is_awaited(const struct node_merged *merged);
-// What new shares say of their auxiliary block. False without a template.
+// The auxiliary block's data for new shares. False without a template.
 bool merged_work(struct node_merged *merged, struct aux_work *aux);
-// Tells miners of that template; NULL: there is none.
+// Sets the auxiliary fields of the miners' work from this template, which may be NULL.
 void merged_serve(struct node_merged *merged, const struct block_template *block_template,
                   struct stratum_work *work);
 // True if miners with an address on the auxiliary chain need a template of it (aux-required).

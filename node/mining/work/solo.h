@@ -1,7 +1,7 @@
-// Solo jobs: jobs on the node's own template whose block pays only the miner that finds it. They
-// are no shares: the share-chain and the peers do not receive them. A miner gets one by its own
-// choice (docs/guides/miners.md), or while its node may not mint (plan.c). own_shares.c submits the
-// blocks.
+// Solo jobs: jobs on the node's own template whose block pays only the miner that finds it. Their
+// results are not pool shares: the share-chain and the peers do not receive them. A miner gets one
+// by its own choice (docs/guides/miners.md), or while its node may not mint (plan.c). own_shares.c
+// submits the blocks.
 #ifndef SHOAL_NODE_MINING_WORK_SOLO_H
 #define SHOAL_NODE_MINING_WORK_SOLO_H
 

@@ -19,15 +19,15 @@ struct coin_sources {
     const struct blocks_handed *handed;
     // State
     struct block_template *own; // the daemons' newest, or a provisional one; NULL: none
-    bool is_new_block;          // the daemons have reported one since the last sources_follow
+    bool is_new_block;          // the daemons have reported a block since the last sources_follow
     bool is_doubted;            // all daemons have failed since `own` came
     struct error expiry;        // why `own` has expired; empty if it has not
     bool is_refused;            // the self-check has stopped the work on the daemons' templates
     struct agreement agreement;
     bool seeks_peers;
     struct mono_time level_at;       // when the peers were last not ahead
-    struct mono_time starting_until; // the daemons have until then for their first template
-    struct mono_time untried_until;  // the peers have until then for theirs, while they are sought
+    struct mono_time starting_until; // deadline for the daemons' first template
+    struct mono_time untried_until;  // deadline for the peers' first template, during a search
 };
 
 void sources_open(struct coin_sources *sources);
@@ -38,10 +38,10 @@ void sources_drop_own(struct coin_sources *sources);
 void sources_template_changed(void *context, struct block_template *block_template,
                               bool is_new_block);
 void sources_template_expired(void *context, const char *reason);
-// Gives a template of the process that this one continues to its source. False if that is gone.
+// Restores a template of the previous process in a live upgrade. False if its source is gone.
 bool sources_continue(struct coin_sources *sources, struct block_template *block_template);
 
-// Call these two at each turn of the loop, before and after plan_choose.
+// Call sources_look before plan_choose and sources_follow after it, at each turn of the loop.
 struct coin_facts sources_look(struct coin_sources *sources, struct now now);
 struct chosen_template {
     struct block_template *block_template; // borrowed; NULL: none
@@ -49,7 +49,7 @@ struct chosen_template {
 };
 struct chosen_template sources_follow(struct coin_sources *sources, const struct coin_plan *plan,
                                       struct now now);
-// When the facts change without an event.
+// The next time at which the facts change without an event.
 struct mono_time sources_deadline(const struct coin_sources *sources, struct now now);
 
 #endif

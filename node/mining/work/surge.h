@@ -27,7 +27,7 @@ struct surge_share {
     double hash;
 };
 
-// Counts a share that is no block. False if the node must neither store nor relay it.
+// Counts a share that is not a block. False if the node must neither store nor relay it.
 bool surge_keeps(struct surge *surge, const struct pool *pool, struct surge_share share,
                  struct mono_time now);
 // True while shares of this mint can be dropped.

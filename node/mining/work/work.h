@@ -55,23 +55,23 @@ struct node_work {
     struct node_clock *clock;
     // State
     struct work_facts facts;
-    struct work_plan plan; // of these facts
+    struct work_plan plan; // chosen from `facts`
     struct net_timer *facts_timer;
     struct block_template *block_template; // the chosen one; NULL: none
     bool is_template_new;                  // no work has been served on it
-    struct hash256 new_tip;                // of the daemon, while its header is fetched; zero: none
-    struct mint *mint;                     // the newest; NULL before the first
-    struct address_parts parts;            // for the grain shift
+    struct hash256 new_tip;     // the daemon's tip, while its header is fetched; zero: none
+    struct mint *mint;          // the newest; NULL before the first
+    struct address_parts parts; // for the grain shift
     struct surge surge;
     // Previous block of the work that is served; zero: none is served
     struct hash256 prev;
     struct net_timer *timer;        // next renewal or retry
     struct mono_time renew_at;      // of the work that is served
     bool is_wanted;                 // create new work at the end of this turn
-    bool has_denied_solo;           // to a miner, since the plan has forbidden solo jobs
+    bool has_denied_solo;           // a miner was denied a solo job since the plan forbade them
     bool is_loan_broken;            // a lender may have forgotten the templates of the present jobs
-    struct paced_fetch lost_header; // the last damaged one that the daemon was asked for
-    struct paced_fetch daemon_header; // under a template that no job uses
+    struct paced_fetch lost_header; // the last damaged header requested from the daemon
+    struct paced_fetch daemon_header; // prev of a daemon's template that no job uses
     bool is_fetching_headers;
     struct hash256 fetched_tip; // of the last fetch
     bool has_daemon_rules;      // the newest work is that of a daemon which disagrees with the pool
@@ -108,7 +108,7 @@ void work_headers_arrived(void *context, const uint8_t *headers, size_t count);
 bool work_has_header(void *context, const struct hash256 *id);
 void work_headers_finished(void *context, const struct hash256 *tip, enum headers_result result);
 void work_fetch_headers(struct node_work *work, const struct hash256 *tip);
-// The same, but once a minute for one id: a daemon on another chain can never supply it.
+// As work_fetch_headers, but once a minute per id: a daemon on another chain can never supply it.
 void work_fetch_now_and_then(struct node_work *work, struct paced_fetch *last,
                              const struct hash256 *id, struct now now);
 // Asks the daemon for a stored header that is damaged; for the same one once a minute.
@@ -118,8 +118,9 @@ void work_fetch_lost_header(struct node_work *work, struct now now);
 void work_follow_sources(struct node_work *work);
 // Creates new work from the newest template and the best link, or logs why it cannot.
 void work_make(struct node_work *work);
-// Creates the same work without serving it, also while its blocks are refused. It has a block of
-// this coin, on a template of a daemon. NULL if there is none now; else call work_released.
+// Creates work as work_make does, without serving it, also while its blocks are refused. It has a
+// block of this coin, on a template of a daemon. NULL if there is none now; else free it with
+// work_released.
 struct node_workbase *work_draft(struct node_work *work, enum coin coin);
 enum trace_source work_template_source(const struct block_template *block_template);
 // The first header time of its jobs.
@@ -133,15 +134,15 @@ void work_drain(struct node_work *work);
 void work_undrain(struct node_work *work);
 // While the node rests from the pool, it makes solo jobs (credit_watch.h).
 void work_set_resting(struct node_work *work, bool is_resting);
-// A drain that began in the process that this one continues.
+// Continues a drain that began before a live upgrade.
 void work_stay_drained(struct node_work *work);
 // The drain as the reason why no miner is served; NULL if the node is not drained.
 const char *work_drain_reason(const struct node_work *work);
 void work_clear_base(struct node_workbase *base);
 // Clears and frees a struct node_workbase.
 void work_released(void *context, void *owner);
-// Serves a work of the process that this one continues. New jobs have its templates until a daemon
-// or a lender sends others.
+// Serves the previous process's work after a live upgrade. New jobs have its templates until a
+// daemon or a lender sends others.
 void work_continue(struct node_work *work, const struct node_workbase *base);
 
 #endif
