@@ -2,9 +2,9 @@
 // 10 us and an event can concern thousands of addresses, so the caller takes a part in each turn.
 //
 // The backlog is empty or pending: backlog_add fills it, and backlog_take empties it, the oldest
-// event first. It exists only in memory. While it is pending, notify.c therefore continues no
-// look, starts no delivery from its timer, and does not save which events it has reported. After a
-// crash, the watches find those events again.
+// event first. It exists only in memory. While it is pending, notify.c therefore pauses the
+// watches, starts no delivery from its timer, and does not save which events it has reported. After
+// a crash, the watches find those events again.
 //
 // Invariant: each event in it has at least one fact left. Its facts are grouped by address before
 // the first ones are taken, so that an owner gets one message for each event.
@@ -18,8 +18,8 @@ struct notify_backlog {
     struct backlog_event *first; // NULL: it is empty
 };
 
-// Keeps the kind, the time and the facts, if any of them has a payout address. Of an event with
-// folded facts it keeps only their source.
+// Keeps the kind, the time and the facts, if any of them has a payout address. For an event with
+// folded facts (digest.h), it keeps only their source.
 void backlog_add(struct notify_backlog *backlog, const struct notify_event *event);
 
 struct backlog_readers {

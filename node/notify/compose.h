@@ -8,8 +8,8 @@
 #include "sharechain/pool/pool.h"
 
 // Writes the message for one audience. payout: only what concerns this address; NULL: everything
-// but the facts of guests. False if that is nothing. Folded facts must all be for that audience,
-// or none.
+// but the facts of guests. False if no fact is left. Folded facts must all be for that audience, or
+// none.
 bool compose_message(const struct notify_event *event, const struct pool *pool,
                      const struct script *payout, struct notify_message *message);
 

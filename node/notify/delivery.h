@@ -1,11 +1,11 @@
-// One receiver at work: takes its messages from the outbox, formats and sends them, and records the
-// answers. notify.c keeps the list of receivers and decides which messages each one gets.
+// Delivery to one receiver: takes its messages from the outbox, formats and sends them, and records
+// the answers. notify.c keeps the list of receivers and decides which messages each one gets.
 //
 // The queue (outbox.h) holds the state of sending. What the operator sees follows from the queue's
 // last answer, and is not stored:
 //
 //   working -> failing  An answer other than "delivered". One deferral of up to a minute is usual
-//                       at a limit of the rate, and does not count.
+//                       at a rate limit, and does not count.
 //   failing -> working  The receiver accepts a message, or the node restarts.
 //   invalid             The text names no valid receiver. It has no sender, gets no messages, and
 //                       is shown as failing until it is removed.
@@ -32,7 +32,7 @@ struct delivery_means {
     struct http_client *client;
     struct outbox *outbox;
     const struct config *config; // NULL before notify_configure
-    uint64_t saved;              // the put of the store that ends the latest messages
+    uint64_t saved;              // store sequence number that covers the latest messages
     struct mono_time saved_at;
 };
 
@@ -41,8 +41,8 @@ struct notify_delivery {
     char text[CONFIG_TEXT_SIZE]; // as the operator wrote it
     char id[NOTIFY_ID_SIZE];     // hash of that text
     struct receiver receiver;
-    bool is_configured;   // in the file; else added in the dashboard
-    struct script payout; // size 0: everything, or each owner
+    bool is_configured;   // set in the configuration file, not in the dashboard
+    struct script payout; // address filter; size 0: all messages, or each owner's
     struct outbox_queue queue;
     struct roster_member member;
     struct sender *sender; // NULL if the text is invalid; queue.answer then has the reason
@@ -51,7 +51,7 @@ struct notify_delivery {
 };
 
 void delivery_id_of(const char *text, char id[NOTIFY_ID_SIZE]);
-// False with a sentence, unless the text is a receiver for this pool.
+// Checks that the text is a valid receiver for this pool. If not, `problem` gets a sentence.
 bool delivery_check(const struct pool *pool, const char *text, struct error *problem);
 // An invalid text gives a receiver that fails, so that the operator sees it. means is borrowed.
 struct notify_delivery *delivery_new(const struct delivery_means *means, const char *text);
@@ -61,7 +61,7 @@ struct notify_delivery *delivery_new_program(const struct delivery_means *means,
 void delivery_free(struct notify_delivery *to, int64_t wait_ms);
 
 bool delivery_is_for_owners(const struct notify_delivery *to);
-// topic: instead of the receiver's own; "" for none.
+// topic: overrides the receiver's topic; "" for none.
 void delivery_add(struct notify_delivery *to, const char *topic,
                   const struct notify_message *message);
 // Sends the next message, if one is due.
@@ -70,7 +70,7 @@ void delivery_send(struct notify_delivery *to, struct now now);
 void delivery_test(struct notify_delivery *to, const struct notify_message *message,
                    struct now now);
 
-// From a failure until the receiver accepts a message.
+// True from a failure until the receiver accepts a message.
 bool delivery_is_failing(const struct notify_delivery *to);
 // A name without secrets.
 void delivery_describe(const struct notify_delivery *to, char out[RECEIVER_NAME_SIZE]);

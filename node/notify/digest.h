@@ -1,6 +1,6 @@
-// What one message needs of any number of workers, in bounded memory and without a long step: the
-// facts of the first ones by name. The others are *folded* into a fact that no text shows alone, so
-// that sums of figures, the first beginning and the last end stay the same.
+// Summarises any number of workers for one message, in bounded memory and short steps. It keeps the
+// facts of the first workers by name. The others are *folded* into one fact that is never shown
+// alone, which preserves the sums, the earliest start and the latest end.
 #ifndef SHOAL_NODE_NOTIFY_DIGEST_H
 #define SHOAL_NODE_NOTIFY_DIGEST_H
 
@@ -15,9 +15,9 @@ struct notify_digest {
     size_t folded_count;
 };
 
-// Folds some facts first if it has DIGEST_FACTS_MAX.
+// Adds a fact. If the digest has DIGEST_FACTS_MAX facts, it folds some first.
 void digest_add(struct notify_digest *digest, const struct notify_fact *fact);
-// Folds none: for blocks and payments.
+// Adds a fact without folding any: for blocks and payments.
 void digest_keep(struct notify_digest *digest, const struct notify_fact *fact);
 // The event borrows the facts.
 struct notify_event digest_event(const struct notify_digest *digest, const char *kind,

@@ -1,6 +1,6 @@
-// A message while its kind writes it: the facts of one audience, and the phrases that the kinds of
-// kinds.c share. Names of workers come from miners, so control characters and invisible ones are
-// removed; each receiver escapes the rest (format.h).
+// A message being written: the facts of one audience, and the phrases that the kinds of kinds.c
+// share. Names of workers come from miners, so control characters and invisible ones are removed;
+// each receiver escapes the remaining text (format.h).
 #ifndef SHOAL_NODE_NOTIFY_DRAFT_H
 #define SHOAL_NODE_NOTIFY_DRAFT_H
 
@@ -12,10 +12,10 @@
 
 struct draft {
     const struct notify_event *event;
-    const struct pool *pool;          // its chains give the addresses their form
+    const struct pool *pool;          // its chains determine the address format
     const struct notify_fact **facts; // sorted by height, then by name
     size_t count;
-    size_t total; // with the folded ones
+    size_t total; // including the folded facts
     struct notify_message *message;
 };
 
@@ -30,18 +30,18 @@ void draft_names(const struct draft *draft,
 // Sets the title "rig1 OF_ONE", or the title "3 workers OF_MANY" and their names as text.
 void draft_head(const struct draft *draft, const char *of_one, const char *of_many);
 
-// Copies a name without characters that would change how the rest is displayed.
+// Copies a name without characters that would change how the other text is displayed.
 void draft_clean_name(const char *name, char out[NOTIFY_NAME_SIZE]);
-// The name of a worker; without one, its address names it.
+// The name of a worker, or its address if it has no name.
 void draft_worker_name(const struct draft *draft, const struct notify_fact *fact,
                        char out[DRAFT_NAME_SIZE]);
-// The same inside a sentence.
+// As draft_worker_name, for use inside a sentence.
 void draft_inner_name(const struct draft *draft, const struct notify_fact *fact,
                       char out[DRAFT_NAME_SIZE]);
 void draft_short_address(const struct draft *draft, const struct script *payout, char out[32]);
-// The same for the address that a payment went to, on the chain of its coin.
+// As draft_short_address, for the address that a payment went to, on the chain of its coin.
 void draft_paid_address(const struct draft *draft, const struct notify_fact *fact, char out[32]);
-// The sum of all facts.
+// The sum of `sats` over all facts.
 uint64_t draft_sats(const struct draft *draft);
 
 #endif

@@ -12,29 +12,30 @@
 struct notify_fact {
     struct script payout;
     char name[NOTIFY_NAME_SIZE]; // of a worker, or of the miner of a block
-    struct ip device;            // of a worker, as last seen
+    struct ip device;            // the worker's last known address
     struct wall_time since;      // when the worker stopped, or the problem began
     struct wall_time until;      // when that ended; 0: not yet
-    bool is_after_outage;        // it has not returned since the node served no miners
+    bool is_after_outage;        // the worker has not returned since an outage of the node
     bool is_sent_away;           // the node has disconnected it; the same in all facts of an event
-    // Hashrates; difficulties; income and cost of a day. `value` alone: a part of shares.
+    // Depending on the kind: hashrates, difficulties, or a day's income and cost. A fraction of
+    // shares uses only `value`.
     double value, usual;
     uint64_t sats;
     int64_t height;
-    uint64_t links_left; // of the old share-chain
+    uint64_t links_left; // links abandoned on the old share-chain
     bool is_solo;        // a block that pays its miner alone
     const char *loss;    // a constant sentence on why a block pays nothing
     const char *cause;   // sentences on why the worker has stopped; the watch keeps them
     char coin[12];
-    struct script aux_script; // what a payment of the auxiliary chain went to
+    struct script aux_script; // recipient of a payment on the auxiliary chain
     bool is_repeated;         // that payment was listed for another miner; totals leave it out
-    // Of a guest of a public node: only the receivers of its address get it. The facts that one
-    // event has about one address agree in this.
+    // The fact is about a guest of a public node, so only the receivers of its address get it.
+    // Within an event, all facts about one address have the same value.
     bool is_guest;
-    // Of a summary
+    // For a summary
     uint64_t workers, mining, payments;
     double foreign_hashrate; // the part of `value` that went to fall-back pools
-    bool is_borrowing;       // for any coin, so that `payments` lacks the unconfirmed ones
+    bool is_borrowing;       // a coin is borrowed, so `payments` lacks unconfirmed ones
     uint64_t aux_sats;       // in aux_coin
     char aux_coin[12];
 };
@@ -51,11 +52,11 @@ struct notify_event {
     const struct notify_fact *facts;
     size_t count;
     size_t folded_count; // further workers, which `facts` has only in sums (digest.h)
-    // With folded ones, a watch offers all facts here until it is called again.
+    // If facts were folded, this supplies all of them, until the watch is called again.
     struct fact_source all;
     const char *code;   // of a problem
     const char *text;   // of a problem: sentences
-    const char *advice; // the same
+    const char *advice; // of a problem: what to do, in sentences
     const char *payee;  // of a problem: a last sentence that visitors do not get; may be NULL
 };
 typedef void notify_happened(void *context, const struct notify_event *event);

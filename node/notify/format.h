@@ -18,12 +18,12 @@
 
 struct format_options {
     const struct receiver *receiver;
-    const char *topic; // of ntfy
-    const char *click; // of ntfy: address of the dashboard without its last slash; NULL or "": none
+    const char *topic; // for ntfy
+    const char *click; // for ntfy: dashboard URL without its last slash; NULL or "": none
     const char *pool;  // name of the pool
     const char *node;  // name of the node; NULL: none
-    uint64_t number;   // of the message: a repeated one has the same
-    struct now now;    // a late message says so
+    uint64_t number;   // message number; unchanged when the message is resent
+    struct now now;    // used to mark a delayed message as such
 };
 
 void format_message(const struct format_options *options, const struct notify_message *message,

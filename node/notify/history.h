@@ -10,7 +10,7 @@
 // At a limit, the oldest entry is dropped.
 #define HISTORY_NODE_MAX      1000
 #define HISTORY_ADDRESSES_MAX 10000 // of all addresses together
-#define HISTORY_GUESTS_MAX    5000  // the same for the messages about guests
+#define HISTORY_GUESTS_MAX    5000  // entries about guests, together
 
 // The members are those of struct notify_message.
 struct history_entry {

@@ -1,7 +1,7 @@
 // The kinds of notifications. One row of the table in kinds.c describes a kind: its name, its text
 // and, for a trouble of workers, when it begins and ends. Events, webhooks, the log and the store
-// all use the name, so the order of the rows is free. docs/development/contributing.md has the
-// recipe.
+// all use the name, so the order of the rows does not matter. docs/development/contributing.md has
+// the recipe.
 #ifndef SHOAL_NODE_NOTIFY_KINDS_H
 #define SHOAL_NODE_NOTIFY_KINDS_H
 
@@ -12,7 +12,7 @@
 struct draft;
 
 enum notify_level { NOTIFY_BAD, NOTIFY_GOOD, NOTIFY_INFO };
-const char *notify_level_text(enum notify_level level); // "problem"
+const char *notify_level_text(enum notify_level level); // such as "problem"
 
 // What a message carries for programs, besides its text.
 enum notify_subject {
@@ -26,9 +26,9 @@ struct examined_worker {
     struct view_device device;
     bool is_away;                // without work for long enough while the node served miners
     bool has_returned;           // it has sent a share since
-    struct wall_time stopped_at; // also after its return
-    struct margin margin;        // by its last known efficiency
-    bool is_measured;            // that efficiency is current
+    struct wall_time stopped_at; // stays set after its return
+    struct margin margin;        // by its last known energy per hash
+    bool is_measured;            // that energy per hash is current
 };
 
 // One kind of trouble at one worker. It keeps its values from one examination to the next.
@@ -48,12 +48,12 @@ struct notify_kind {
     void (*write)(const struct draft *draft);
     bool is_about_power; // shown only to those that may see the document "power"
     bool awaits_disk;    // sent only once it is committed, since a restart would report it anew
-    // The rest describes a trouble of workers, which watch_workers.c finds, groups and reports.
+    // Only for troubles of workers, which watch_workers.c finds, groups and reports:
     void (*examine)(const struct examined_worker *worker, struct worker_trouble *trouble);
     const char *end;      // the kind that reports its end; NULL: none
-    const char *if_alone; // the kind that reports it at a lone node; NULL: the same
+    const char *if_alone; // replaces this kind at a site with one node; NULL: none
     bool is_absence;      // the worker does not mine here; it replaces another absence
-    bool ends_when_away;  // silently
+    bool ends_when_away;  // it ends without a message when the worker is away
     bool outlasts_worker; // its end is found also after the node has forgotten the worker
 };
 

@@ -1,4 +1,4 @@
-// One look of the watches at the node. notify.c takes one every few seconds.
+// Input for one *look*: a pass of all watches, which notify.c runs every few seconds.
 #ifndef SHOAL_NODE_NOTIFY_LOOK_H
 #define SHOAL_NODE_NOTIFY_LOOK_H
 
@@ -10,7 +10,7 @@ struct look {
     const struct book_clock *clock;
     // A worker is reported when it has not mined for this time. The other delays follow from it.
     int64_t away_ms;
-    struct now now;         // by the clock
+    struct now now;         // read from `clock`
     bool is_one_of_several; // its site has other nodes, at which a worker may continue
 };
 

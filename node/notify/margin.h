@@ -1,6 +1,6 @@
-// Income and cost of a machine, steady enough to switch it off and on by them. The page shows the
-// figures of the moment instead: these fall when a machine is paused, and need hours to recover.
-// No I/O; watch_workers.c passes in what it sees at each look.
+// Income and cost of a machine, steady enough to decide when to switch it off and on. The page
+// shows the current figures instead: these fall when a machine is paused, and need hours to
+// recover. No I/O; watch_workers.c passes in a sample at each look.
 #ifndef SHOAL_NODE_NOTIFY_MARGIN_H
 #define SHOAL_NODE_NOTIFY_MARGIN_H
 
@@ -10,9 +10,9 @@
 struct efficiency_meter {
     bool is_running;
     struct mono_time began, at;
-    double work;                    // of the worker at that time
-    double seconds, hashes, joules; // sums in which old values fade
-    double reported_hashes;         // as well
+    double work;                    // the worker's total at `at`
+    double seconds, hashes, joules; // exponentially decaying sums
+    double reported_hashes;         // decays in the same way
 };
 
 // A worker at one look.
@@ -21,19 +21,19 @@ struct efficiency_sample {
     double work;              // hashes of all its accepted shares
     double watts;             // 0: unknown
     double reported_hashrate; // by the device; 0: unknown
-    double aux_part;          // of its work, which also earns the auxiliary coin
+    double aux_part;          // fraction of its work that also earns the auxiliary coin
 };
 
-// Adds a look at the worker. True, with the result, once the stretch has lasted an hour,
-// unless the device divides its work.
+// Adds a sample. True, with the result, once the stretch has lasted an hour, unless the device
+// divides its work between pools.
 bool efficiency_meter_add(struct efficiency_meter *meter, const struct efficiency_sample *worker,
                           struct mono_time now, struct efficiency *result);
 
-// The market with the coins per hash of the last hours: Dogecoin's difficulty changes by a fifth
-// from block to block. Prices count at once. Zeroed at first.
+// Market data with coins per hash averaged over the last hours, because Dogecoin's difficulty
+// changes by a fifth from block to block. Prices are not averaged. Zeroed at first.
 struct market_average {
     struct view_market sums;
-    double seconds; // fade with the sums
+    double seconds; // decays with the sums
     int64_t covered_ms;
     struct mono_time at;
 };

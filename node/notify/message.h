@@ -15,14 +15,14 @@ struct notify_kind; // kinds.h
 struct notify_message {
     const struct notify_kind *kind;
     struct wall_time at;
-    // Of a trouble of workers or a problem: its beginning and its end. 0: none.
+    // When the workers' trouble or the problem began and ended. 0: none.
     struct wall_time since, until;
     char title[MESSAGE_TITLE_SIZE];
     char text[MESSAGE_TEXT_SIZE];
-    size_t private_size;          // of the end of the text that the history keeps from visitors
+    size_t private_size;          // trailing bytes of `text` that are hidden from visitors
     char address[96];             // if it is about one payout address; else ""
     char code[MESSAGE_CODE_SIZE]; // of a problem
-    bool is_guest;                // about a guest, so it gives way to all others
+    bool is_guest;                // about a guest, so it has the lowest priority
     uint64_t workers_count;
     uint64_t sats; // of payments and blocks
     char coin[12]; // of that amount

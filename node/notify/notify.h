@@ -25,7 +25,7 @@
 
 struct notify;
 
-// As many as the configuration may have, and as many again that operators have added before.
+// Room for the configured receivers, and as many again that operators have added before.
 #define NOTIFY_RECEIVERS_MAX (2 * CONFIG_NOTIFY_MAX + 1)
 
 // All pointers are borrowed. NULL if the system lacks resources, or if the store cannot be read.
@@ -35,8 +35,8 @@ void notify_free(struct notify *notify); // NULL is allowed
 // dashboard's address, the node's name and the secret of topics.
 void notify_configure(struct notify *notify, const struct config *config);
 
-// Receivers added by operators, which are saved. The text is that of the key `notify`. False with a
-// sentence.
+// Receivers added by operators, which are saved. The text is that of the key `notify`. If the check
+// fails, `problem` gets a sentence.
 bool notify_check(const struct notify *notify, const char *text, struct error *problem);
 bool notify_add(struct notify *notify, const char *text, char id[NOTIFY_ID_SIZE]);
 // False if there is none with this id, or if it is set in the configuration.

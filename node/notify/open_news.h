@@ -1,12 +1,12 @@
-// The blocks of one coin whose loss would be news: those found here, and those whose payments were
-// reported. watch_money.c follows each until it is mature or lost.
+// The blocks of one coin whose loss must be reported: those found here, and those whose payments
+// were reported. watch_money.c follows each until it is mature or lost.
 #ifndef SHOAL_NODE_NOTIFY_OPEN_NEWS_H
 #define SHOAL_NODE_NOTIFY_OPEN_NEWS_H
 
 #include "node/base/codec.h"
 #include "node/base/hash.h"
 
-// No block becomes mature without a daemon. The oldest then gives way, which is the deepest.
+// Without a daemon no block matures, so the list can fill. The oldest, deepest one is then dropped.
 #define OPEN_NEWS_MAX 512
 
 struct open_block {

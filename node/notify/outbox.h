@@ -20,8 +20,8 @@
 //   PROVEN   -> UNPROVEN  The disputed message is refused again. It is at fault, and is dropped.
 //   any      -> UNPROVEN  Any other answer. If a probe fails, the next one is another message.
 //
-// Messages go out by rank: tests, then troubles and their ends, then blocks and payments, then the
-// rest. Within a rank the oldest goes first; only a probe overtakes. Messages about guests follow
+// Messages go out by rank: tests, then troubles and their ends, then blocks and payments, then all
+// others. Within a rank the oldest goes first; only a probe overtakes. Messages about guests follow
 // all others, in the same order, so they are also dropped first. A message about a payment is
 // passed over until it is on the disk.
 //
@@ -43,10 +43,10 @@
 
 // Messages for one receiver. At the limit, the oldest one of the last rank is dropped.
 #define OUTBOX_QUEUE_MAX 256
-// The same for a server with a topic for each address of the node: each may have a payment of both
+// The limit for a server with a topic for each address of the node: each may have a payment of both
 // coins, a summary and an alarm at once.
 #define OUTBOX_TOPICS_MAX  16384
-#define OUTBOX_PROGRAM_MAX 16384 // the same for a program, which gets one for each worker
+#define OUTBOX_PROGRAM_MAX 16384 // the limit for a program, which gets a message per worker
 
 #define OUTBOX_RANKS 7
 
@@ -55,11 +55,11 @@ struct receiver_id {
     uint8_t bytes[8];
 };
 
-// The outbox lends one at a time: any call that finds, takes or moves messages overwrites it.
+// Only one is valid at a time: any call that finds, takes or moves messages overwrites it.
 struct waiting_message {
     uint64_t number;
     struct receiver_id receiver;
-    char topic[65]; // instead of the receiver's own; "" for none
+    char topic[65]; // overrides the receiver's topic; "" for none
     struct notify_message message;
 };
 
@@ -67,7 +67,7 @@ enum outbox_result {
     OUTBOX_DELIVERED,
     OUTBOX_REFUSED,  // this message will never be accepted
     OUTBOX_DISPUTED, // refused, but the receiver's account or chat may be the cause
-    OUTBOX_DEFERRED, // a limit of the rate, or a new address: the next attempt should succeed
+    OUTBOX_DEFERRED, // a rate limit, or a new address: the next attempt should succeed
     OUTBOX_FAILED,   // try again later
     OUTBOX_GONE,     // the receiver forbids further attempts; only outbox_hasten makes one
 };
@@ -97,9 +97,9 @@ struct outbox_queue {
     uint64_t dropped;                 // messages since the start
     uint64_t sending;                 // number of the message that awaits its answer; 0: none
     unsigned failures;                // in a row
-    bool has_only_guests;             // since the last attempt began
+    bool has_only_guests; // only messages about guests have waited since the last attempt began
     struct mono_time next_at;
-    bool has_delivered; // with the last attempt of this process
+    bool has_delivered; // the last attempt of this process has succeeded
     struct outbox_answer answer;
     struct {
         enum outbox_dispute state;
@@ -122,7 +122,7 @@ void outbox_open_queue(const struct outbox *outbox, struct outbox_queue *queue);
 void outbox_withdraw(struct outbox *outbox,
                      bool (*is_withdrawn)(void *context, const struct notify_message *message),
                      void *context);
-// The message with the first rank; NULL: none.
+// The most urgent message; NULL: none.
 const struct waiting_message *outbox_find_first(const struct outbox *outbox,
                                                 const struct outbox_queue *queue);
 // The next message, if the queue may send now; else NULL. outbox_answered must follow.
@@ -131,8 +131,7 @@ const struct waiting_message *outbox_take(const struct outbox *outbox, struct ou
 // Takes the answer to the message of outbox_take, and sets the time of the next attempt.
 void outbox_answered(struct outbox *outbox, struct outbox_queue *queue,
                      const struct outbox_answer *answer, struct now now);
-// Ends the pause after a failure, and resumes a stopped queue. The message with the first rank goes
-// next.
+// Ends the pause after a failure, and resumes a stopped queue. The most urgent message goes next.
 void outbox_hasten(struct outbox_queue *queue, struct now now);
 
 // For roster.h, about receivers that have no queue any more.

@@ -1,5 +1,5 @@
-// The blocks of one chain whose payments were reported. The ledger learns of blocks in any order,
-// so each has a mark of its own. The marks belong to the chain, and follow the node into any pool.
+// The blocks of one chain whose payments were reported. The ledger receives blocks in any order, so
+// each has a mark of its own. The marks belong to the chain, and follow the node into any pool.
 //
 // A confirmed block is one of these:
 //
@@ -21,7 +21,7 @@
 struct paid_mark {
     int64_t height;
     uint8_t id[8];       // the beginning of the block's id
-    struct wall_time at; // of its messages
+    struct wall_time at; // time of the block's messages
     bool is_doubted;
 };
 
@@ -32,7 +32,7 @@ struct paid_marks {
     // Blocks without a mark are in doubt up to this height. From a restore until its summary, that
     // is INT64_MAX.
     int64_t doubt_height;
-    // So are those from before the last restore: its daemon may have lacked them at the summary.
+    // Blocks before this time are in doubt, too: the daemon may have lacked them at the summary.
     struct wall_time restored_at;
     struct paid_mark items[PAID_MARKS_MAX + 1]; // by height; paid_marks_add needs one spare entry
     size_t count;
@@ -52,7 +52,7 @@ void paid_marks_remove(struct paid_marks *marks, int64_t height, const struct ha
 void paid_marks_note_restore(struct paid_marks *marks, struct wall_time now);
 // Sets doubt_height.
 void paid_marks_doubt_up_to(struct paid_marks *marks, int64_t height);
-// Puts the blocks in doubt whose messages are of this time. False if there is none.
+// Marks as in doubt the blocks whose messages have this time. False if there is none.
 bool paid_marks_doubt_messages(struct paid_marks *marks, struct wall_time at);
 
 // False if the store cannot be read.

@@ -6,7 +6,7 @@
 
 #define NOTIFY_ID_SIZE 17 // 16 hex digits
 
-// For operators only: it has mail addresses, chats and the words of foreign servers.
+// For operators only: it has mail addresses, chats and messages from external servers.
 struct notify_failure {
     char text[256], advice[400];
 };

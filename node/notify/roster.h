@@ -2,8 +2,8 @@
 // the one that replaces it. A corrected token gives a receiver another id, so a correction is such
 // a replacement.
 //
-// The heir has the same kind and audience, and was added too late to get those messages itself. It
-// may be added before the removal, or up to a week after it.
+// The replacement, or *heir*, has the same kind and audience, and was added too late to get those
+// messages itself. It may be added before the removal, or up to a week after it.
 #ifndef SHOAL_NODE_NOTIFY_ROSTER_H
 #define SHOAL_NODE_NOTIFY_ROSTER_H
 
@@ -27,7 +27,7 @@ void roster_free(struct roster *roster); // NULL is allowed
 
 struct roster_change {
     size_t orphaned; // receivers that are gone now, and whose messages wait for an heir
-    size_t dropped;  // messages that have found none
+    size_t dropped;  // messages for which no heir was found
 };
 
 // To be called with all receivers after each change, and now and then for the time limit.
