@@ -1,5 +1,5 @@
 // The problems as the owner reads them: one alert for each cause, with a title of one line. Steps
-// of the checklist are none, and the usual gaps of a start are a single calm one.
+// of the checklist raise no alert, and the usual problems during a start become one mild alert.
 #ifndef SHOAL_NODE_VIEW_VIEW_ALERTS_H
 #define SHOAL_NODE_VIEW_VIEW_ALERTS_H
 
@@ -16,7 +16,7 @@ struct view_alert {
     const char *title, *text, *advice;
     const struct problem_action *action; // may be NULL
     bool is_loss, is_about_seeds;
-    bool has_failed_daemon; // as its cause or among its effects
+    bool has_failed_daemon; // a failed daemon is its cause or one of its effects
 };
 typedef void view_alert_visit(void *context, const struct view_alert *alert);
 

@@ -1,4 +1,4 @@
-// A pool's auxiliary chain: which of its addresses stand beside each payout address, and what a
+// A pool's auxiliary chain: which of its addresses are paired with each payout address, and what a
 // miner earns there.
 #ifndef SHOAL_NODE_VIEW_VIEW_AUX_H
 #define SHOAL_NODE_VIEW_VIEW_AUX_H
@@ -7,10 +7,9 @@
 #include "node/books/payments/aux_book.h"
 #include "node/view/view_earnings.h"
 
-// Addresses of the other chain that stand beside those of one coin in the shares of the payout
-// window, in newer ones and in loose ones.
+// The address pairs named by shares in the payout window, newer shares and loose shares.
 struct view_beside {
-    enum coin coin; // sorted by its addresses
+    enum coin coin; // the pairs are sorted by this coin's addresses
     struct aux_pair *pairs;
     size_t count, capacity;
 };
@@ -20,10 +19,10 @@ void view_beside_clear(struct view_beside *beside);
 // An address that shares name together with one of the other chain.
 struct view_pair {
     struct view_payee payee;
-    double part; // of the work of that other address
+    double part; // fraction of the other address's work
     uint64_t shares;
 };
-// Visits the addresses beside a script of beside->coin.
+// Visits the addresses paired with a script of beside->coin.
 typedef void view_pair_visit(void *context, const struct view_pair *pair);
 void view_beside_each(const struct view_beside *beside, const struct script *script,
                       view_pair_visit *visit, void *context);

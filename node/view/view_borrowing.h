@@ -1,5 +1,5 @@
 // Borrowed templates, as the owner sees them: whether a coin's work is borrowed, what that means,
-// and how far the node's own daemon is. Also the templates that the node lends.
+// and how far the node's own daemon has synced. Also the templates that the node lends.
 #ifndef SHOAL_NODE_VIEW_VIEW_BORROWING_H
 #define SHOAL_NODE_VIEW_VIEW_BORROWING_H
 
@@ -28,13 +28,13 @@ struct view_borrowing {
     bool allows_empty_blocks;
     const char *product, *product_url; // the usual daemon of the coin; the URL may be NULL
     enum own_daemon own;
-    bool is_daemon_alone;                      // it syncs, but has no peers
-    const char *daemon;                        // the same as one of VIEW_OWN_DAEMONS
-    int64_t daemon_height, wanted_height;      // of one that syncs; -1: unknown
-    int64_t sync_percent;                      // its own estimate; -1: unknown
-    bool is_port_taken;                        // by a foreign program (view_daemons.h)
-    char lender[ENDPOINT_TEXT_SIZE];           // empty without one
-    int64_t template_age_ms;                   // -1 unless it borrows
+    bool is_daemon_alone;                 // it syncs, but has no peers
+    const char *daemon;                   // `own` as one of VIEW_OWN_DAEMONS
+    int64_t daemon_height, wanted_height; // of a syncing daemon; -1: unknown
+    int64_t sync_percent;                 // the daemon's estimate; -1: unknown
+    bool is_port_taken;                   // another program has the daemon's port (view_daemons.h)
+    char lender[ENDPOINT_TEXT_SIZE];      // empty without one
+    int64_t template_age_ms;              // -1 unless it borrows
     uint64_t lenders_left, blocks_handed_over; // since the start
     // While it borrows or seeks a lender; else clear. The first sentence of `text` is a title.
     struct error text, advice;

@@ -6,9 +6,9 @@
 #include "stratum/v2/v2_certificate_text.h"
 
 struct view_certificate {
-    bool has_refused_files;  // at the last reload
-    bool has_authority_file; // beside the certificate
-    bool is_offline;         // false: the node signs its own certificates, and the rest is empty
+    bool has_refused_files;  // the last reload found the key files unusable
+    bool has_authority_file; // authority.key exists beside the certificate
+    bool is_offline; // false: the node signs its own certificates; the members below are empty
     char server_key[V2_SERVER_KEY_TEXT_SIZE];
     int64_t valid_from, valid_until; // seconds since 1970
     struct v2_certificate_age age;

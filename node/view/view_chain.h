@@ -7,16 +7,18 @@
 #include "node/view/view.h"
 #include "sharechain/sharechain.h"
 
-// k of the block that miners work on: 10 if it is fast, else 1.
+// Blocks per level (k) at the block that miners work on: 10 if it is fast, else 1.
 uint32_t view_blocks_per_level(const struct view *view);
-// Duration of a coin's level in seconds; on chains for development that of the newest ones.
+// Duration of a coin's level in seconds. On development chains it is measured from recent blocks.
 int64_t view_spacing(const struct view *view, enum coin coin);
 // The hashrate of the whole pool in hashes per second, from the credits of the newest links and
 // the time up to now; 0 while there are too few.
 double view_pool_hashrate(const struct view *view, const struct link_view *tip);
-// The same for forecasts: at least that of this node's miners, as a new pool has too few links.
+// The pool's hashrate for forecasts. It is at least that of this node's miners, because a new pool
+// has too few links.
 double view_forecast_hashrate(const struct view *view);
-// The same for the next payment of an address, which a pause of a few minutes must not postpone.
+// As view_forecast_hashrate, but ignores a pause of a few minutes, which must not postpone the
+// forecast of an address's next payment.
 double view_lasting_hashrate(const struct view *view);
 
 // Where a block stands in its coin's chain.
@@ -29,7 +31,7 @@ struct view_maturity {
     const char *loss; // block_loss_text; NULL unless the block is lost
 };
 struct view_maturity view_maturity(const struct view *view, const struct ledger_block *block);
-// The same for a block of the coin's chain that the ledger no longer has.
+// As view_maturity, for a block of the coin's chain that the ledger no longer has.
 struct view_maturity view_paid_maturity(const struct view *view, enum coin coin, int64_t height,
                                         uint32_t time);
 bool view_is_mature(struct view_maturity maturity);

@@ -16,8 +16,8 @@ struct checklist_step {
     struct error text;  // sentences; may be empty
     int64_t percent;    // -1: none
 };
-// False, for good, once the node has had a full node and has mined in its pool.
-// is_private: the reader is no visitor.
+// Always returns false once the node has had a full node and has mined in its pool. is_private: the
+// reader is not a visitor.
 bool view_checklist(const struct view *view, bool is_private,
                     struct checklist_step steps[VIEW_STEPS_COUNT]);
 // True if the problem only says that a step is still open.

@@ -1,4 +1,4 @@
-// The settings that an owner enters in a miner. Checks addresses as a login does, and tells
+// The settings that an owner enters in a miner. Checks addresses as a login does, and reports
 // whether miners with them are connected or refused.
 #ifndef SHOAL_NODE_VIEW_VIEW_CONNECT_H
 #define SHOAL_NODE_VIEW_VIEW_CONNECT_H
@@ -14,8 +14,8 @@
 
 struct connect_question {
     const char *address, *aux_address, *worker; // as typed; NULL: not given
-    struct ip client;                           // of the one that asks
-    bool is_private; // it may see the miners of others, and the node's public address
+    struct ip client;                           // the requester's address
+    bool is_private; // the requester may see others' miners, and the node's public address
 };
 
 struct view_refusal {
@@ -52,8 +52,8 @@ struct view_connect {
 bool view_connect_step(struct view_connect *page, const struct view *view,
                        const struct connect_question *question);
 
-// The place in stratum-listen of the listener that miners are told; one for other machines is
-// preferred. The length of that list if none has a TCP port.
+// The index in stratum-listen of the listener that is advertised to miners; one that other machines
+// can reach is preferred. The length of that list if none has a TCP port.
 size_t view_miners_listener(const struct view *view);
 
 #define VIEW_URL_SIZE 288

@@ -8,10 +8,10 @@
 
 struct view_credit {
     bool is_watched;
-    double credited_part, guests_credited_part; // of the ripe samples; NaN without any
-    size_t samples, lost_samples;               // the ripe ones of the owner
+    double credited_part, guests_credited_part; // of the judged samples; NaN without any
+    size_t samples, lost_samples;               // the owner's samples that have a verdict
     unsigned strikes;
-    double strike_lost_part; // NaN unless the problem stands
+    double strike_lost_part; // NaN without a rest or a recent strike
     bool is_resting;
     struct wall_time rest_until; // an estimate; 0: no rest
     bool can_rejoin;             // there is a rest, a strike or a warning to end

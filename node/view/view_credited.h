@@ -7,7 +7,7 @@
 #include "node/view/view.h"
 
 struct view_credited {
-    struct standings_pace pace; // all nodes on one chain have the same
+    struct standings_pace pace; // equal at all nodes on the same chain
     bool is_mining;             // chance can explain the time since its last credited share
     bool is_elsewhere;          // it is mining, and the miners of this node do not explain its work
 };

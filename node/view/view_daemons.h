@@ -7,13 +7,13 @@
 
 // False while the node has no daemon of the coin. Only a borrower can lack that of its own coin.
 bool view_has_daemon(const struct view *view, enum coin coin);
-// True if one has ever worked.
+// True if a daemon of the coin has ever worked.
 bool view_has_had_daemon(const struct view *view, enum coin coin);
-// True if it has one, or has had one and looks for it on its machine. Finders of problems ask this:
-// after a restart, a daemon without a URL that is down leaves no other trace. A reload that
-// removes the URL gives the daemon up.
+// True if the node has a daemon, or has had one and searches for it on this machine. Problem
+// finders use this: after a restart, nothing else shows that a daemon without a URL is down. A
+// reload that removes the URL ends the expectation.
 bool view_expects_daemon(const struct view *view, enum coin coin);
-// True if it expects one, but none has sent a template since the start or its last failure.
+// True if a daemon is expected, but none has sent a template since the start or the last failure.
 bool view_awaits_daemon(const struct view *view, enum coin coin);
 // The next two judge the program at the usual port, for a node without a URL.
 // True if it follows another coin, or has not shown its coin and is likely to follow another.
@@ -35,8 +35,7 @@ struct view_daemons {
 };
 void view_daemons(const struct view *view, enum coin coin, struct view_daemons *daemons);
 
-// A text that a daemon or a miner has chosen. It brings no control characters into a
-// message, and takes no room that the advice needs.
+// Text from a daemon or a miner, without control characters, and cut to leave room for the advice.
 struct view_quote {
     char text[128];
 };

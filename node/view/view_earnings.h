@@ -29,7 +29,7 @@ struct view_income {
 };
 struct view_income view_income(const struct view *view);
 
-// The configured prices of the coins; 0 and "" where that is not set.
+// The configured prices of the coins; 0 and "" where unset.
 struct view_prices {
     double coin, aux_coin;
     bool has_aux;
@@ -56,7 +56,7 @@ struct view_prospect {
     double interval_s, sats, work_part, blocks_part;
     double chance_month, chance_year;
 };
-// That of the auxiliary chain. part: of the miner's addresses in the window of that chain.
+// The next auxiliary payment. part: the miner's addresses' fraction of that chain's window.
 struct view_prospect view_aux_prospect(const struct view *view, const struct miner_view *miner,
                                        double part);
 
@@ -70,15 +70,15 @@ struct view_solo {
 
 struct view_earnings {
     struct view_credited credited;
-    double hashrate; // for the pool: that of an hour here, or the credited one of all nodes
+    double hashrate; // for the pool: the hourly average here, or as credited at all nodes
     double sats_per_day, aux_sats_per_day;
     bool has_aux, has_solo;
     struct view_prospect payment;
     struct view_solo solo;
     double split_hashrate, split_sats_per_day; // for a fall-back pool, in a split or not
     double payment_chance_day, block_chance_year, best_part;
-    double solo_wait_s; // for a block, if the hashrate mined alone
-    double times_solo;  // how many times as often the pool pays it
+    double solo_wait_s; // wait for a block if this hashrate mined solo
+    double times_solo;  // payment frequency in the pool, relative to solo
 };
 // part: that of view_outlook.
 struct view_earnings view_earnings(const struct view *view, const struct miner_view *miner,

@@ -12,7 +12,7 @@ struct view_kinds {
     struct view_kind {
         const char *name, *protocol;
         char user_agent[96];   // of the connection with the most rejected shares
-        uint64_t rejected_max; // their number
+        uint64_t rejected_max; // that connection's rejected shares
         uint64_t connections, shares[STRATUM_VERDICTS_COUNT];
     } items[VIEW_KINDS_MAX];
     size_t count;

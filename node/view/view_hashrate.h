@@ -2,8 +2,8 @@
 // fall-back pools. All odds and incomes begin here, so that none counts work that another pool
 // gets.
 //
-// The parts are those of the present, and no averages: a split counts with its percentage in both
-// of its slices, and a fall-back from a worker's first share there.
+// The parts are current values, not averages: a split counts with its percentage in both of its
+// slices, and a fall-back counts from a worker's first share there.
 #ifndef SHOAL_NODE_VIEW_VIEW_HASHRATE_H
 #define SHOAL_NODE_VIEW_VIEW_HASHRATE_H
 
@@ -24,7 +24,7 @@ struct view_parts view_parts(const struct view *view, const struct script *payou
 // Hashes per second.
 struct view_hashrate {
     double here; // for this pool, or solo
-    double solo; // of these; all while the node is alone
+    double solo; // the solo part of `here`; all of it while the node is alone
 };
 // Divides the devices' average of ten minutes. payout: NULL for all addresses.
 struct view_hashrate view_hashrate(const struct view *view, const struct script *payout,

@@ -1,4 +1,4 @@
-// This node among its peers: how far it is in step with them, each of them, and how they find it.
+// The node's view of the network: sync progress, each peer, and how peers find the node.
 #ifndef SHOAL_NODE_VIEW_VIEW_NETWORK_H
 #define SHOAL_NODE_VIEW_VIEW_NETWORK_H
 
@@ -18,7 +18,7 @@ struct view_progress {
 struct view_network {
     struct network_stats stats; // zero until the network has begun
     size_t peers;
-    size_t nodes;                  // of the pool, estimated
+    size_t nodes;                  // estimated number of nodes in the pool
     struct view_progress progress; // of catching up
     const char *phase_text;
     bool may_mint;                     // no problem of the network stops the work
@@ -31,7 +31,7 @@ struct view_network {
 void view_network(const struct view *view, struct view_network *network);
 
 #define VIEW_PROGRESS_SIZE 100
-// How far the sync with the pool is, as a sentence with a space behind it; "" unless it is behind.
+// The sync progress as a sentence with a trailing space; "" unless the node is behind.
 void view_sync_progress(const struct sync_stats *sync, char text[VIEW_PROGRESS_SIZE]);
 
 // The share-chain, and what the network has done to it since the start.
@@ -52,7 +52,7 @@ struct view_peer {
     const char *way, *role;
     char address[ENDPOINT_TEXT_SIZE]; // "" unless has_addresses
     int64_t since;                    // Unix time
-    double work_part;                 // of its chain, compared with the own one
+    double work_part;                 // work of its chain, relative to the local chain
 };
 typedef void view_peer_visit(void *context, const struct view_peer *peer);
 void view_each_peer(const struct view *view, bool has_addresses, view_peer_visit *visit,
@@ -61,7 +61,7 @@ void view_each_peer_ban(const struct view *view, view_ban_visit *visit, void *co
 
 // A node that serves the miners of others.
 struct view_public_node {
-    char url[ENDPOINT_TEXT_SIZE + 16]; // as a miner takes it
+    char url[ENDPOINT_TEXT_SIZE + 16]; // as entered in a miner
     bool is_own;
     bool is_confirmed; // see struct public_node
 };
@@ -85,8 +85,8 @@ struct view_discovery {
     uint16_t listen_port; // 0: none
     struct rendezvous_view rendezvous;
     const char *rendezvous_state;
-    // All that leads to the node's address, as id and key do through the DHT. Empty where it is
-    // unknown, and without has_address.
+    // The members below reveal the node's address; id and key do so through the DHT. They are empty
+    // if unknown, or without has_address.
     const struct identity *identity;
     char seed[160];                                          // HOST:PORT/KEY
     char ipv4[ENDPOINT_TEXT_SIZE], ipv6[ENDPOINT_TEXT_SIZE]; // as peers report them

@@ -1,5 +1,5 @@
-// The payments and blocks of this node's miners that a caller has not had yet. Only the blocks in
-// the ledger's memory are read.
+// The payments and blocks of this node's miners that a caller has not received yet. Only the blocks
+// in the ledger's memory are read.
 #ifndef SHOAL_NODE_VIEW_VIEW_NEWS_H
 #define SHOAL_NODE_VIEW_VIEW_NEWS_H
 
@@ -32,29 +32,29 @@ struct view_news_reader {
     view_news_visit *visit;
     view_news_visit *finish; // after all payments of a block, also if it has none
     void *context;
-    bool needs_all; // nothing is visited until one call can visit all that the daemon's chain has
+    bool needs_all; // visit nothing until one call can cover the daemon's whole chain
 };
 
 // Visits the payments of the wanted blocks above this height that are deep enough to stay. A long
-// backlog or a late read leaves blocks for the next call. Returns the height up to which blocks are
-// that deep, which is below `above` only if that is of another chain; below 0: not known yet.
-// INT64_MAX needs no reader, and returns the height to begin with.
+// backlog or a pending read leaves blocks for the next call. Returns the height up to which blocks
+// are that deep, which is below `above` only if `above` is from another chain; below 0: not known
+// yet. With `above` INT64_MAX, it needs no reader and returns the starting height.
 int64_t view_each_new_payment(const struct view *view, enum coin coin, int64_t above,
                               const struct view_news_reader *reader);
-// The same for unconfirmed payments. Returns `above` of the next call; below 0 without a borrowed
-// template. With COIN_AUX, that is no height and holds only in this process, and blocks need no
-// depth.
+// As view_each_new_payment, for unconfirmed payments. Returns `above` for the next call; below 0
+// without a borrowed template. With COIN_AUX, that value is not a height and is valid only in this
+// process, and blocks need no depth.
 int64_t view_each_new_unconfirmed(const struct view *view, enum coin coin, int64_t above,
                                   const struct view_news_reader *reader);
 // Visits the blocks after this number that a daemon or a lender has accepted. Returns the number of
-// the last one that is decided. UINT64_MAX visits none, and returns the mark to begin with.
+// the last one that is decided. UINT64_MAX visits none, and returns the number to start from.
 uint64_t view_each_new_block(const struct view *view, enum coin coin, uint64_t after,
                              view_news_visit *visit, void *context);
 // Visits all blocks found here after this number, whatever their fate. Returns the last number.
 // UINT64_MAX visits those that may still be lost.
 uint64_t view_each_find(const struct view *view, enum coin coin, uint64_t after,
                         view_news_visit *visit, void *context);
-// True if no more news can come of this block: it is mature, forgotten or lost. For a lost one, it
+// True if this block needs no further reports: it is mature, forgotten or lost. For a lost one, it
 // visits the block if that was found here, and the payments that it would have made.
 bool view_block_outcome(const struct view *view, enum coin coin, const struct hash256 *id,
                         view_news_visit *visit, void *context);

@@ -8,7 +8,7 @@
 #include "node/view/view.h"
 
 struct view_node {
-    struct wall_time started; // by the clock of that moment; a live upgrade continues it
+    struct wall_time started; // by the clock of that moment; kept in a live upgrade
     int64_t started_at;       // Unix time by the present clock, which may have been set since
     int64_t uptime_s;
     uint64_t shares_found, links_found; // by its miners since the start

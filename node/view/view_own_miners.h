@@ -11,16 +11,16 @@
 struct view_own_miners {
     // Workers, by enum worker_activity. A stranger at an open Stratum port can be among them.
     size_t mining, waiting, stopped;
-    size_t slow;     // of the mining ones
-    size_t rejected; // of the stopped ones: they never had a valid share
+    size_t slow;     // subset of `mining`
+    size_t rejected; // subset of `stopped` that never had a valid share
 };
 struct view_own_miners view_own_miners(const struct view *view);
-// True, with cause and remedy in sentences, if none mines and the machine has lost the address at
-// which they did. Visitors may read the text.
+// True if no miner is mining and the machine no longer has the IP address that they used. `text`
+// then has cause and remedy, and may be shown to visitors.
 bool view_address_change(const struct view *view, struct error *text);
 // The miners that cannot mine here.
 struct stratum_turned_away view_turned_away(const struct view *view);
-// The sentence on a ban that has stopped this worker; NULL if none has.
+// A sentence about the ban that has stopped this worker; NULL if there is none.
 const char *view_find_ban(const struct view *view, const struct view_worker *worker);
 
 #endif

@@ -3,7 +3,7 @@
 //   in memory  the newest blocks with their outputs, also pending and orphaned ones. The page of a
 //              miner and notifications use these, so they never wait for the disk. Unconfirmed
 //              payments are only here.
-//   recorded   blocks of any age, but only those in the daemon's chain. A read may be late.
+//   recorded   blocks of any age, but only those in the daemon's chain. A read may be pending.
 //
 // The records are a copy of the outputs and have no rules of their own. One function makes a struct
 // view_payment of either, and takes the state from the block in memory whenever there is one.
@@ -19,7 +19,7 @@ struct view_payment {
     uint64_t amount_sats;
     const struct script *payout; // of its miner; NULL for a recorded payment
     bool is_repeated;            // the previous output again, for another miner that has named it
-    // Of its block
+    // The payment's block
     bool is_aux; // of this pool's auxiliary chain
     struct hash256 id;
     struct hash256 txid; // zero: unknown
@@ -43,7 +43,7 @@ bool view_mines_here(const struct view *view, const struct script *payout);
 size_t view_each_block_payment(const struct view *view, const struct ledger_block *block,
                                const struct view_payment_filter *filter, view_payment_visit *visit,
                                void *context);
-// The same for the newest blocks, the highest first. Ends with the block that reaches a hundred.
+// Visits the payments of the newest blocks, highest first, until a block brings the count to 100.
 void view_each_recent_payment(const struct view *view, const struct view_payment_filter *filter,
                               view_payment_visit *visit, void *context);
 // All that a block in memory pays to a script, which may be nothing.
@@ -55,7 +55,7 @@ struct view_paid {
     enum coin coin; // also one of an earlier pool
     struct script script;
     struct payment_list list;
-    bool is_read;   // the list
+    bool is_read;   // `list` has been read
     bool is_shared; // an auxiliary address that was named with several payout addresses
 };
 
@@ -63,7 +63,7 @@ struct view_paid {
 // coin and script of the first payee.
 struct view_payments {
     int64_t since_s, end_s;
-    bool is_aux;    // the first payee
+    bool is_aux;    // the first payee is on the auxiliary chain
     bool has_other; // its coin was mined together with another one
     enum coin other;
 

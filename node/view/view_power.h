@@ -8,10 +8,10 @@
 
 // The machine behind a worker.
 struct view_device {
-    struct ip address;           // at which the node reads it; IP_NONE: it does not
+    struct ip address;           // where the node polls it; IP_NONE: not polled
     bool is_known;               // it has answered in the last ten minutes
     double watts, temperature_c; // NaN: unknown
-    double hashrate;             // by its own count; 0: unknown
+    double hashrate;             // as the device reports it; 0: unknown
 };
 struct view_device view_device(const struct view *view, const struct view_worker *worker,
                                struct now now);
@@ -27,21 +27,21 @@ struct view_market view_market(const struct view *view);
 // The figures of a machine while it mines. All 0: unknown.
 struct efficiency {
     double hashrate, watts;
-    double aux_part; // of the hashrate, which also earns the auxiliary coin
+    double aux_part; // fraction of the hashrate that also earns the auxiliary coin
 };
 
-// A day, in the currency of the prices. Both 0: unknown.
+// Per day, in the currency of the prices. Both 0: unknown.
 struct margin {
     double income, cost;
 };
 // Unknown without the price of power, or of a coin that the machine earns.
 struct margin view_margin_of(const struct efficiency *efficiency, const struct view_market *market);
 
-// True if far fewer hashes arrive than the device reports. Its firmware may give the rest to
+// True if far fewer hashes arrive than the device reports. Its firmware may give the remainder to
 // another pool, so its income is unknown.
 bool view_is_work_divided(double arrived, double reported);
 
-// The same by the hashrate of the last hour, with NaN for unknown values.
+// A device's figures at the hashrate of the last hour, with NaN for unknown values.
 struct view_margin {
     double joules_per_th, income, cost, margin;
 };
@@ -57,10 +57,10 @@ struct view_power {
     bool is_enabled; // the node reads devices
     struct view_device_margin *devices;
     size_t count;
-    double watts; // of those that report it together, as the margin
+    double watts; // sum over the devices that report their power, as is `margin`
     struct view_margin margin;
 };
-// Chooses those workers.
+// Selects the workers for view_power.
 bool view_power_step(struct view_workers *list, const struct view *view,
                      const struct script *payout);
 // A zeroed list gives an answer without devices.

@@ -1,5 +1,5 @@
-// The list of the kinds of problems. The row of each kind stands with its finder and its texts in
-// the file of its subject, view_problems_*.c.
+// The list of the kinds of problems. The row of each kind is defined with its finder and its texts
+// in the file of its subject, view_problems_*.c.
 #ifndef SHOAL_NODE_VIEW_VIEW_PROBLEM_KINDS_H
 #define SHOAL_NODE_VIEW_VIEW_PROBLEM_KINDS_H
 
@@ -7,7 +7,7 @@
 #include "node/base/coin.h"
 
 // The worst first, and causes before their effects: a wrong clock stops daemons and separates the
-// node from its peers. Those of devices can last for months, so they come late.
+// node from its peers. Problems of devices can last for months, so they come near the end.
 #define PROBLEM_KINDS(X)                                                                           \
     X(STOPPING, stopping)                                                                          \
     X(DISK, disk)                                                                                  \
@@ -70,7 +70,7 @@
 #define PROBLEM_ENUMERATOR(kind, code) PROBLEM_##kind,
 enum problem_kind { PROBLEM_KINDS(PROBLEM_ENUMERATOR) PROBLEM_KINDS_COUNT };
 
-// The answer of a finder. Only FINDING_ABSENT ends a problem that the owner was told of.
+// The answer of a finder. Only FINDING_ABSENT ends a problem that was reported to the owner.
 enum finding {
     FINDING_NOT_ASKED,
     FINDING_UNKNOWN, // for example, a restart has cleared the evidence, or another problem hides it
@@ -114,11 +114,11 @@ struct problem_kind_row {
     enum problem_cost cost;
     const struct problem_action *action;     // NULL: the manual's list of messages
     const char *aux_code;                    // NULL: the same for both coins
-    const struct problem_action *aux_action; // the same
-    bool is_about_block;                     // of this node: a found one, or that of the self-check
+    const struct problem_action *aux_action; // NULL: the same for both coins
+    bool is_about_block;                     // a block found here, or that of the self-check
     bool is_failed_daemon; // it fails the strict check, even if other work replaces the daemon's
-    // It is neither the banner nor listed in /healthz. Set it for each new kind: scripts rely on
-    // the meaning of these two.
+    // The problem appears neither in the banner nor in /healthz. Set this for each new kind,
+    // because scripts rely on the meaning of those two.
     bool is_alert_only;
 };
 

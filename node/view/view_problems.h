@@ -1,4 +1,4 @@
-// Decides what counts as a problem of the node, and says it in words. The status, the banner of the
+// Decides what counts as a problem of the node, and describes it. The status, the banner of the
 // dashboard, the probes of health and readiness, and notifications show these answers.
 #ifndef SHOAL_NODE_VIEW_VIEW_PROBLEMS_H
 #define SHOAL_NODE_VIEW_VIEW_PROBLEMS_H
@@ -19,8 +19,8 @@ struct view_problem {
     bool is_about_seeds;
     bool is_urgent;       // it is notified at once and on its own, as a problem about a block is
     bool idles_miner;     // a warning by which one miner earns nothing, or only solo
-    bool may_be_stranger; // the affected miner is outside the node's network, so it is no loss
-    bool is_step;         // of a new node, and no fault (view_checklist.h)
+    bool may_be_stranger; // the miner is outside the node's network, so the owner loses nothing
+    bool is_step;         // a setup step of a new node, not a fault (view_checklist.h)
     const char *text;     // sentences; the first one names the problem
     const char *advice;   // what to do
     // The user at the fall-back pool, if the problem is about one; else NULL. Not for visitors, so
@@ -41,9 +41,9 @@ struct findings {
 // Visits all problems, the most important first. Only private texts name the owner's payee.
 struct findings view_each_problem(const struct view *view, bool is_private,
                                   view_problem_visit *visit, void *context);
-// The same for the kinds that are about a block of this node.
+// Visits only the problems about a block of this node.
 void view_each_block_problem(const struct view *view, view_problem_visit *visit, void *context);
-// The same for devices for which the coinbase is too long.
+// Visits only the problems of devices for which the coinbase is too long.
 void view_each_device_problem(const struct view *view, view_problem_visit *visit, void *context);
 // Visits the most important problem, with a sentence on where miners work meanwhile. False if there
 // is none. is_private: the reader may see failing seeds, and the user at that pool.

@@ -7,7 +7,7 @@
 
 struct view_proxy {
     bool is_set;
-    bool is_up;          // also before its first answer
+    bool is_up;          // also true before the proxy's first answer
     const char *problem; // no capital letter, no full stop; NULL while it is up
     const char *advice;
     const char *unreached; // why it has failed to reach its latest targets; NULL: it has not

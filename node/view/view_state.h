@@ -1,4 +1,4 @@
-// The sources of the view. Only its files see the parts of mining; all is borrowed.
+// The view's data sources, all borrowed. Only files in node/view access mining through them.
 #ifndef SHOAL_NODE_VIEW_VIEW_STATE_H
 #define SHOAL_NODE_VIEW_VIEW_STATE_H
 

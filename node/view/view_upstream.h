@@ -20,16 +20,16 @@ struct view_upstream_pool {
 };
 
 struct view_upstream {
-    bool is_away;         // miners work for another pool, or are to
+    bool is_away;         // miners work for another pool, or are about to
     const char *reason;   // why the node has no own work; NULL if it has
     const char *pool;     // URL of the pool in use; "" if none provides work
     struct error problem; // why miners that need a pool have none; else clear
     struct error warning; // why a pool does not suit some miners; else clear
-    struct error payee;   // as of view_upstream_payee
-    size_t miners;        // that work for other pools because the node has no work
+    struct error payee;   // from view_upstream_payee
+    size_t miners;        // miners at other pools because the node has no work
     size_t split_percent; // of each miner's time; 0: no split
     double hashrate_1h;   // of the work for other pools
-    int64_t back_s;       // until they return; -1: unknown
+    int64_t back_s;       // time until miners return; -1: unknown
     uint64_t shares_sent, shares_lost;
     size_t pools_count;
     struct view_upstream_pool pools[CONFIG_LIST_MAX];
@@ -42,7 +42,7 @@ bool view_upstream_host(const struct view *view, char host[VIEW_HOST_SIZE]);
 // The login at the fall-back pool, such as "the user ana". The node cannot know whom that pool
 // pays. Not for visitors.
 struct error view_upstream_user(const struct view *view);
-// The same as a sentence; clear without such a pool.
+// view_upstream_user as a sentence; empty without such a pool.
 struct error view_upstream_payee(const struct view *view);
 // Removes what visitors may not see.
 void view_upstream_hide_users(struct view_upstream *upstream);
@@ -52,7 +52,7 @@ bool view_upstream_rejecting(const struct view *view, char host[VIEW_HOST_SIZE],
                              const char **reason);
 // What miners do while they are not served, as a sentence.
 const char *view_pause_effect(const struct view *view);
-// The same if it has no work of the auxiliary chain.
+// What miners do while the node has no work for the auxiliary chain, as a sentence.
 const char *view_aux_loss_effect(const struct view *view);
 
 #endif

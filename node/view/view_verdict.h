@@ -15,7 +15,7 @@ struct view_verdict {
     struct error title;   // one line, without a full stop
     struct error text;    // further sentences; may be empty
     bool is_alert;
-    bool has_failed_daemon; // whichever alert is the worst
+    bool has_failed_daemon; // in any alert, not only the worst
 };
 
 // Its texts may be shown to visitors.

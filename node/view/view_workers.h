@@ -19,7 +19,7 @@ struct view_miner view_miner(const struct view *view, const struct script *payou
 typedef void view_miner_visit(void *context, const struct view_miner *miner);
 void view_each_miner(const struct view *view, struct now now, view_miner_visit *visit,
                      void *context);
-// The same without the numbers of workers, which cost a walk over all of them.
+// As view_each_miner, but without the worker counts, which need a walk over all workers.
 void view_each_address(const struct view *view, struct now now, view_miner_visit *visit,
                        void *context);
 
@@ -35,7 +35,7 @@ struct view_miners view_miners(const struct view *view, struct sorted_range page
 struct view_worker {
     const struct script *payout;
     struct worker_view book;
-    const char *state; // "away"
+    const char *state; // such as "away"
     bool is_online, is_silent, is_away;
     bool is_sent_away; // away, because the node has disconnected it
     bool is_mining;    // it sends shares, also at a low hashrate
@@ -61,37 +61,37 @@ size_t view_next_workers(const struct view *view, const struct view_step *step,
 
 struct worker_choice {
     const char *name;   // the whole name, in any letter case; NULL: any
-    const char *prefix; // of the names
+    const char *prefix; // names must begin with it
     bool states[WORKER_STATES_COUNT];
-    const char *text;  // in the name or device
+    const char *text;  // must occur in the name or device
     const char *order; // "state" (problems first), "name", "hashrate" or "share" (oldest first)
-    struct sorted_range page; // the places in that order that are read
+    struct sorted_range page; // the range of the sorted list to read
     bool needs_device;        // only workers whose device has answered
     bool wants_groups;
 };
 
-// Two or more workers whose names have the same beginning (worker_group.h).
+// Two or more workers whose names have the same prefix (worker_group.h).
 struct view_group {
     char prefix[MINER_NAME_SIZE]; // with the separator
     size_t count;
     struct worker_counts workers;
 };
 
-// A sorted choice of workers. It keeps names and no pointers, as the book changes between steps.
-// For a far page, the names before it would take megabytes. The walk then keeps only a mark of each
-// worker, and a second walk finds the names of the page.
+// A sorted selection of workers. It keeps names and no pointers, as the book changes between steps.
+// For a page far down the list, the names before it would take megabytes. The walk then keeps only
+// a mark of each worker, and a second walk finds the names of the page.
 struct view_workers {
-    size_t count;                 // with the address and the prefix
-    struct worker_counts workers; // the same by state
-    size_t picks_count;           // those of them that fit the whole choice
-    // The first groups among the `count` workers. The entry after them is the growing one.
+    size_t count;                 // workers that match the address and the prefix
+    struct worker_counts workers; // those workers by state
+    size_t picks_count;           // those that also match the other filters
+    // The first groups among the `count` workers. The entry after them is the group being built.
     struct view_group groups[VIEW_GROUPS_MAX + 1];
     size_t groups_count;
     // Private
     struct worker_place place;
     bool is_done;
     char first_name[MINER_NAME_SIZE];
-    size_t common; // of all names so far
+    size_t common; // size of the common prefix of all names so far
     size_t page_begin;
     struct shortlist picks;
     struct worker_place *picked; // by slot
