@@ -19,7 +19,7 @@ struct takeover;
 
 struct node_options {
     struct config *config; // borrowed, outlives the node; a reload changes some keys
-    int argc;              // of the start, needed for a reload
+    int argc;              // the command line, needed for a reload
     const char *const *argv;
     const struct pool *pool;             // borrowed
     struct net_loop *loop;               // borrowed
@@ -29,8 +29,8 @@ struct node_options {
     // Coin level of the newest change of the pool's rules that this program has; 0: that of the
     // pool's chain.
     uint32_t switch_level;
-    // The next version has taken over (node/mining/upgrade): ends the process at once. NULL:
-    // impossible.
+    // Called when the next version has taken over (node/mining/upgrade); must end the process at
+    // once. NULL: no live upgrades.
     void (*replaced)(void *context);
     void *context;
 };
