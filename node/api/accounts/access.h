@@ -22,8 +22,8 @@
 
 #define ACCESS_ACCOUNTS_MAX   64
 #define ACCESS_TOKENS_MAX     256
-#define ACCESS_SESSIONS_MAX   64 // at the limit the one idle longest ends
-#define ACCESS_SESSIONS_OWN   8  // per account, with the same rule
+#define ACCESS_SESSIONS_MAX   64 // at the limit, the longest-idle session ends
+#define ACCESS_SESSIONS_OWN   8  // per account; the longest-idle one ends
 #define ACCESS_NAME_SIZE      33 // these sizes include the final zero
 #define ACCESS_LABEL_SIZE     65
 #define ACCESS_COOKIE         "shoal_session"
@@ -37,7 +37,7 @@
 #define ACCESS_TOKEN_MAX_S    315360000 // ten years
 #define ACCESS_TOKEN_NEVER    0
 #define ACCESS_WHAT_SIZE      1024
-#define ACCESS_LOCAL_NAME     "local" // who speaks through the control socket; no account's name
+#define ACCESS_LOCAL_NAME     "local" // name of control socket clients; no account has it
 
 struct access;
 
@@ -60,7 +60,7 @@ struct api_identity access_local(void);
 struct access_credentials {
     const char *authorization; // header: "Bearer shoal_..."
     const char *cookie;        // header
-    const char *address;       // of the client, without port
+    const char *address;       // client address, without port
     bool changes_something;    // if so, a cookie also needs its CSRF token
     const char *csrf;          // header X-Shoal-Csrf
 };
@@ -91,19 +91,20 @@ struct access_change {
     struct now now;
     struct api_problem problem; // set on failure
     // What to save.
-    const char *action; // of the line in the audit log; NULL: nothing
+    const char *action; // action in the audit log line; NULL: nothing to save
     char what[ACCESS_WHAT_SIZE];
     struct access_book *book;              // the new accounts.json; NULL: it stays as it is
     char prepared[PRIVATE_FILE_PATH_SIZE]; // a file that awaits private_file_commit; "": none
-    // The change takes effect even if the disk refuses it; the node's log then has its line. Only
-    // for the way to a backup, which an owner needs most when the disk is full or failing.
+    // The change takes effect even if the disk write fails; its audit line then goes to the node's
+    // log. Only for the steps to a backup, which an owner needs most when the disk is full or
+    // failing.
     bool may_stay_unsaved;
-    // What else changes then.
+    // Further effects of the saved change.
     char ended[ACCESS_NAME_SIZE]; // account whose sessions end, except the caller's; "": none
     struct totp_begun *confirmed; // secret that is in effect now; NULL: none
 };
 
-// Plans to save the line and the book, which may be NULL and now belongs to the change. Returns
+// Plans to save an audit log line and `book`, which may be NULL. Takes ownership of `book`. Returns
 // true.
 bool access_change_plan(struct access_change *change, struct access_book *book, const char *action,
                         const char *what);
@@ -133,13 +134,13 @@ struct access_session {
 // no job to run.
 bool access_login_begin(struct access *access, const struct access_attempt *attempt, struct now now,
                         struct access_login *login, struct api_problem *problem);
-// The client for the audit log.
+// The client's identity, for the audit log.
 struct api_identity access_login_identity(const struct access_login *login);
 // After password_job_run(&login->job): whether name, password and code are right.
 bool access_login_is_right(const struct access *access, const struct access_login *login,
                            struct now now);
-// The change that signs in. False (401) if the name, the password or the code is wrong or the code
-// was used before; the problem does not say which.
+// Plans the sign-in as a change. False (401) if the name, the password or the code is wrong or the
+// code was used before; the problem does not say which.
 bool access_login_end(struct access *access, struct access_change *change,
                       const struct access_login *login);
 // Creates the session once the change is saved.
@@ -152,9 +153,9 @@ const char *access_session_csrf(const struct access *access, uint64_t session);
 // Changes.
 //
 // Each function checks the rights of the caller and plans what to save: a line of the audit log and
-// the new accounts.json. The change takes effect when both are on disk; the task that it belongs to
-// sees to that. On failure the function returns false with the problem and plans nothing. Tokens
-// cannot make these changes, because the result would outlive the token.
+// the new accounts.json. The change takes effect when its task has written both to disk. On failure
+// the function returns false with the problem and plans nothing. Tokens cannot make these changes,
+// because the result would outlive the token.
 
 // Signs out; works even if the disk is full. 404 without a session.
 bool access_session_end(struct access *access, struct access_change *change);
@@ -167,7 +168,7 @@ bool access_account_remove(struct access *access, struct access_change *change, 
 
 struct access_password_wish {
     const char *name;
-    const char *old; // of today; \"\" where an admin changes that of another
+    const char *old; // current password; "" if an admin changes that of another account
     const char *fresh;
 };
 // Changes a password: one's own, which needs the old one, or any as admin. begin prepares the job,
@@ -188,7 +189,7 @@ bool access_totp_remove(struct access *access, struct access_change *change, con
 struct access_token_wish {
     const char *label;
     enum api_role role; // at most the caller's
-    int64_t expires_s;  // from now; ACCESS_TOKEN_NEVER
+    int64_t expires_s;  // seconds from now, or ACCESS_TOKEN_NEVER
 };
 // text: the token itself, to be shown once.
 bool access_token_create(struct access *access, struct access_change *change,

@@ -25,7 +25,7 @@ struct access_account {
     int64_t created_at;
     bool has_totp;
     uint8_t totp_secret[TOTP_SECRET_SIZE];
-    int64_t totp_step; // of the last used code: it and earlier ones are rejected
+    int64_t totp_step; // step of the last used code; codes up to this step are rejected
 };
 
 struct access_token {
@@ -35,7 +35,7 @@ struct access_token {
     char owner[ACCESS_NAME_SIZE];
     uint8_t hash[ACCESS_HASH_SIZE];
     int64_t created_at;
-    int64_t expires_at; // s since 1970; ACCESS_TOKEN_NEVER
+    int64_t expires_at; // Unix time, or ACCESS_TOKEN_NEVER
     int64_t used_at;    // not saved; 0 if unused since the start
 };
 
@@ -74,14 +74,14 @@ struct access_tasks {
 
 struct access {
     const struct env *env;
-    char path[ACCESS_PATH_SIZE]; // of accounts.json
+    char path[ACCESS_PATH_SIZE]; // path of accounts.json
     int lock;                    // a file that is locked until access_close
     struct access_book *book;
     struct net_lane *writer; // writes that anonymous clients can cause
     struct audit *audit;
     struct lockout *logins, *tokens; // wrong attempts by password and by token
     struct buffer saved_locks;       // as read at the start; empty after the first use
-    struct mono_time unknown_since;  // since when unknown names are counted, and their number
+    struct mono_time unknown_since;  // start of the period that counts sign-ins with unknown names
     unsigned unknown_count;
     struct web_session sessions[ACCESS_SESSIONS_MAX];
     uint64_t next_session;
@@ -98,7 +98,7 @@ void access_book_free(struct access_book *book); // wipes the memory
 bool access_book_decode(const char *path, const struct buffer *text, struct access_book *book,
                         struct error *error);
 void access_book_encode(const struct access_book *book, struct buffer *out);
-// Writes a new file beside the old one, then renames it. False with the problem.
+// prepare writes a new file beside the old one; commit renames it. False with `problem` set.
 bool access_book_prepare(const char *path, const struct access_book *book,
                          struct api_problem *problem);
 bool access_book_commit(const char *path, struct api_problem *problem);

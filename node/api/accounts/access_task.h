@@ -32,21 +32,22 @@ struct access_caller {
 // needs.
 struct access_task {
     struct access_caller caller;
-    struct access_change change; // with a problem: the task is refused at its turn
+    struct access_change change; // if its problem is set, the task is refused at its turn
     struct api_identity who;     // change.who points to it
     struct buffer document;
 
-    // Called first, once a turn until it returns true. It may set the problem and what follows.
+    // Called first, once per loop turn until it returns true. May set change.problem and the
+    // members below.
     bool (*prepare)(struct access_task *task);
     net_task_run *read; // gets `files`, and uses nothing else
     void (*free_files)(void *files);
     void *files;
-    bool (*check)(struct access_task *task); // false with the problem
-    void (*saved)(struct access_task *task); // with the problem if saving failed
+    bool (*check)(struct access_task *task); // false if it has set change.problem
+    void (*saved)(struct access_task *task); // change.problem is set if saving failed
 
     // Set by access_task.c.
     struct access *access;
-    size_t size; // of the larger struct
+    size_t size; // size of the enclosing struct
     struct mono_time until;
 };
 
@@ -58,7 +59,7 @@ bool access_is_busy(const struct access *access);
 // Zeroed memory of this size, which begins with a task.
 void *access_task_new(size_t size, const struct api_identity *who, struct now now);
 void access_task_free(struct access_task *task); // for a task that does not run; wipes the memory
-// Runs the task and then frees it. The answer comes once; with access_serve in a later turn.
+// Runs the task, then frees it. The caller gets one answer; after access_serve, in a later turn.
 void access_task_run(struct access *access, struct access_task *task);
 
 #endif

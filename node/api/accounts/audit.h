@@ -16,7 +16,7 @@
 #include "node/base/time.h"
 #include "node/io/net/lane.h"
 
-#define AUDIT_SIZE_MAX      ((uint64_t)4 << 20) // of each of the two files
+#define AUDIT_SIZE_MAX      ((uint64_t)4 << 20) // size limit of each of the two files
 #define AUDIT_LINE_SIZE_MAX 4096
 #define AUDIT_PATH_SIZE     2048
 
@@ -29,9 +29,9 @@ struct audit_entry {
     const char *result; // "done", or a sentence
 };
 
-// Opens the log and continues its numbers. NULL with a sentence. size_max: of a file,
-// AUDIT_SIZE_MAX. `writer`, a lane for the notes with its load in bytes, is borrowed; free it
-// before audit_close.
+// Opens the log and continues its line numbers. NULL on error. size_max limits each file, normally
+// to AUDIT_SIZE_MAX. `writer` is the lane for audit_note, with its load in bytes. It is borrowed;
+// free it before audit_close.
 struct audit *audit_open(const char *path, uint64_t size_max, struct net_lane *writer,
                          struct error *error);
 void audit_close(struct audit *audit); // NULL is allowed

@@ -28,8 +28,8 @@ struct lockout;
 struct lockout *lockout_new(const struct env *env);
 void lockout_free(struct lockout *lockout); // NULL is allowed
 
-// Seconds until the next attempt is allowed; 0 for now. Here and below, a NULL name means that only
-// the address counts.
+// Seconds until the next attempt is allowed; 0 if it is allowed now. Here and below, a NULL name
+// means that only the address counts.
 int64_t lockout_wait_s(const struct lockout *lockout, const char *name, const char *address,
                        struct now now);
 // Counts a wrong attempt. True if it locked the name or the address.

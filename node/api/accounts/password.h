@@ -16,8 +16,8 @@ struct password_job {
     char old[PASSWORD_TEXT_SIZE];     // password to check
     char against[PASSWORD_HASH_SIZE]; // its hash; "": there is nothing to check
     char fresh[PASSWORD_TEXT_SIZE];   // to be hashed; "": there is nothing to hash
-    bool is_right;                    // the results
-    char hash[PASSWORD_HASH_SIZE];    // "" if it was not made: wrong, or no memory for it
+    bool is_right;                    // result of the check
+    char hash[PASSWORD_HASH_SIZE];    // hash of `fresh`; "" if `old` is wrong or memory ran out
 };
 
 // Runs on any thread. Wipes both passwords.

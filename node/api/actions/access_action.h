@@ -8,17 +8,18 @@
 #include "node/api/routing/route.h"
 
 struct access_call {
-    struct access_task task; // set its caller
+    struct access_task task; // the creator sets task.caller
     const struct access_action *action;
     struct api_value values[API_PARAMETERS_MAX]; // in the order of the route's parameters
 };
 
 struct access_action {
-    struct api_route route; // its role is the lowest one; access.h checks the rest
+    struct api_route route; // has the minimum role; access.h makes the further checks
     // Plans the change and puts the row of the answer. False with the change's problem. NULL for
     // the list of the audit log, which is read on another thread.
     bool (*run)(struct access_call *call, struct sink *answer);
-    // Instead of `run`: a change of what the first parameter names, which is also the answer.
+    // Alternative to `run`: changes the object named by the first parameter. The answer repeats
+    // that name.
     bool (*change)(struct access *access, struct access_change *change, const char *name);
 };
 

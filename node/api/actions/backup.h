@@ -17,12 +17,12 @@ struct node_operate;
 // Answers a request in a later turn. False if the command is another one; then no answer follows.
 bool backup_answer(struct node_operate *operate, const char *command,
                    const struct access_caller *caller);
-// The same for a download: the task's document is the next piece of a backup_archive.h.
+// Like backup_answer, for a download: the task's document is the next piece of the tar file.
 void backup_download(struct node_operate *operate, const struct api_identity *who,
                      const struct access_caller *caller, bool is_first);
-// In the answer to a request: true unless it has the last piece.
+// Call it while answering a request: true if more pieces follow.
 bool backup_has_more(const struct node_operate *operate);
-// The client with this ticket has disconnected.
+// Call it when the client with this ticket has disconnected.
 void backup_end(struct node_operate *operate, uint64_t ticket);
 
 #endif

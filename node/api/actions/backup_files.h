@@ -17,13 +17,13 @@
 #define BACKUP_ACCOUNTS  "accounts.json"
 #define BACKUP_AUDIT     "audit.log"
 #define BACKUP_AUDIT_OLD "audit.log.1"
-// Only during a restore (replacement.h): its journal, and the endings of new and old files.
+// Only during a restore (replacement.h): its journal, and the suffixes of new and old files.
 #define BACKUP_JOURNAL  "restore.journal"
 #define BACKUP_STAGED   ".shoal-new"
 #define BACKUP_REPLACED ".shoal-old"
 
 #define BACKUP_PATH_SIZE 2048
-#define BACKUP_NAME_SIZE 224 // leaves room for an ending
+#define BACKUP_NAME_SIZE 224 // leaves room for a suffix
 // Larger files in a data directory are the store, or not the node's, for example its log.
 #define BACKUP_SMALL_MAX (16u << 20)
 
@@ -37,7 +37,7 @@ struct backup_file {
 struct backup_files {
     struct backup_file *items;
     size_t count, capacity;
-    char lost[STORE_LOST_SIZE]; // what their store lacks, as in store_copy_loss
+    char lost[STORE_LOST_SIZE]; // records missing from the store, as in store_copy_loss
 };
 
 struct backup_file *backup_files_add(struct backup_files *files, const char *name);

@@ -1,6 +1,6 @@
 // The settings of the HTTP server after a reload: its certificate, and whether its keys have
-// changed. The reload writes it and knows no server; the dashboard (server/dashboard.h) reads it,
-// and replaces its server when a change is due.
+// changed. A reload only writes this state; the dashboard (server/dashboard.h) reads it, and
+// replaces its server when a change is due.
 #ifndef SHOAL_NODE_API_ACTIONS_HTTP_PORT_H
 #define SHOAL_NODE_API_ACTIONS_HTTP_PORT_H
 
@@ -14,7 +14,7 @@ struct node_miners;
 // The configuration has new keys for the server, which still runs with the old ones.
 struct http_port_change {
     struct mono_time due;
-    // Those of the running server, in case it cannot start with the new ones.
+    // Settings of the running server, restored if it cannot start with the new ones.
     struct config config_before;
     struct tls_identity *identity_before;
 };
@@ -24,7 +24,7 @@ struct http_port {
     struct config *config; // changed by http_port_undo_change
     struct net_loop *loop;
     struct log *log;
-    struct node_miners *miners; // their port for TLS has the same certificate
+    struct node_miners *miners; // their TLS port uses the same certificate
     struct http_server *http;   // set by the server while it listens; else NULL
     // State
     struct tls_identity *identity;   // NULL without TLS

@@ -35,12 +35,12 @@ struct node_operate {
     // State
     int argc; // arguments of the program, for a reload
     const char *const *argv;
-    struct store_copy *copy;        // of a backup; NULL: none, or a part is being read (backup.h)
-    struct backup_archive *archive; // the same, of a download
-    uint64_t copy_ticket;           // of the client that makes it
+    struct store_copy *copy;        // store copy for backup.h; NULL: none, or a part is being read
+    struct backup_archive *archive; // tar file of a download; NULL in the same cases
+    uint64_t copy_ticket;           // identifies the client that makes the backup
     uint64_t copy_damaged;          // records and pages that the last backup has found damaged
-    struct net_lane *tests;         // of settings; NULL before the first
-    struct operation *changing;     // the one that changes settings now, or NULL
+    struct net_lane *tests;         // runs the tests of settings; NULL before the first test
+    struct operation *changing;     // the operation that is changing settings, or NULL
 };
 
 struct operate_action {
@@ -62,7 +62,7 @@ struct operate_action {
 };
 
 struct operation {
-    struct access_task task; // set its caller
+    struct access_task task; // the creator sets task.caller
     struct node_operate *operate;
     const struct operate_action *action;
     struct api_value values[API_PARAMETERS_MAX]; // in the order of the route's parameters

@@ -24,7 +24,7 @@ void operate_apply_config(struct node_operate *operate, const struct config *fre
 // For `prepare` of an action: reads the configuration beside the loop, as a reload does.
 void operate_read_config(struct operation *operation);
 // For `check` of such an action: notes whether that configuration has a proxy that the node lacks.
-// If the action fails, the owner would otherwise take the node for hidden.
+// Otherwise, after a failed action, the owner would assume that the IP address is hidden.
 void operate_note_proxy(const struct operation *operation);
 
 #endif

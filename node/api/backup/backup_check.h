@@ -13,7 +13,7 @@ bool backup_check(const char *folder, struct backup_document *document, struct e
 // node does not start without them. Sets the pool.
 bool backup_check_usable(const char *folder, struct backup_document *document, struct pool *pool,
                          struct error *error);
-// False with such an error unless the file that was read has the expected size and hash.
+// False, with an error that names the file, unless `found` has the expected size and hash.
 bool backup_check_same(const char *folder, const struct backup_file *expected,
                        const struct backup_file *found, struct error *error);
 

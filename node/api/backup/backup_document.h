@@ -9,7 +9,7 @@
 struct backup_document {
     struct hash256 pool_id;
     uint64_t store_bytes;
-    bool has_files; // false: of an earlier release, which listed none
+    bool has_files; // false for backups of earlier releases, which list no files
     struct backup_files files;
 };
 

@@ -9,8 +9,8 @@
 // owner, and links lead only where the owner may go. Calls do not nest.
 void backup_use_rights_of(const char *folder);
 void backup_use_own_rights(void);
-// The same pair for one file. Writes a path to FOLDER/NAME that works until backup_leave, which
-// takes the result.
+// Like the two functions above, for one file. backup_enter writes a path to FOLDER/NAME that is
+// valid until backup_leave. Pass its return value to backup_leave.
 int backup_enter(const char *folder, const char *name, char out[BACKUP_PATH_SIZE]);
 void backup_leave(int entered);
 
@@ -30,19 +30,19 @@ int backup_open(const char *folder, const char *name, struct error *error);
 int backup_create(const char *folder, const char *name, struct error *error);
 // Reads the file, and sets its size and hash.
 bool backup_measure(const char *folder, struct backup_file *file, struct error *error);
-// The same, and appends the content to the file `to`, which it syncs and closes.
+// Like backup_measure, and appends the content to the file `to`, which it syncs and closes.
 bool backup_copy(const char *folder, struct backup_file *file, int to, struct error *error);
 // Reads a small file or a part. Initialises `out` in any case; release it with secret_clear.
 bool backup_read(const char *folder, const char *name, struct buffer *out, struct error *error);
 // Writes a file that only the folder's owner can read. It appears complete or not at all.
 bool backup_write(const char *folder, const char *name, const struct buffer *text,
                   struct error *error);
-// Makes the names in FOLDER/NAME durable.
+// Syncs the directory FOLDER/NAME to disk.
 bool backup_sync(const char *folder, const char *name, struct error *error);
 
 // Removes all files of the folder and of its subfolders, and the subfolders.
 void backup_remove_files(const char *folder);
-// The same, and the folder itself.
+// Like backup_remove_files, and removes the folder itself.
 void backup_remove_folder(const char *folder);
 bool backup_is_empty(const char *folder);
 

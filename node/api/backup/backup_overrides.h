@@ -2,10 +2,10 @@
 // the flags, and a restore puts them into CONFIG_SETUP_FILE. A value that this machine overrides
 // would lie hidden there, and return when the owner deletes the override.
 //
-// The first start removes such values. The restore cannot: the command need not get the flags and
-// the environment of the node, nor the node those of the command. Two kinds of values stay:
-// - A value that a flag changes. Such a flag may be for one trial, while a flag that the old node
-//   had, too, has the value of the backup.
+// The first start removes such values. The restore cannot, because the command and the node may
+// run with different flags and environments. Two kinds of values stay:
+// - A value that a flag changes, because that flag may be temporary. If the old node had the same
+//   flag, the backup would have the same value.
 // - The proxy, unless the configuration file names one. A forgotten flag or variable must not
 //   reveal the node's address, and an empty value may come from a template.
 #ifndef SHOAL_NODE_API_BACKUP_BACKUP_OVERRIDES_H

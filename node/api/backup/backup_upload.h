@@ -39,7 +39,7 @@ bool backup_upload_is_ready(const char *data);
 // Step 3. The upload is removed also after a failure, which leaves the files of the node. The audit
 // log gets the result.
 bool backup_upload_restore(const char *data, struct error *error);
-// Removes a committed upload, and the rest of one whose process has ended.
+// Removes a committed upload, and files left by an upload whose process has ended.
 void backup_upload_discard(const char *data);
 
 #endif

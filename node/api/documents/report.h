@@ -35,8 +35,8 @@ struct report_sources {
 // Size limit of a document.
 #define REPORT_SIZE_MAX (16u << 20)
 
-// The status of a call with a late read, or with steps left. No client gets it: the call is
-// repeated.
+// The status of a call that waits for a disk read or has steps left. No client gets this status:
+// the call is repeated.
 #define REPORT_LATE 0
 // How long a request may wait for its data (report_queue.h), and how long servers and clients allow
 // for its answer.
@@ -45,7 +45,7 @@ struct report_sources {
 
 struct report_document;
 
-// What the attempts at one request keep for each other. It begins zeroed.
+// State kept between the attempts at one request. It begins zeroed.
 struct report_progress {
     void *state;
     void (*clear)(void *state);
@@ -57,13 +57,13 @@ void report_progress_clear(struct report_progress *progress);
 struct report_call {
     const struct report_document *document;
     struct api_value values[API_PARAMETERS_MAX]; // in the order of the document's parameters
-    enum api_role role;                          // of the caller
-    struct ip client;                            // of an HTTP request; else family IP_NONE
+    enum api_role role;                          // the caller's role
+    struct ip client;                            // address of an HTTP client; else family IP_NONE
     int status;                                  // 200, unless the document could not be made
     const char *parameter;                       // the invalid parameter, or NULL
     struct error detail;                         // a sentence, unless status is 200
-    size_t notes_count;                          // of a CSV file, which may have no place for them
-    struct report_progress *progress;            // during an attempt
+    size_t notes_count; // number of notes on a CSV file, even if its format omits them
+    struct report_progress *progress; // during an attempt
 };
 
 typedef void report_csv_writer(const struct report_sources *sources, struct report_call *call,
@@ -102,7 +102,7 @@ void *report_state(struct report_call *call, size_t size, void (*clear)(void *st
 // For a writer that has done a step: returns `is_done`. Else the call is repeated in the next turn,
 // and the writer returns at once.
 bool report_stepped(struct report_call *call, bool is_done);
-// Fails the call, unless it is late: 404 not found, 409 outdated, 429 too often. The
+// Fails the call, unless its status is REPORT_LATE: 404 not found, 409 outdated, 429 too often. The
 // sentence says what is wrong and what would be valid. parameter may be NULL.
 void report_fail(struct report_call *call, int status, const char *parameter, const char *format,
                  ...) __attribute__((format(printf, 4, 5)));

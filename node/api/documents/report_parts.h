@@ -42,7 +42,7 @@ extern const struct report_document report_status_document, report_miners_docume
 void report_this_node(const struct report_sources *sources, const struct report_call *call,
                       char out[REPORT_THIS_NODE_SIZE]);
 
-// Whether the answer may contain this node's IP address, or what leads to it (report_dht.c).
+// Whether the answer may contain this node's IP address, or data that reveals it (report_dht.c).
 bool report_may_see_address(const struct report_sources *sources, const struct report_call *call);
 
 // Parameters of several documents.
@@ -68,7 +68,7 @@ bool report_may_see_address(const struct report_sources *sources, const struct r
     .meaning = "Separator of the cells; decimal-comma: semicolons, and commas in numbers; " \
                "plain: for databases and programs."
 
-// The column "team" of a text that is empty without one.
+// The column "team", for a text member that is empty if there is no team.
 #define COLUMN_TEAM(row, member) \
     COLUMN("team", row, member, TEXT, "Team that the miner named; null: none.", .null = IF_ZERO)
 #define COLUMN_IGNORED_OPTIONS(row, member) \
@@ -82,7 +82,7 @@ bool report_may_see_address(const struct report_sources *sources, const struct r
     COLUMN_IDLE("away", row, counts, WORKER_AWAY, whose), \
     COLUMN_IDLE("silent", row, counts, WORKER_SILENT, whose), \
     COLUMN_IDLE("low", row, counts, WORKER_LOW, whose)
-// A member allows no parentheses. NOLINTBEGIN(bugprone-macro-parentheses)
+// A member name cannot be put in parentheses. NOLINTBEGIN(bugprone-macro-parentheses)
 #define COLUMN_IDLE(word, row, counts, state, whose) \
     COLUMN("workers_" word, row, counts.of[state], COUNT, \
            "Workers in the state " word " (see Worker)" whose ".")
@@ -99,7 +99,7 @@ bool report_may_see_address(const struct report_sources *sources, const struct r
            "block may pay nothing, also if a daemon has accepted it.", .ref = "IsUnconfirmed")
 // clang-format on
 
-// The column "next" where only the function of the list finds out its value.
+// The column "next", for pages where the function that puts the list computes its value.
 struct report_next {
     uint64_t from; // 0: this is the last page
 };
@@ -108,7 +108,7 @@ extern const struct schema report_next_schema;
 // The columns "address" and "script" of a struct script, on the pool's chain or the auxiliary one.
 extern const struct schema report_payee_schema, report_aux_payee_schema;
 #define REPORT_FINDER_DOC "Payout address of the finder; null: its script has none."
-// The same of a struct view_payee, where the chain varies.
+// The columns "address" and "script" of a struct view_payee, where the chain varies.
 extern const struct schema report_coin_payee_schema;
 // The column "aux_address" of a struct script: null for an empty one, and absent in a pool without
 // an auxiliary chain.
@@ -121,7 +121,7 @@ extern const struct schema report_maturity_schema;
 extern const struct schema report_output_schema;
 void report_put_outputs(struct sink *sink, enum coin coin, const struct coinbase_output *outputs,
                         size_t count);
-// The same of a stored share; no rows for others.
+// Puts the coinbase outputs of a share; no rows if the share is not stored.
 void report_put_share_outputs(struct sink *sink, enum coin coin, const struct hash256 *id);
 
 // The columns of a struct view_payment; those of the auxiliary chain also have its address.
@@ -154,8 +154,8 @@ struct report_bans {
 extern const struct schema report_bans_schema;
 void report_put_ban(void *sink, const struct ip *address, struct wall_time until);
 
-// Shares by verdict, of a uint64_t[STRATUM_VERDICTS_COUNT]: of a miner without zeros, of the node
-// with them.
+// Share counts by verdict, from a uint64_t[STRATUM_VERDICTS_COUNT]. The schema for a miner omits
+// counts of zero; the one for the node includes them.
 extern const struct schema report_shares_schema, report_node_shares_schema;
 // The columns of a struct miner_figures, which workers and addresses have in common.
 extern const struct schema report_figures_schema;
@@ -166,7 +166,7 @@ struct report_history {
     const char *worker;          // NULL: all
 };
 extern const struct schema report_history_schema, report_worker_history_schema;
-// The same with the last hour; not for a worker.
+// Like report_history_schema, plus the last hour. Not available for a worker.
 extern const struct schema report_fine_history_schema;
 
 // The columns of a struct view_worker.
@@ -179,8 +179,8 @@ extern const struct schema report_earnings_schema, report_prospect_schema;
 
 // Whether the caller may see power and its cost: only the operator's own devices have figures.
 bool report_shows_power(const struct report_sources *sources, const struct report_call *call);
-// The height of the link from whose time on the pool's work is known. After a start a node has no
-// grains of old links, so these credit nothing.
+// The height of the first link for which the pool's work is known. After a start, a node has no
+// grains of old links, so those links credit nothing.
 uint32_t report_first_known(const struct report_sources *sources);
 // Whether addresses of connections may be shown.
 bool report_is_private(const struct report_call *call);
@@ -193,14 +193,14 @@ struct report_page {
     size_t next; // "from" of the next page; 0: this is the last one
 };
 struct report_page report_page(const struct report_call *call, size_t count);
-// The places of that page in a list of any length.
+// The index range of the requested page, not limited to the length of a list.
 struct sorted_range report_range(const struct report_call *call);
 
 // The notifications in the status (report_receivers.c).
 extern const struct schema report_delivery_schema;
 void report_put_delivery(struct sink *sink, enum api_role role);
 
-// Puts the addresses beside a script of beside->coin.
+// Puts the other chain's addresses that shares pair with `script`, a script of beside->coin.
 extern const struct schema report_beside_schema;
 void report_put_beside(struct sink *sink, const struct view_beside *beside,
                        const struct script *script);

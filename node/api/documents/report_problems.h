@@ -17,7 +17,7 @@ void report_each_alert(const struct report_sources *sources, enum api_role role,
 extern const struct schema report_banner_schema;
 // Puts the most important problem, with the names that this role may see.
 void report_put_banner_for(struct sink *sink, enum api_role role);
-// The same for visitors; the problems of this node's blocks; the problems of devices.
+// These put the banner for visitors, the problems of this node's blocks, and those of devices.
 column_source report_put_banner, report_put_block_problems, report_put_device_problems;
 
 extern const struct schema report_alert_schema, report_verdict_schema, report_step_schema;

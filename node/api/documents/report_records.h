@@ -44,7 +44,8 @@ struct report_scripts {
     struct script *items; // the caller frees them
     size_t count, capacity;
 };
-// Adds the payout scripts that are known here, sorted, and some of them twice.
+// Adds the payout scripts of this node's past and present miners and block finders. The result is
+// sorted and may contain duplicates.
 void report_list_known_here(const struct report_sources *sources, struct report_scripts *scripts);
 // True if the node is public, or remembers a guest.
 bool report_has_guests(const struct report_sources *sources);
@@ -67,10 +68,12 @@ void report_each_gap(const struct report_sources *sources, enum coin coin,
                      const struct report_period *period, report_gap_seen *seen, void *context);
 // A report_gap_seen that puts the gap into a sink.
 void report_put_gap(void *sink, const struct report_gap *gap);
-// Writes the note on the mark of payments_mark_unpaired. False if it does not concern the period.
+// Writes a note that auxiliary payments up to until_s may be missing (payments_mark_unpaired).
+// False if that does not affect the period.
 bool report_write_unpaired(const char *coin, const struct report_period *period, int64_t until_s,
                            struct payment_csv_note *note);
-// Adds a note for each time in which the file of this node's miners may lack a forgotten address.
+// Adds a note for each time span in which the file of this node's miners may lack a forgotten
+// address.
 void report_note_forgotten(const struct report_sources *sources, struct report_call *call,
                            const struct report_period *period, struct payment_csv *file);
 

@@ -5,7 +5,7 @@
 #include "node/api/fault_report/labels.h"
 #include "stratum/recording.h"
 
-// With `labels`, whose buffer is `out`, the text is safe to publish. With NULL it is whole.
+// With `labels`, whose buffer must be `out`, the text is safe to publish. NULL redacts nothing.
 void conversation_write(const struct recording *recording, struct now now, struct labels *labels,
                         struct buffer *out);
 

@@ -22,7 +22,7 @@ struct report_sources;
 #define METER_CONTENT_TYPE     "text/plain; version=0.0.4; charset=utf-8"
 #define METER_SIZE_MAX         (256u << 10)
 #define METER_WORKERS_AT_ONCE  4096       // workers in one part, counted again for each metric
-#define METER_WORKERS_SIZE_MAX (4u << 20) // of one part, with the longest names
+#define METER_WORKERS_SIZE_MAX (4u << 20) // size limit of one part, with the longest names
 
 struct meter *meter_new(const struct report_sources *sources, const struct log_output *log_output);
 void meter_free(struct meter *meter);
@@ -33,7 +33,7 @@ void meter_write(const struct meter *meter, const struct http_server_counts *htt
 // Appends the series with the node's name. is_private: the reader has a role.
 void meter_write_name(const struct meter *meter, bool is_private, struct buffer *out);
 
-// The end of a part of the workers' text. A zeroed struct is the beginning of the text.
+// Where the next part of the workers' text begins. A zeroed struct is the start of the text.
 struct meter_place {
     size_t metric;
     struct worker_place worker;

@@ -15,7 +15,7 @@ struct meter {
 };
 
 // meter_columns.c
-// The metrics that stand in the columns of documents.
+// Writes the metrics that are declared in the columns of documents.
 void meter_write_columns(const struct report_sources *sources, struct metrics_text *text);
 // The value of a number's metric, in its base unit; NaN if unknown.
 double meter_number(const struct column *column, const struct cell *cell);

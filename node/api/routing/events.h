@@ -72,7 +72,7 @@ void api_event_end(struct api_events *events);
 // A client that has all events of its kinds up to a number.
 struct api_event_position {
     uint64_t number;
-    uint32_t kinds; // a bit for each
+    uint32_t kinds; // bit set of enum api_event_kind
 };
 // The number for a client that begins now.
 uint64_t api_events_last_number(const struct api_events *events);

@@ -15,7 +15,7 @@ struct envelope {
 
 struct json_schema {
     struct json_writer *writer;
-    struct component *components; // all that was referred to
+    struct component *components; // the components referenced so far
     size_t count, capacity;
 };
 

@@ -22,12 +22,12 @@ enum api_kind {
 struct api_parameter {
     const char *name;
     enum api_kind kind;
-    uint64_t min, max;   // of a number, or of the size of a name
+    uint64_t min, max;   // range of a number, or of the length of a name
     uint64_t number;     // the default value
-    const char *words;   // "hour day week", the first is the value where none is given
+    const char *words;   // "hour day week"; the first is the default
     const char *meaning; // a sentence, for error messages and openapi.json
-    bool is_required;    // of a member of a JSON object
-    bool has_no_default; // leaving it out means something else than any value
+    bool is_required;    // applies to members of a JSON object
+    bool has_no_default; // an omitted parameter has a meaning of its own
 };
 
 // A validated value.

@@ -14,7 +14,7 @@
 struct api_rate;
 
 struct api_rate *api_rate_new(const struct env *env);
-// A further limit with counts of its own.
+// A new limiter with the hash key of `other` and separate counts.
 struct api_rate *api_rate_new_like(const struct api_rate *other);
 void api_rate_free(struct api_rate *rate);
 // Counts a request; false if it exceeds the limit. address: without port.

@@ -17,7 +17,7 @@
 #include "node/io/http/http_request.h"
 
 #define API_PREFIX        "/api/v1/"
-#define API_BODY_SIZE_MAX 16384 // of a request body
+#define API_BODY_SIZE_MAX 16384 // size limit of a request body
 
 // Each role includes the rights of those before it.
 enum api_role { API_PUBLIC, API_VIEWER, API_OPERATOR, API_ADMIN };
@@ -28,9 +28,9 @@ bool api_role_from_text(const char *text, enum api_role *role);
 // The client of a request, identified by access.h.
 struct api_identity {
     enum api_role role; // API_PUBLIC: not signed in
-    char name[64];      // of the account, "" without one
-    char token[17];     // id of the token that was shown, "" for a session and without an account
-    char address[64];   // of the client, without port
+    char name[64];      // account name; "" without an account
+    char token[17];     // id of the presented token; "" for a session or an anonymous client
+    char address[64];   // client address, without port
     uint64_t session;   // number of the session; 0 for a token or without one
 };
 
@@ -38,22 +38,22 @@ struct api_route {
     const char *name;        // command of the control socket, and the member "document"
     enum http_method method; // HTTP_GET includes HEAD
     const char *path;        // after the prefix: "links/{id}"; NULL: control socket only
-    enum api_role role;      // the lowest one
+    enum api_role role;      // minimum role
     bool is_open;            // public even with http-public=0, such as signing in
-    // The first one is in the path if that has braces. GET takes the others from the query, other
-    // methods from a JSON body. The control socket takes all from its line.
+    // The first parameter is in the path if the path has braces. GET takes the others from the
+    // query, other methods from a JSON body. The control socket takes all from its line.
     const struct api_parameter *parameters;
     size_t parameters_count;
     bool takes_bytes; // the body is a piece of a file, and the parameters are in the query
-    const struct schema *schema;        // of the answer, after "document" and "now"
+    const struct schema *schema;        // members of the answer after "document" and "now"
     const char *media_type;             // NULL: JSON
-    const struct schema *const *events; // of a stream: for each kind of events.h
+    const struct schema *const *events; // for a stream: one schema per event kind (events.h)
 
     // Only for OpenAPI
     const char *summary;
     const char *doc;        // further sentences, or NULL
     const char *answer_doc; // NULL: the usual sentence
-    const char *id;         // NULL: the name, if no other route has it
+    const char *id;         // operation id; NULL: the name, which must then be unique
     int problems[3];        // HTTP statuses besides 400, 429, 503 and those of a missing role
 };
 // clang-format off
@@ -92,7 +92,7 @@ typedef void api_answer(void *context, const struct api_call *call, struct http_
 struct api_call {
     const struct http_request *request;
     const struct api_route *route;
-    api_answer *answer; // of the route, with its context
+    api_answer *answer; // the route's handler, called with `context`
     void *context;
     struct api_value values[API_PARAMETERS_MAX]; // in the order of the route's parameters
     struct api_identity identity;

@@ -8,11 +8,11 @@
 
 struct node_dashboard;
 
-// Part of its server; zeros except `dashboard` and `http` at first.
+// Embedded in the web server. Begins zeroed, except for `dashboard` and `http`.
 struct web_backup {
     struct node_dashboard *dashboard;
     struct http_server *http;
-    uint64_t ticket; // of the download in progress; 0: none
+    uint64_t ticket; // identifies the download in progress; 0: none
     struct api_identity who;
 };
 

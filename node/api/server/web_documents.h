@@ -17,11 +17,11 @@ struct web_documents *web_documents_new(const struct report_sources *sources,
                                         struct api_router *router);
 void web_documents_free(struct web_documents *documents);
 
-// What turns a document that a client has into the current one.
+// The patch that updates a client's copy of a document.
 struct web_renewal {
     // Valid until the next request or renewal. NULL if the client must request the document itself:
-    // the version is unknown or of another role, or the document is now late, too large or a
-    // problem.
+    // the version is unknown or belongs to another role, or the document now needs another attempt,
+    // is too large or has failed.
     const struct web_patch *patch;
     bool is_public;  // clients without credentials may read the same
     bool was_costly; // a document was written or compared for it

@@ -12,7 +12,7 @@ struct daemon_view;
 
 extern const struct schema *const web_event_schemas[API_EVENTS_COUNT];
 
-// Each sends one event, unless the rate limit of its kind is reached or clients have no such kind.
+// Each sends one event, unless the rate limit of its kind is reached or the API has no such kind.
 void web_event_send(struct api_events *events, const struct report_sources *sources,
                     const struct event *event);
 void web_event_send_daemon(struct api_events *events, const struct report_sources *sources,

@@ -15,13 +15,13 @@ struct web_task {
     bool (*fill)(void *state, struct report_progress *progress, struct http_reply *reply);
     void (*free)(void *state);
     void *state;
-    struct report_queue *queue; // in which it waits
+    struct report_queue *queue; // where the request waits between attempts
 };
 
 struct web_held *web_held_new(void);
 // Drops the waiting requests. Call it before their queues are freed.
 void web_held_free(struct web_held *held);
-// Sets the server that gets the late answers.
+// Sets the server that sends the answers to held requests.
 void web_held_serve(struct web_held *held, struct http_server *server);
 // Makes the first attempt, and holds the request if it needs more. Takes over task->state.
 void web_held_answer(struct web_held *held, const struct web_task *task,

@@ -16,9 +16,9 @@ struct web_restore_options {
     struct log *log;
     struct http_server *http;
     const struct config *config;
-    int argc; // of the program
+    int argc; // the program's arguments
     const char *const *argv;
-    const char *setup_address; // on which the setup page listens; NULL if a node runs
+    const char *setup_address; // address of the setup page; NULL if a node runs
     // Why the program cannot restart now, as a sentence; NULL if it can.
     const char *(*refusal)(void *context);
     // The upload is committed: ends the node or the setup, so that the program restores it.

@@ -6,7 +6,7 @@
 
 #include "node/api/metrics/meter.h"
 
-#define WEB_WORKERS_SCRAPES_MAX 4 // answers with parts that are under way
+#define WEB_WORKERS_SCRAPES_MAX 4 // multi-part answers in progress
 
 // Begins zeroed, except for the sources.
 struct web_workers {

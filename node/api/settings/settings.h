@@ -28,7 +28,7 @@ struct settings_change;
 struct settings_card {
     const char *name;
     bool (*edit)(struct settings_change *change);
-    bool (*test)(struct settings_change *change); // of `fresh`; sets `result`. NULL: no test
+    bool (*test)(struct settings_change *change); // tests `fresh`, sets `result`; may be NULL
 };
 extern const struct settings_card settings_daemon, settings_aux_daemon, settings_templates,
     settings_proxy, settings_pool, settings_seeds, settings_ports, settings_public,
@@ -58,18 +58,18 @@ struct settings_change {
     struct config running; // at the first start, http_listen is the address of its page
     struct pool pool;      // the running one; after settings_pool's edit, the new one
 
-    const struct settings_card *card;                // the one that runs now, or NULL
-    struct config before;                            // all layers, as the files are now
-    struct config setup;                             // CONFIG_SETUP_FILE alone, with the edits
-    struct config fresh;                             // all layers, with the edits
-    struct pool left;                                // by settings_pool
-    bool is_return;                                  // to an earlier pool, with its seeds
-    bool has_invited_secret, has_invited_rendezvous; // what an invitation has brought
+    const struct settings_card *card; // the one that runs now, or NULL
+    struct config before;             // all layers, as the files are now
+    struct config setup;              // CONFIG_SETUP_FILE alone, with the edits
+    struct config fresh;              // all layers, with the edits
+    struct pool left;                 // the pool before settings_pool's edit
+    bool is_return;                   // the node returns to an earlier pool and its seeds
+    bool has_invited_secret, has_invited_rendezvous; // an invitation supplied these
     bool has_invited_maker, trusts_maker;
     bool has_created_secret;
-    struct trial_daemon daemon, aux_daemon; // as they have answered when asked for a coin
+    struct trial_daemon daemon, aux_daemon; // results of detecting each daemon's coin
     struct certificate_files certificate;   // for a restart of the dashboard's server
-    char path[CONFIG_PATH_SIZE];            // of CONFIG_SETUP_FILE
+    char path[CONFIG_PATH_SIZE];            // path of CONFIG_SETUP_FILE
     bool needs_restart;                     // a reload cannot apply the change
     char result[SETTINGS_RESULT_SIZE];      // sentences for the operator
     struct settings_problem problems[SETTINGS_PROBLEMS_MAX];
@@ -86,7 +86,8 @@ bool settings_change_edit(struct settings_change *change);
 // Edits and tests; blocks for seconds. Unless there is a problem or it is only a test,
 // private_file_commit of change->path then saves the change.
 void settings_change_run(struct settings_change *change);
-// Follows that commit. Blocks on the disk only if the proxy has changed, which restarts the node.
+// Call it after the commit. Blocks on the disk only if the proxy has changed, which restarts the
+// node.
 void settings_change_finish(const struct settings_change *change);
 
 // Whether the configuration says how the node joins its pool: by seeds, by rendezvous, or as the

@@ -14,14 +14,14 @@ struct json_value settings_value(const struct settings_change *change, const cha
 // Copies a member as it was sent, or "". True if the request has it.
 bool settings_member(const struct settings_change *change, const char *member,
                      char out[SETTINGS_TEXT_SIZE]);
-// The same without the blanks and a pair of quotes around it.
+// Like settings_member, but strips surrounding blanks and a pair of quotes.
 bool settings_member_plain(const struct settings_change *change, const char *member,
                            char out[SETTINGS_TEXT_SIZE]);
 // A check box is "0" or "1"; CONFIG_AUTO if the request lacks it.
 enum config_choice settings_member_switch(const struct settings_change *change, const char *member);
 bool settings_refuse(struct settings_change *change, int status, const char *member,
                      const char *format, ...) __attribute__((format(printf, 4, 5)));
-// The same with the status 400.
+// settings_refuse with status 400.
 bool settings_fail(struct settings_change *change, const char *member, const char *text);
 // False with the problem if the key is locked, except at the first start.
 bool settings_check_lock(struct settings_change *change, const char *member, const char *key);
@@ -36,7 +36,7 @@ bool settings_set_list(struct settings_change *change, const char *member, const
 bool settings_is_overridden(const struct settings_change *change, const char *key);
 // The configuration that has the value of a key, after the edits so far.
 const struct config *settings_holder(const struct settings_change *change, const char *key);
-// The proxy for tests: that after the edits so far, or else that of the running node; "" for none.
+// The proxy for tests: the edited one, or else the running node's; "" for none.
 const char *settings_trial_proxy(const struct settings_change *change);
 // True if `fresh` differs from `before` in any key.
 bool settings_has_changes(const struct settings_change *change);
@@ -52,9 +52,11 @@ bool settings_daemon_edit_typed(struct settings_change *change);
 bool settings_daemon_detect(struct settings_change *change);
 // Sets the daemon on this machine. Without one, nothing changes and there is no problem.
 bool settings_daemon_edit_local(struct settings_change *change);
-// The same after a change of the coin. It is a problem if the daemon then seems to be of another.
+// Like settings_daemon_edit_local, after a change of coin. Fails if the resulting daemon appears to
+// follow another chain.
 bool settings_daemon_edit_other_coin(struct settings_change *change);
-// A node with a configured daemon no longer looks for that of the second coin, so this does.
+// Looks for the auxiliary chain's daemon on this machine, unless one is set. The node itself stops
+// looking once it has a configured daemon.
 bool settings_daemon_keep_aux(struct settings_change *change);
 // Whether the daemon of change->fresh runs the chain of change->pool.
 bool settings_daemon_test(struct settings_change *change);
@@ -70,7 +72,7 @@ bool settings_loans_trust_maker(struct settings_change *change,
 // Refuses a change after which the node would begin to borrow the transactions of strangers, if
 // the member `strangers` forbids that.
 bool settings_loans_check(struct settings_change *change);
-// What change->fresh mines without a daemon; continues "the node".
+// Describes what change->fresh mines without a daemon, in words that follow "the node".
 const char *settings_loans_describe(const struct settings_change *change);
 
 // settings_new_pool.c
@@ -82,13 +84,14 @@ bool settings_new_pool_make(struct settings_change *change, const struct chain_p
 // settings_proxy.c
 // True if the node has a proxy after the edits so far.
 bool settings_proxy_is_set(const struct settings_change *change);
-// Greets the proxy with this value of the key, and sets change->result. Contacts nothing else.
+// Tests a handshake with the proxy at `url`, and sets change->result. Contacts nothing else.
 bool settings_proxy_try(struct settings_change *change, const char *url);
 
 // settings_seeds.c
-// The problem of a node that would search for its pool, if it had no proxy.
+// Adds the problem that a node behind a proxy cannot search for its pool and needs a seed.
 bool settings_seeds_fail_behind_proxy(struct settings_change *change);
-// Takes secret, rendezvous and a trusted maker from an invitation. `member` is the one that had it.
+// Takes secret, rendezvous and a trusted maker from an invitation. `member` names the request
+// member that contained the invitation.
 bool settings_seeds_follow(struct settings_change *change, const char *member,
                            const struct invitation *invitation);
 // Refuses an invitation to the current pool that would remove its secret. It may be from the time

@@ -11,7 +11,7 @@
 
 #define OTLP_REQUEST_SIZE_MAX 32768 // a trace with all daemons and their longest reasons fits
 
-// The facts of the node that a trace lacks.
+// Information about the node that is not part of a trace.
 struct otlp_origin {
     const struct env *env;         // for the ids
     const struct hash256 *node_id; // NULL while the node has none
