@@ -31,7 +31,7 @@ enum codec_layout {
 struct codec {
     enum codec_layout layout;
     struct buffer *out; // NULL when reading
-    size_t start;       // of a nested record in `out`
+    size_t start;       // offset of a nested record in `out`
     struct bytes_view record;
     struct reader in; // the part of `record` after the last value read
 };
@@ -44,7 +44,7 @@ struct codec codec_reader(enum codec_layout layout, const void *data, size_t siz
 bool codec_is_reading(const struct codec *codec);
 // True unless the record is damaged or the buffer is full.
 bool codec_is_ok(const struct codec *codec);
-// The same, and a packed record has been read to its end.
+// Like codec_is_ok, but a packed record must also have been read to its end.
 bool codec_is_done(const struct codec *codec);
 // Marks a record that is being read as damaged unless the condition holds.
 void codec_require(struct codec *codec, bool condition);
@@ -64,12 +64,13 @@ void codec_hash(struct codec *codec, const char *name, struct hash256 *value);
 void codec_wall(struct codec *codec, const char *name, struct wall_time *value);
 // Valid only until the machine restarts, so not for the store.
 void codec_mono(struct codec *codec, const char *name, struct mono_time *value);
-// Infinity and NaN damage a packed record, and read as 0.
+// Infinity and NaN mark a packed record as damaged, and read as 0.
 void codec_float(struct codec *codec, const char *name, float *value);
 void codec_double(struct codec *codec, const char *name, double *value);
 // One byte, below `count`: `x->kind = codec_enum(codec, "kind", x->kind, KINDS_COUNT)`.
 unsigned codec_enum(struct codec *codec, const char *name, unsigned value, unsigned count);
-// A size or number of items; packed as a CompactSize. Above `max` it is damage, and reads as 0.
+// A size or number of items; packed as a CompactSize. A value above `max` marks the record as
+// damaged, and reads as 0.
 void codec_count(struct codec *codec, const char *name, size_t *value, size_t max);
 
 // Arrays of a fixed length.
@@ -80,14 +81,15 @@ void codec_doubles(struct codec *codec, const char *name, double *values, size_t
 // The first *size bytes of an array, packed after a CompactSize. Reading zeroes the other bytes.
 void codec_data(struct codec *codec, const char *name, void *bytes, size_t *size, size_t size_max);
 // Text in an array; a read text always ends with a zero. Packed after its size, a CompactSize or
-// (codec_text16) a u16; a text that does not fit is damage. A named text is cut instead.
+// (codec_text16) a u16; a text that does not fit marks the record as damaged. CODEC_NAMED truncates
+// it instead.
 void codec_text(struct codec *codec, const char *name, char *text, size_t capacity);
 void codec_text16(struct codec *codec, const char *name, char *text, size_t capacity);
 // Bytes of any length, packed after a u32. What is read points into the record.
 void codec_view(struct codec *codec, const char *name, struct bytes_view *view);
 
-// A record as a field of a named one. Use the parent again only after codec_end. A missing record
-// reads as a damaged one. Neither marks the parent.
+// Begins a record nested in a CODEC_NAMED one. Use the parent again only after codec_end. A missing
+// nested record reads as damaged. Damage in it does not mark the parent.
 struct codec codec_begin(struct codec *parent, const char *name, enum codec_layout layout);
 void codec_end(struct codec *nested);
 // Reads a list: the next named record that was written under this name. Start with cursor 0.

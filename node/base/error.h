@@ -1,4 +1,4 @@
-// The one way in which a function tells why it has failed: a code for programs and a text for
+// The one way in which a function reports why it has failed: a code for programs and a text for
 // people. The caller owns the struct and passes it last; the function fills it only if it fails.
 // Callers decide by the code and never by the text, so a text can be reworded freely.
 #ifndef SHOAL_NODE_BASE_ERROR_H

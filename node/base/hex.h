@@ -17,9 +17,9 @@ int hex_digit(char c);
 // The byte that a text begins with in percent-encoding, such as "%2F" (RFC 3986); -1 if it does not
 // begin with one.
 int hex_percent(const char *text, size_t size);
-// Appends a text with all other characters than letters and digits in that encoding.
+// Appends the text, percent-encoding all characters except letters and digits.
 void hex_percent_write(struct buffer *out, const char *text);
-// Decodes all of them into a text. False if it is too long or contains a control character.
+// Decodes a percent-encoded text. False if it is too long or contains a control character.
 bool hex_percent_decode(const char *text, size_t size, char *out, size_t out_size);
 
 #endif

@@ -12,7 +12,7 @@
 
 enum ip_family { IP_NONE, IP_V4, IP_V6 };
 
-// Network byte order. IPv4 uses the first 4 bytes, the rest is 0.
+// Network byte order. IPv4 uses the first 4 bytes, the others are 0.
 struct ip {
     enum ip_family family;
     uint8_t bytes[16];

@@ -31,7 +31,7 @@ bool json_is_number(struct json_value value);
 // Returns the first member of that name (escapes resolved); absent if there is none or if the value
 // is not an object.
 struct json_value json_get(struct json_value object, const char *name);
-size_t json_size(struct json_value value); // of an array or object; otherwise 0
+size_t json_size(struct json_value value); // items of an array or object; otherwise 0
 // Iterates over an array: for (v = json_first(a); json_exists(v); v = json_next(v)). Also works for
 // the values of an object.
 struct json_value json_first(struct json_value container);

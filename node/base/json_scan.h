@@ -17,7 +17,7 @@
 struct json_token {
     uint32_t offset, size; // in the text, with quotes and brackets
     uint32_t next;         // index of the next value in the same container; 0: none
-    uint32_t count;        // of the values in a container
+    uint32_t count;        // number of values in a container
     bool is_member;        // the token before it is its name
     bool has_escapes;
 };
@@ -30,11 +30,11 @@ struct json_token *json_scan(const char *text, size_t size, size_t tokens_max);
 struct json_piece {
     char bytes[UTF8_SIZE_MAX];
     uint8_t size;
-    uint8_t used; // bytes of the string
+    uint8_t used; // input bytes consumed
     // False for \u0000 and a \u without four digits, which give '?', and for half a surrogate pair.
     bool is_valid;
 };
-// `text` is the rest of a string without its quotes: not empty, and no single backslash.
+// `text` is the remainder of a string without its quotes. It must not be empty or a lone backslash.
 struct json_piece json_scan_piece(const char *text, size_t size);
 
 // False unless strtod reads the whole text, and the result is finite.

@@ -14,13 +14,14 @@
 #define LIMIT_DAEMONS        8
 // A block must fit into the message BLOCK, in which peers get it.
 #define LIMIT_TEMPLATE_BLOCK_SIZE ((8u << 20) - 1792)
-// Transactions within both limits, in hex and with 230 bytes of other members each, are shorter.
+// Exceeds the JSON size of any transaction list within LIMIT_TEMPLATE_TXS and
+// LIMIT_TEMPLATE_BLOCK_SIZE, in hex and with 230 bytes of other members per transaction.
 #define LIMIT_TEMPLATE_TEXT_SIZE 32000000u
 
 // Share-chain.
 #define LIMIT_PENDING_BYTES        (64u << 20) // objects with missing references, all sources
-#define LIMIT_PENDING_SOURCE_BYTES (48u << 10) // the same for one source without proven work
-#define LIMIT_PROVEN_SOURCE_BYTES  (8u << 20)  // the same for a source whose chain has proven work
+#define LIMIT_PENDING_SOURCE_BYTES (48u << 10) // from one source without proven work
+#define LIMIT_PROVEN_SOURCE_BYTES  (8u << 20)  // from a source whose chain has proven work
 #define LIMIT_EARLY_BODY_SIZE      16384       // body without a valid link yet
 #define LIMIT_VERDICTS_REMEMBERED  262144u     // invalid copies that are remembered
 
@@ -29,10 +30,11 @@
 #define LIMIT_LINE_AFTER_SUBSCRIBE  8192
 #define LIMIT_SESSION_SEND_BYTES    65536
 #define LIMIT_SESSION_JOBS          8
-#define LIMIT_NEWER_TEMPLATES_SIZE  30000000u // ends a job; more than seven blocks of Bitcoin
-#define LIMIT_SESSION_USERS         32768     // that are counted
-#define LIMIT_SESSION_ANSWERS_HELD  256
-#define LIMIT_USER_NAME             127
-#define LIMIT_WORKER_NAME           63 // the part of the user name after the address
+// A job expires once newer templates total this size, which is more than seven Bitcoin blocks.
+#define LIMIT_NEWER_TEMPLATES_SIZE 30000000u
+#define LIMIT_SESSION_USERS        32768 // distinct user names counted per session
+#define LIMIT_SESSION_ANSWERS_HELD 256
+#define LIMIT_USER_NAME            127
+#define LIMIT_WORKER_NAME          63 // the part of the user name after the address
 
 #endif

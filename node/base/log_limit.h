@@ -1,5 +1,5 @@
-// Limits log lines: a repeating one to one a minute, and those that strangers can cause to a
-// budget.
+// Rate limits for the log: one line a minute for a repeating event, and a budget for lines that
+// strangers can cause.
 #ifndef SHOAL_NODE_BASE_LOG_LIMIT_H
 #define SHOAL_NODE_BASE_LOG_LIMIT_H
 
@@ -11,7 +11,7 @@
 #define LOG_BUDGET_BURST      160 // lines; enough for all peers of a node to connect and to leave
 #define LOG_BUDGET_PER_MINUTE 4
 
-// True if a line is due, which uses up the minute. `again_at` is the earliest time of the next one.
+// True if a line may be logged now. Then sets *again_at, the earliest time of the next line.
 static inline bool log_take_turn(struct mono_time *again_at, struct now now)
 {
     if (!mono_is_due(*again_at, now))
@@ -23,7 +23,7 @@ static inline bool log_take_turn(struct mono_time *again_at, struct now now)
 // The budget of one kind of lines. A zeroed one is full.
 struct log_budget {
     struct token_bucket lines;
-    uint64_t left_out; // since the last line
+    uint64_t left_out; // lines suppressed since the last written one
 };
 
 // True if the caller may write a line; always at level debug. If lines were left out before it,

@@ -45,7 +45,7 @@ bool map_next(const struct map *map, size_t *cursor, struct hash256 *key, void *
 struct hash_set {
     struct map *map;
     struct hash256 *hashes; // grows, because most sets stay almost empty
-    size_t room;            // of `hashes`
+    size_t room;            // allocated entries of `hashes`
     struct ring ring;
     size_t capacity;
 };

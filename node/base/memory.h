@@ -14,8 +14,8 @@ void *memory_resize(void *array, size_t count, size_t size);
 // Doubles the capacity of a full array (at least 16 elements).
 void *memory_grow(void *array, size_t count, size_t *capacity, size_t size);
 
-// Asks the processor for all cache lines of an object at once. With thousands of miners their state
-// is in no cache, and member after member would wait for the memory.
+// Prefetches all cache lines of an object. With thousands of miners, their state is not in the CPU
+// cache, and each member access would stall on memory.
 static inline void memory_prefetch(const void *object, size_t size)
 {
     for (size_t at = 0; at < size; at += 64)

@@ -9,7 +9,7 @@
 
 struct metrics_text {
     struct buffer *out;
-    const char *name, *label; // of the metric that was begun last
+    const char *name, *label; // set by the last call that began a metric
 };
 
 struct metrics_label {
@@ -26,7 +26,7 @@ void metrics_add(struct metrics_text *text, const char *value, double number);
 // Writes a metric that is always 1, and has its facts in several labels.
 void metrics_write_info(struct metrics_text *text, const char *name, const char *help,
                         const struct metrics_label *labels, size_t count);
-// Adds such a series to the metric that was begun last.
+// Adds an info series to the metric that was begun last.
 void metrics_add_info(struct metrics_text *text, const struct metrics_label *labels, size_t count);
 // Appends the value of a label without its quotes.
 void metrics_write_label(struct buffer *out, const char *value);
@@ -38,7 +38,7 @@ struct metrics_histogram {
     double sum;
     uint64_t counts[METRICS_BOUNDS_COUNT + 1];
 };
-// label: NULL for none; metrics_add_histogram then has the value NULL, too.
+// label: NULL for none; then also pass NULL as `value` to metrics_add_histogram.
 void metrics_begin_histogram(struct metrics_text *text, const char *name, const char *help,
                              const char *label);
 void metrics_add_histogram(const struct metrics_text *text, const char *value,

@@ -1,6 +1,6 @@
-// The order of a circular buffer: a queue, or a history of the latest items. The caller owns the
-// array, of any type, and passes its capacity; these functions return indices into it. A zeroed
-// ring is empty.
+// Index arithmetic for a circular buffer: a queue, or a history of the latest items. The caller
+// owns the array, of any type, and passes its capacity; these functions return indices into it. A
+// zeroed ring is empty.
 #ifndef SHOAL_NODE_BASE_RING_H
 #define SHOAL_NODE_BASE_RING_H
 

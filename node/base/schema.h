@@ -20,7 +20,7 @@
 struct schema;
 struct sink;
 
-// What a reader gets, and the C types that may hold it.
+// The output type of a column, and the C types that may hold its value.
 enum column_type {
     COLUMN_BOOL,     // bool
     COLUMN_COUNT,    // integer, never negative: any integer type
@@ -64,7 +64,7 @@ struct column_condition {
 };
 // clang-format off
 #define IF_UNSET    {WHEN_UNSET, 0}    // a NULL pointer, NaN, or a function that puts no row
-#define IF_ZERO     {WHEN_ZERO, 0}     // the same, and 0, false, "" or a hash of zeros
+#define IF_ZERO     {WHEN_ZERO, 0}     // as IF_UNSET, and 0, false, "" or a hash of zeros
 #define IF_NEGATIVE {WHEN_NEGATIVE, 0} // an integer below 0
 #define UNLESS(row, flag) \
     {WHEN_FLAG_IS_FALSE, _Generic(ROW_MEMBER(row, flag), bool: offsetof(struct row, flag))}
@@ -86,8 +86,8 @@ enum column_unit {
 struct column_metric {
     const char *name, *help;
     const char *label; // NULL: none
-    // Of the label; columns with the same value are added up. NULL: the column's text, or for a
-    // number the position of its row in the list.
+    // The label's value; columns with the same value are added up. NULL: the column's text or, for
+    // a number, the position of its row in the list.
     const char *value;
 };
 // clang-format off
@@ -104,8 +104,8 @@ struct column {
     const char *name;
     enum column_type type;
     enum column_storage storage;
-    size_t offset, size;         // of the member; for a pointer to a row, the size of that row
-    const struct schema *schema; // of nested rows
+    size_t offset, size;         // the member's place; for a pointer to a row, size is that row's
+    const struct schema *schema; // describes nested rows
     column_source *source;
     const char *doc; // a sentence, or NULL where the name and the type say all
 
@@ -113,16 +113,16 @@ struct column {
     struct column_condition omit; // when the member is left out
     struct column_condition null; // when it is null
     const char *words;            // all values of a text: "hour day week"
-    bool has_min;                 // COUNT always has one
-    uint32_t min, max;            // of a number; `max` also of a list's length; 0: no maximum
+    bool has_min;                 // `min` applies; implied for COUNT
+    uint32_t min, max;            // range of a number; `max` also limits a list; 0: no maximum
     const char *ref;              // OpenAPI defines the column once, under this name
 
     // Other outputs than JSON.
     enum column_unit unit;
-    const char *head;     // in terminals: of a table's column or a line; COIN stands for the coin
-    const char *csv_head; // in a CSV file for spreadsheets
+    const char *head;     // heading or line label in terminals; COIN is replaced by the coin
+    const char *csv_head; // heading in a CSV file for spreadsheets
     const struct column_metric *metric; // in the documents that api/metrics reads
-    bool has_metrics;                   // of a list: metrics skip all other lists
+    bool has_metrics;                   // metrics read a list only if this is set
 };
 
 enum schema_shape {
@@ -175,8 +175,8 @@ const struct column *schema_get(const struct schema *schema, const char *path);
     {.name = (key), .type = COLUMN_NESTED, .storage = STORED_IN_PLACE, .size = sizeof(struct row), \
      .schema = &(of), .doc = __VA_ARGS__}
 
-// The same, but the columns of the other schema become columns of this one. The last arguments are
-// that schema and the options; the option `.doc` replaces the sentence of its first column.
+// Like NESTED, but the columns of the other schema become columns of this one. The last arguments
+// are that schema and the options; the option `.doc` replaces the sentence of its first column.
 #define INLINE(row, member, ...)    {ROW_IN_PLACE(row, member), .schema = &__VA_ARGS__}
 #define INLINE_AT(row, member, ...) {ROW_BY_POINTER(row, member), .schema = &__VA_ARGS__}
 #define INLINE_BY(function, ...)    {ROWS_BY(function, NESTED), .schema = &__VA_ARGS__}

@@ -1,5 +1,5 @@
 // Releases a buffer that has held a password or a key. Copies that its growth has left in freed
-// memory are not reached.
+// memory are not wiped.
 #ifndef SHOAL_NODE_BASE_SECRET_H
 #define SHOAL_NODE_BASE_SECRET_H
 

@@ -1,6 +1,6 @@
-// The first entries of a sorted list whose entries arrive one by one, in any order and over any
-// number of turns. It finds a page without a step that takes long: an offer costs one comparison,
-// or a logarithmic number if the entry is kept.
+// Keeps the top N of entries that arrive one by one, in any order and over any number of loop
+// turns. This finds a page of a sorted list without one long step: an offer costs one comparison,
+// or O(log N) if the entry is kept.
 #ifndef SHOAL_NODE_BASE_SHORTLIST_H
 #define SHOAL_NODE_BASE_SHORTLIST_H
 
@@ -13,7 +13,7 @@ struct shortlist {
         double key;  // the lowest comes first
         uint64_t id; // orders equal keys
         size_t slot;
-    } *entries; // a heap with the last one on top
+    } *entries; // a max-heap
     size_t count, capacity;
 };
 
@@ -22,7 +22,7 @@ struct shortlist {
 // caller can keep more about it: the next unused one, or that of the entry which it displaces.
 // Else SHORTLIST_OUT.
 size_t shortlist_offer(struct shortlist *list, size_t most, double key, uint64_t id);
-// After the last offer, and only once: puts the entries from `begin` on in their places.
+// Sorts the entries from index `begin` on. Call it once, after the last offer.
 void shortlist_sort_from(struct shortlist *list, size_t begin);
 void shortlist_clear(struct shortlist *list);
 

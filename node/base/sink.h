@@ -41,12 +41,12 @@ struct sink_format {
 
 // `out` is a struct json_writer.
 extern const struct sink_format sink_json;
-// The reverse, for clients: the cell of a column in an object of an answer. A member that an older
-// node lacks reads as 0 or "". Texts are copied to `text`.
+// For clients: reads a column's cell from a JSON object. A member that an older node lacks reads as
+// 0 or "". Texts are copied to `text`.
 struct cell cell_from_json(const struct column *column, struct json_value object, char *text,
                            size_t text_size);
-// The same for a whole row, which must be zeroed. Its columns are flags, 64-bit numbers, ids of
-// blocks and texts in arrays, also those of inline schemas.
+// Reads a whole row, which must be zeroed, from JSON. Supports flags, 64-bit numbers, block ids and
+// char arrays, also in inline schemas.
 void row_from_json(const struct schema *schema, struct json_value object, void *row);
 // A number or flag as a double; NaN for other cells.
 double cell_number(const struct cell *cell);
@@ -73,8 +73,8 @@ struct sink sink_make(const struct sink_format *format, void *out, const struct 
 void sink_put(struct sink *sink, const void *row, size_t size);
 // Puts all rows of a list that was written over several turns, with commas. Only for sink_json.
 void sink_put_json(struct sink *sink, const struct buffer *rows);
-// For the function of a column that has read the disk: true for FOUND_YES. FOUND_LATER makes this
-// sink and those around it late. The function may then leave out any row.
+// For the function of a column that has read the disk: true for FOUND_YES. FOUND_LATER sets is_late
+// in this sink and the enclosing ones. The function may then leave out any row.
 bool sink_found(struct sink *sink, enum found found);
 
 #endif

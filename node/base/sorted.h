@@ -26,8 +26,8 @@ static inline size_t sorted_index(const void *key, const void *array, size_t cou
 struct sorted_range {
     size_t begin, end;
 };
-// Gives the wanted places the items that qsort would put there, with about three comparisons for
-// each item of a long array. The others are on the correct side of them, in any order.
+// Partial sort: the range `wanted` gets the items that qsort would put there, with about three
+// comparisons per item of a long array. The other items end up on the correct side, in any order.
 void sorted_part(void *array, size_t count, size_t size,
                  int (*compare)(const void *a, const void *b), struct sorted_range wanted);
 

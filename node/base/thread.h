@@ -15,7 +15,7 @@ bool thread_start(pthread_t *thread, void *(*run)(void *), void *context);
 
 // Monotonic time.
 uint64_t thread_clock_us(void);
-// A condition for pthread_cond_timedwait until thread_after_us.
+// Initialises a condition variable whose pthread_cond_timedwait takes times from thread_after_us.
 void thread_condition_init(pthread_cond_t *condition);
 struct timespec thread_after_us(uint64_t us);
 

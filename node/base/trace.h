@@ -20,7 +20,7 @@ struct trace_block {
     enum coin coin;
     struct hash256 id;
     int64_t height;
-    enum trace_source source; // of the jobs on a new block; of the job that found one
+    enum trace_source source; // for the jobs on a new block, or the job that found the block
 };
 
 // The answer of a daemon, or of the lender, about a found block.
@@ -35,14 +35,14 @@ struct trace {
     enum trace_kind kind;
     struct trace_block block;
     uint64_t began_ns, ended_ns;
-    uint64_t first_ns, last_ns; // miner of a new block; peer of a found one
+    uint64_t first_ns, last_ns; // first and last send: to miners (new block) or peers (found)
 
-    // Of a new block
+    // TRACE_NEW_BLOCK only
     uint64_t work_made_ns;
     bool is_overtaken; // work on the next block came before the last miner's job
 
-    // Of a found block
-    unsigned peers_count; // that it was sent to
+    // TRACE_FOUND_BLOCK only
+    unsigned peers_count; // peers that the block was sent to
     size_t answers_count; // the daemons in the order of the configuration, or the lender
     struct trace_answer answers[LIMIT_DAEMONS];
 };

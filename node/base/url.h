@@ -28,8 +28,8 @@ struct url {
 
 // As in RFC 3986, but a text without :// begins with its login or host.
 struct url url_split(const char *text);
-// The same, but the last @ of the whole text ends the login, so a password may contain /, ? and #.
-// For URLs without a path, and to find all that may be a password.
+// Like url_split, but the last @ of the whole text ends the login, so a password may contain /, ?
+// and #. For URLs without a path, and to find all that may be a password.
 struct url url_split_at_last_login(struct text_span text);
 
 // Compares a scheme or host, in any case of letters.

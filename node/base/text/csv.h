@@ -1,6 +1,6 @@
-// Writes CSV files that spreadsheets open without questions. Excel expects the list separator and
-// the decimal sign of its country, so there are three forms. A byte order mark makes it read UTF-8.
-// A fourth form is for databases and programs.
+// Writes CSV files that spreadsheets open without an import dialog. Excel expects the list
+// separator and the decimal sign of its country, so there are three forms. A byte order mark makes
+// it read UTF-8. A fourth form is for databases and programs.
 #ifndef SHOAL_NODE_BASE_TEXT_CSV_H
 #define SHOAL_NODE_BASE_TEXT_CSV_H
 
@@ -22,7 +22,7 @@ struct csv {
     const struct schema *schema;
     enum csv_form form;
     const struct zone *zone; // in which times are written; NULL: UTC
-    bool has_cell;           // in this row
+    bool has_cell;           // the current row has a cell
 };
 
 // The form for one of CSV_FORMS; CSV_COMMA for NULL and other words, which callers refuse before.
@@ -39,11 +39,11 @@ enum csv_form csv_form(const char *word);
 // end with a line feed. Someone may open it in a spreadsheet all the same, so a formula keeps its
 // apostrophe. No worker name has one of its own, so a program can remove it.
 
-// Writes the heads. Set `form` and `zone` before.
+// Writes the header row. Set `form` and `zone` first.
 void csv_begin(struct csv *csv, const struct schema *schema, struct buffer *out);
 #define CSV_ADD(csv, row) csv_add(csv, row, sizeof(*(row)))
 void csv_add(struct csv *csv, const void *row, size_t size);
-// The same for a row as the JSON of that schema.
+// Like csv_add, for a row given as JSON.
 void csv_add_json(struct csv *csv, struct json_value row);
 // A row with "Note: " and a sentence in its first cell. The others are empty, so that the file
 // keeps its columns and their sums. A plain file gets no row.

@@ -4,12 +4,12 @@
 
 #include "node/base/plain_text.h"
 
-// The code of ISO 4217 that a word is, in capitals; NULL if it is none. Results are literals.
+// The ISO 4217 code that matches the word, as an upper-case literal; NULL if none does.
 const char *currency_of_word(struct text_span word);
-// The same for a sign at the beginning of a text. Many countries share $ and the sign of the yen,
-// so these alone name no currency.
+// The code for a currency symbol at the beginning of a text. Many countries share $ and the sign of
+// the yen, so these alone name no currency.
 const char *currency_of_sign(const char *text);
-// The same for a text that is a code or a sign.
+// The code for a text that is either a code or a symbol.
 const char *currency_code(const char *text);
 // Whether two codes or signs cannot mean the same currency. False for one that is unknown here.
 bool currency_differs(const char *a, const char *b);

@@ -1,7 +1,7 @@
 // Payments as a CSV file, for tax records. It collects rows and notes, and then sorts, prices and
 // writes them. Only node/api/documents/report_payments_file.c decides what they are. `shoal payouts
-// --csv` gets them from there in pages, and adds nothing but its prices: these and the file of a
-// whole pool are too large for one request.
+// --csv` gets them from there in pages, and adds only the prices. Both a price table and the file
+// of a whole pool are too large for one request.
 #ifndef SHOAL_NODE_BASE_TEXT_PAYMENT_CSV_H
 #define SHOAL_NODE_BASE_TEXT_PAYMENT_CSV_H
 
@@ -41,9 +41,9 @@ extern const struct schema payment_csv_note_schema;
 struct payment_csv {
     // Set by the caller
     struct csv csv;                         // its form and time zone
-    enum tax_program program;               // which imports the file
-    const char *labels[COINS_RECORDED_MAX]; // of the coins that may have prices, as in the rows
-    // Without any, the columns price and value are missing.
+    enum tax_program program;               // the tax program that will import the file
+    const char *labels[COINS_RECORDED_MAX]; // coins that may have prices, named as in the rows
+    // If no coin has prices, the file omits the columns price and value.
     struct prices prices[COINS_RECORDED_MAX];
     // The added rows
     struct payment_csv_row *rows;
@@ -66,9 +66,9 @@ void payment_csv_add(struct payment_csv *file, const struct payment_csv_row *row
 // A note that repeats the previous one is left out: two pages can have rows of one address.
 void payment_csv_add_note(struct payment_csv *file, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
-// Writes the payments, the oldest first, and then the notes. To these it adds its own: about old
-// prices, and lines that give no price. A plain file, and that of a tax program, leave the notes to
-// the caller. Call it once.
+// Writes the payments, the oldest first, and then the notes. Adds notes about old prices and about
+// lines without a price. A plain file, and that of a tax program, leave the notes to the caller.
+// Call it once.
 void payment_csv_write(struct payment_csv *file, struct buffer *out);
 // Frees the prices and the added rows.
 void payment_csv_clear(struct payment_csv *file);

@@ -6,8 +6,8 @@
 
 struct price_heading {
     char separator;
-    size_t count;        // of columns
-    size_t date, price;  // indices of their columns
+    size_t count;        // number of columns
+    size_t date, price;  // column indices
     bool has_two_prices; // another column has an equally good name
     bool is_time_open;   // the column of dates has the exact beginning of each period
 };
@@ -15,8 +15,9 @@ struct price_heading {
 // False if the line names no column of prices. The closing price is preferred; the date is in the
 // first column unless another has such a name.
 bool price_heading_read(const char *line, struct price_heading *heading);
-// True if the row has more than two cells, and the line has a name for each, known or not. *numbers
-// is then set to the number of cells after the first that could be a price.
+// True if `line` could be the heading of `row`: the row has more than two cells, and the line has a
+// name, known or not, for each. Then sets *numbers to the number of cells after the first that
+// could be a price.
 bool price_heading_is_above(const char *line, const char *row, size_t *numbers);
 // True if the line names dates and then volumes or market caps, whose rows look like those of
 // prices.
@@ -26,7 +27,7 @@ bool price_heading_names_price(struct text_span cell);
 // A cell of a line, without its quotes and blanks; empty beyond the last one.
 struct text_span price_heading_cell(const struct price_heading *heading, const char *line,
                                     size_t index);
-// The first cell of *rest, which moves behind it and becomes NULL after the last one.
+// Returns the first cell of *rest and advances *rest, which becomes NULL after the last cell.
 struct text_span price_heading_take_cell(const struct price_heading *heading, const char **rest);
 // The number of cells. *filled is set to the number without the empty ones at the end.
 size_t price_heading_count(const struct price_heading *heading, const char *line, size_t *filled);

@@ -10,7 +10,7 @@
 // Times are seconds since 1970: in UTC if the table names a zone, else on the clock of the user.
 struct price {
     int64_t since_s;              // it applies from then until the next price
-    int64_t end_s;                // of its day, month or year
+    int64_t end_s;                // end of its day, month or year
     char text[TYPED_NUMBER_SIZE]; // with a decimal point
 };
 

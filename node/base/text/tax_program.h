@@ -21,10 +21,10 @@ struct tax_income {
     const char *coin;
     const struct hash256 *block;
     const struct hash256 *txid; // NULL: unknown
-    const char *address;        // the first one
+    const char *address;        // the first of the paid addresses
     size_t addresses_count;
     double value;         // NAN: the program uses its own price
-    const char *currency; // of the value; "": none, or unknown
+    const char *currency; // currency of `value`; "": none, or unknown
 };
 
 // The program for one of TAX_PROGRAMS; none for NULL and other words.

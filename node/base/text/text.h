@@ -16,8 +16,8 @@ size_t text_fit(const char *text, size_t columns);
 // Appends safe text in exactly `columns` columns: padded with spaces, or cut with an ellipsis at
 // the end.
 void text_write_column(struct buffer *out, const char *text, size_t columns);
-// The same, cut in the middle: addresses, hashes and user names often differ at the end. A prefix
-// of letters and a colon is dropped first.
+// Like text_write_column, but cuts in the middle: addresses, hashes and user names often differ at
+// the end. A prefix of letters and a colon is dropped first.
 void text_write_column_middle(struct buffer *out, const char *text, size_t columns);
 // Appends text wrapped at spaces to `width` columns, indented by `indent` spaces. Each line of the
 // text is a paragraph; lines that begin with a space are not wrapped. Ends with a newline.

@@ -30,7 +30,7 @@ size_t text_table_rows(const struct text_table *table);
 void text_table_sort(struct text_table *table, size_t column, bool is_reversed);
 
 struct text_table_look {
-    size_t width;      // of the terminal: wide columns are cut to fit; 0: no limit
+    size_t width;      // terminal width, to which wide columns are cut; 0: no limit
     bool has_colours;  // headings are bold
     const char *empty; // text for a table without rows; NULL: headings only
 };

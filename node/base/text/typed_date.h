@@ -11,7 +11,7 @@
 enum date_order { DATE_DAY_FIRST, DATE_MONTH_FIRST };
 
 struct typed_date {
-    int64_t first_day, end_day; // of the day, month or year (calendar.h)
+    int64_t first_day, end_day; // bounds of the day, month or year (calendar.h)
     int32_t time_s;             // since midnight; 0 without a time
     int32_t offset_s;           // ahead of UTC
     bool has_zone;

@@ -9,8 +9,9 @@
 
 #define TYPED_NUMBER_SIZE 48
 
-// A sign is unclear if it may separate decimals or thousands. The output then has the reading with
-// decimals. The caller chooses a reading if only one makes sense, and else refuses the number.
+// A point or comma is unclear if it may separate decimals or thousands. The output then has the
+// reading with decimals. The caller chooses a reading if only one makes sense, and else refuses the
+// number.
 enum typed_number {
     TYPED_NUMBER_OK,
     TYPED_NUMBER_POINT_UNCLEAR, // 61.000
@@ -18,10 +19,10 @@ enum typed_number {
     TYPED_NUMBER_INVALID,       // also if it is negative, or has too many digits for the output
 };
 
-// Writes the digits with a decimal point and without other signs: "61,000.50" gives 61000.50.
+// Writes the digits with a decimal point and without other separators: "61,000.50" gives 61000.50.
 enum typed_number typed_number_read(struct text_span text, char out[TYPED_NUMBER_SIZE]);
 bool typed_number_is_unclear(enum typed_number result);
-// A whole number, in which an unclear sign therefore separates thousands. False for any other text.
+// Reads a whole number, so an unclear point or comma separates thousands. False for any other text.
 bool typed_number_read_count(struct text_span text, double *count);
 // For the output of an unclear number: sets "is ambiguous: ...", with the way to write each
 // reading, and returns false.
