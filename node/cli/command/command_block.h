@@ -11,7 +11,7 @@ struct command_block {
     int64_t height;
 };
 
-// False if the text is neither.
+// False if the text is neither a hash nor a height.
 bool command_block_read(const char *text, struct command_block *block);
 // Without a hash, asks the node for the block at the height, of either coin. False with the error
 // if it has none, or several.

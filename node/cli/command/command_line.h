@@ -10,7 +10,7 @@
 #define SERVICE_CONFIG "/etc/shoal/shoal.conf"
 
 #define COMMAND_ARGUMENTS_MAX 4
-#define COMMAND_OPTIONS_MAX   32 // of a command and one of its verbs
+#define COMMAND_OPTIONS_MAX   32 // for a command and one of its verbs together
 
 struct command_line {
     const struct command *commands; // the whole table, for help
@@ -27,7 +27,7 @@ struct command_line {
                 COMMAND_OPTIONS_MAX]; // owned; the pointers above point into them
     size_t texts_count;
     struct config config;      // read for COMMAND_KEYS_DATA; no key is required
-    struct error config_error; // why that has failed
+    struct error config_error; // why reading `config` has failed
 };
 
 // Parses the arguments and runs the command. Returns the exit status.

@@ -14,12 +14,12 @@ struct command_chains {
 };
 // From the document "status". False if this program does not know its chain.
 bool command_chains_read(struct command_chains *chains, struct json_value status);
-// By the name of its chain. False if there is none.
+// Finds a coin by the name of its chain. False if there is none.
 bool command_chains_find(const struct command_chains *chains, struct json_value name,
                          enum coin *coin);
 
-// Reads every "--price [COIN=]PRICE" and "--price [COIN=]FILE". usual: the coin of one without
-// COIN. Prints the error and returns false; the caller clears the prices in any case.
+// Reads every "--price [COIN=]PRICE" and "--price [COIN=]FILE". `usual` is the default for COIN.
+// Prints the error and returns false; the caller clears the prices in any case.
 bool command_prices_read(const struct command_line *line, const struct command_chains *chains,
                          enum coin usual, struct prices prices[COINS_RECORDED_MAX]);
 

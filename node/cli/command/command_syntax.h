@@ -56,14 +56,14 @@ struct command {
     enum command_keys keys;
     bool takes_config_error;              // it runs even if the configuration cannot be read
     const struct command_option *options; // ends with a row without a name; NULL: none
-    const struct command_verb *verbs;     // the same
+    const struct command_verb *verbs;     // ends like `options`; NULL: none
     command_run *run;
 };
 
 // Key i of pool files as an option, with hyphens in its name.
 struct command_pool_key {
     char flag[32];
-    char default_text[POOL_RANGE_SIZE]; // of "pool new"; "" if the flag is required
+    char default_text[POOL_RANGE_SIZE]; // default in "pool new"; "" if the flag is required
     struct pool_key_info info;
 };
 // False past the end.

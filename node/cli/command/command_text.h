@@ -1,4 +1,4 @@
-// Prints what commands have to say: texts, tables and answers of a node, fitted to the terminal.
+// Prints the output of commands: texts, tables and answers of a node, fitted to the terminal.
 #ifndef SHOAL_NODE_CLI_COMMAND_COMMAND_TEXT_H
 #define SHOAL_NODE_CLI_COMMAND_COMMAND_TEXT_H
 
@@ -11,12 +11,12 @@
 
 // Prints to standard output, clears the text and returns the exit status.
 int command_print(struct buffer *text);
-// The same for a table, or the text `empty` if it has no rows.
+// Like command_print, for a table. Prints the text `empty` if the table has no rows.
 int command_print_table(struct text_table *table, const char *empty);
 
 // A node's answer to a query.
 struct command_answer {
-    const char *name; // of the document
+    const char *name; // document name
     struct json_value document;
     const struct buffer *text;      // the document as received, without a newline
     const struct show_coins *coins; // units of amounts; NULL: those that the document names

@@ -27,11 +27,12 @@ enum command_worker_wish {
 bool command_worker_read(struct node_client *client, const char *typed,
                          struct command_worker *worker, struct error *error);
 // Sets the address and the exact name of the one worker that is meant; does nothing without a name.
-// Letter case decides only between several workers, and then the wish does. False if none or
-// several remain; the error lists them.
+// If several workers match, letter case breaks the tie, and then `wish`. False if none or several
+// remain; the error lists them.
 bool command_worker_choose(struct node_client *client, enum command_worker_wish wish,
                            struct command_worker *worker, struct error *error);
-// Both steps, for commands that need only the payout address.
+// Reads the argument, and chooses a worker only if it names no address. For commands that need only
+// the payout address.
 bool command_worker_read_address(struct node_client *client, const char *typed,
                                  struct command_worker *worker, struct error *error);
 

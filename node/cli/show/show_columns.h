@@ -11,9 +11,9 @@
 // The entries of a list in an answer.
 struct show_rows {
     struct json_value list;
-    int64_t now;          // of the answer
+    int64_t now;          // time of the answer
     const char *coin;     // replaces COIN in heads
-    const char *aux_name; // of the auxiliary chain, if they belong to it
+    const char *aux_name; // name of the auxiliary chain, if the rows belong to it
 };
 
 typedef void show_cell_add(struct text_table *table, struct json_value row,
@@ -21,15 +21,15 @@ typedef void show_cell_add(struct text_table *table, struct json_value row,
 
 struct show_cell {
     const char *member; // name of a column; NULL ends the layout
-    // Prefixes of text_table.h. Numbers stand at the right unless it ends with '<'.
+    // Heading prefixes (text_table.h). Numbers are right-aligned unless `fit` ends with '<'.
     const char *fit;
-    const char *head;                         // for a column without one, as other tables share it
-    const char *if_null;                      // instead of an empty text
-    show_cell_add *add;                       // NULL: the member in its unit
+    const char *head;    // heading for a column that has none because other tables share it
+    const char *if_null; // instead of an empty text
+    show_cell_add *add;  // NULL: formats the member in its unit
     bool (*is_shown)(struct json_value list); // NULL: always
 };
 
-// A table that is being filled. It has the columns that suit the first rows.
+// A table that is being filled. The rows passed to show_list_begin determine its columns.
 struct show_list {
     struct text_table *table; // the caller frees it
     struct {
@@ -42,7 +42,7 @@ struct show_list {
 struct show_list show_list_begin(const struct schema *schema, const struct show_cell *layout,
                                  const struct show_rows *rows);
 void show_list_add(struct show_list *list, struct json_value row, const struct show_rows *rows);
-// Both, for all rows.
+// show_list_begin, then show_list_add for each row.
 struct text_table *show_list_table(const struct schema *schema, const struct show_cell *layout,
                                    const struct show_rows *rows);
 

@@ -34,15 +34,15 @@ struct show_text show_get_ago(struct json_value object, const char *name, int64_
 // The age of a link. Its miner sets "time", which may be ahead of `now`: then the age is 0.
 struct show_text show_get_link_age(struct json_value link, int64_t now);
 // "in the chain", with the time until the coins of a block can be spent if the member
-// "spendable_in_s" tells it.
+// "spendable_in_s" is present.
 struct show_text show_get_depth(struct json_value block, const char *words);
-// The same output for amounts of the auxiliary chain.
+// A copy of `out` that formats amounts of the auxiliary chain.
 struct show_out show_for_aux(const struct show_out *out);
 // "1 grain", "2 grains", "2 addresses".
 struct show_text show_get_count(struct json_value object, const char *name, const char *what);
 struct show_text show_get_part(struct json_value object, const char *name);
 struct show_text show_part(double part);
-// Like a part, but never "100 %".
+// Like show_part, but never "100 %".
 struct show_text show_chance(double chance);
 // The chances of an event within a month and a year, from the average time between two of them.
 struct show_text show_odds(double average_s);
@@ -67,7 +67,7 @@ struct show_rows show_rows(struct json_value document, const char *name);
 void show_add_number(struct text_table *table, int64_t number);
 // Cells of several layouts: the address or script, the accepted shares, and "pool" or "solo 20 %".
 show_cell_add show_add_payee, show_add_accepted, show_add_mode;
-// Whether one of these mines solo: only then, tables have a column for it.
+// True if any entry of the array mines solo. Only then do tables show the mode column.
 bool show_has_mode(struct json_value array);
 
 // Writes "label   text", escaped for terminals and wrapped to their width.
@@ -126,7 +126,8 @@ void show_block(struct json_value document, struct show_out *out);
 void show_payouts(struct json_value document, struct show_out *out);
 void show_block_head(struct json_value document, struct show_out *out);
 void show_block_outputs(struct json_value document, struct show_out *out);
-// In show_breakdown.c. The head stands in for that of a block that the ledger has dropped.
+// In show_breakdown.c. show_breakdown_head replaces show_block_head for a block that the ledger has
+// dropped.
 void show_breakdown_head(struct json_value document, struct show_out *out);
 void show_breakdown(struct json_value document, struct show_out *out);
 // In show_pool.c.
