@@ -20,13 +20,13 @@ struct json_writer *node_client_request(struct node_client *client, const char *
 // Sends the request and waits. Returns the answer, to be freed with json_free; its text stays valid
 // until the next request. NULL with an error, also if the node answers with one.
 struct json *node_client_answer(struct node_client *client, struct error *error);
-// The same for a request without other members.
+// Sends a request that has only a command, and waits as node_client_answer does.
 struct json *node_client_get(struct node_client *client, const char *command, struct error *error);
 // Waits between two requests.
 void node_client_pause(struct node_client *client, int64_t ms);
 // The text of the last answer, without the newline.
 const struct buffer *node_client_text(const struct node_client *client);
-// Parses an answer. NULL with an error if it is one, or is not JSON.
+// Parses an answer. NULL with an error if the answer reports an error or is not JSON.
 struct json *node_client_parse(const struct buffer *answer, struct error *error);
 
 // Receives the answer, to be freed with json_free (its text stays valid until the next request), or
