@@ -23,7 +23,7 @@ enum address_result {
     ADDRESS_BAD_WITNESS_VERSION, // above 1, or bech32 instead of bech32m
     ADDRESS_NOT_ON_CURVE,
     // Only on chains with CashAddr:
-    ADDRESS_OLD_STYLE, // base58check, which is also an address of the coin that the chain left
+    ADDRESS_OLD_STYLE, // base58check, also valid on the coin that this chain forked from
     ADDRESS_SEGWIT,
     ADDRESS_LONG_SCRIPT_HASH, // valid, but shares have no script with a hash of 32 bytes
     ADDRESS_BAD_VERSION,
@@ -34,8 +34,9 @@ enum address_result {
 const char *address_result_text(enum address_result result);
 enum address_result address_decode(const struct chain_params *params, const char *text, size_t size,
                                    struct script *script);
-// True for the form of a script hash that Litecoin once shared with Bitcoin, "3...". It decodes,
-// so that records can be looked up. It must not begin to mine: it is usually Bitcoin's address.
+// True for the form of a script hash that Litecoin once shared with Bitcoin, "3...". It decodes, so
+// that records can be looked up. It must not be accepted for new mining: it is usually a Bitcoin
+// address.
 bool address_is_old_form(const struct chain_params *params, const char *text, size_t size);
 // False if the script is not one of the chain's payout types. `out` has room for ADDRESS_SIZE_MAX.
 bool address_encode(const struct chain_params *params, const struct script *script, char *out);

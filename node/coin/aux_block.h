@@ -15,14 +15,14 @@
 // In the version of a block with an AuxPoW (Dogecoin Core, src/primitives/pureheader.h).
 #define AUX_VERSION_AUXPOW 0x100u
 
-// What a share says of its auxiliary block. The payout list completes it.
+// The fields of an auxiliary block that a share carries. The payout list completes the block.
 struct aux_work {
     uint32_t version;
     struct hash256 prev;
     uint32_t time;
     uint32_t bits;
     uint32_t height;
-    uint64_t value;              // of the coinbase
+    uint64_t value;              // coinbase value
     struct merkle_branch branch; // at most AUX_BRANCH_MAX hashes
 };
 
@@ -33,14 +33,14 @@ void aux_block_make(const struct aux_work *aux, const struct coinbase_output *ou
 // The same for a block that pays only this script and does not name the pool.
 void aux_block_make_solo(const struct aux_work *aux, const struct script *script,
                          struct buffer *coinbase, uint8_t header[HEADER_SIZE]);
-// The bytes that stand in the scriptSig of the parent's coinbase.
+// Writes the commitment that goes into the scriptSig of the parent's coinbase.
 void aux_commitment(const uint8_t header[HEADER_SIZE], uint8_t commitment[COINBASE_AUX_SIZE]);
 // The share that proves the work of an auxiliary block.
 struct aux_proof {
-    const uint8_t *coinbase; // of the parent block, without witness data
+    const uint8_t *coinbase; // the parent block's coinbase, without witness data
     size_t coinbase_size;
     const struct merkle_branch *branch;
-    const uint8_t *parent; // its header
+    const uint8_t *parent; // the parent block's header
 };
 // Weight that an auxiliary block must reserve for the AuxPoW of a parent with this many payouts.
 uint32_t aux_proof_weight_max(size_t outputs_count);

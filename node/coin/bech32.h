@@ -35,7 +35,7 @@ enum bech32_result bech32_decode(const char *text, size_t size, struct bech32 *o
 // if the text would be longer.
 bool bech32_encode(const struct bech32 *bech32, char *out);
 
-// The parts of both, without the limit of 90 characters, for invitations and CashAddr.
+// Steps of encoding and decoding, without the limit of 90 characters, for invitations and CashAddr.
 
 #define BECH32_CHECKSUM_SIZE 6
 

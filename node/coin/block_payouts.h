@@ -1,11 +1,12 @@
-// Reads whom a block of the coin's chain pays, if its coinbase has the tag of shoal pools (protocol
-// section 3) or that of solo blocks. A tag names no pool or node, and any miner can copy it.
+// Reads the payouts of a block of the coin's chain, if its coinbase has the tag of shoal pools
+// (protocol section 3) or that of solo blocks. A tag names no pool or node, and any miner can copy
+// it.
 #ifndef SHOAL_NODE_COIN_BLOCK_PAYOUTS_H
 #define SHOAL_NODE_COIN_BLOCK_PAYOUTS_H
 
 #include "node/coin/coinbase.h"
 
-// The beginning of a block that holds header, AuxPoW and coinbase of any pool block.
+// This many leading bytes of any pool block contain its header, AuxPoW and coinbase.
 #define BLOCK_PAYOUTS_SIZE_MAX (128u << 10)
 
 // `block` may be cut off behind the coinbase. is_aux: its header can be followed by an AuxPoW.

@@ -44,8 +44,8 @@ struct block_template {
     bool is_provisional; // made by this node, until that of the daemon arrives
     // Node id of the peer that lent it; else zero. A borrowed template has no `txs` and no `mweb`.
     struct hash256 lender;
-    // Of a borrowed template: the loans that this process has lost before it. Blocks of jobs with
-    // a lower number may be undeliverable, so miners must leave those jobs at once.
+    // For a borrowed template: how many loans this process had lost when it arrived. Blocks of jobs
+    // with a lower number may be undeliverable, so miners must leave those jobs at once.
     uint32_t loans_lost;
     // Private: memory and references.
     struct template_memory *memory;
@@ -77,8 +77,8 @@ struct coinbase_needs {
 // Sorted transactions (has_sorted_txs) are all kept, or all dropped if the block would exceed the
 // template's sizelimit, LIMIT_TEMPLATE_BLOCK_SIZE or LIMIT_TEMPLATE_TXS. Their fees are subtracted.
 //
-// On a chain with fast blocks, only the header of prev tells the subsidy. The caller compares the
-// value with it.
+// On a chain with fast blocks, only the header of prev determines the subsidy. The caller compares
+// the value with it.
 //
 // Merkle branch and witness commitment are computed for the kept transactions. If none was dropped,
 // default_witness_commitment must be equal. has_witness is set if the segwit rule is active and the

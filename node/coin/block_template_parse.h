@@ -29,12 +29,12 @@ struct template_parse {
     struct block_template *made; // filled field by field; its memory is allocated at the start
     const char *field;           // the field being read, for error messages
     bool has_segwit;             // the rule is active for this block
-    bool has_mweb;               // the same for mweb
+    bool has_mweb;               // the mweb rule is active for this block
     bool has_commitment;
     struct hash256 commitment; // sent by the daemon
     uint64_t weight_limit;
     uint64_t sigop_limit;
-    uint64_t size_limit; // in place of these two, if transactions are sorted
+    uint64_t size_limit; // replaces the two limits above if transactions are sorted
 };
 
 // Reads and checks all fields except the transactions.

@@ -4,7 +4,7 @@
 //
 // The sieve copies JSON text, and replaces an overlong member of the result by {"count":N,"fee":F}:
 // the number of its objects and the sum of their fees. "fee" is missing unless each object has one.
-// It does not check the text. Used by node/io/daemon; block_template_parse reads the rest.
+// It does not check the text. Used by node/io/daemon; block_template_parse reads the output.
 #ifndef SHOAL_NODE_COIN_BLOCK_TEMPLATE_SIEVE_H
 #define SHOAL_NODE_COIN_BLOCK_TEMPLATE_SIEVE_H
 
@@ -15,10 +15,10 @@
 
 // Zeroed before the first byte of an answer.
 struct template_sieve {
-    int64_t depth; // of brackets
+    int64_t depth; // nesting depth of brackets
     bool is_in_text, is_escaped;
-    // Of the array or object in the result that is being copied:
-    size_t offset; // in the body
+    // State of the array or object in the result that is being copied:
+    size_t offset; // where it begins in the body
     uint64_t count;
     uint64_t fees_count, fees_sats;
     bool is_dropped;

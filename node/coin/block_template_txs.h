@@ -24,7 +24,7 @@ struct template_txs {
     bool *has_fee;  // false if the daemon sent no fee
     // Indices of the parents of txs[0], then of txs[1], and so on; all smaller than the child's.
     uint32_t *parents;
-    uint32_t *parents_end; // those of txs[i] end here and begin at the end of txs[i - 1]
+    uint32_t *parents_end; // the parents of txs[i] lie between parents_end[i - 1] and [i]
 };
 
 // Reads and checks all transactions: ids, order of dependencies, no trailing bytes. On failure

@@ -19,7 +19,7 @@ struct cashaddr {
 
 enum cashaddr_result {
     CASHADDR_OK,
-    CASHADDR_OTHER_PREFIX, // in the text; without one, another prefix is a bad checksum
+    CASHADDR_OTHER_PREFIX, // if the text omits the prefix, a wrong one fails the checksum
     CASHADDR_MIXED_CASE,
     CASHADDR_BAD_CHARACTER,
     CASHADDR_BAD_LENGTH, // too short for a version byte, or too long for any hash

@@ -19,9 +19,9 @@ struct chain_names {
 struct chain_names chain_names_of(enum chain_choice choice);
 
 struct chain_params;
-// The name in sentences: "Dogecoin"; that of a test network as in pool files.
+// The name in sentences: "Dogecoin". A test network has the name that pool files use.
 const char *chain_title(const struct chain_params *chain);
-// The name in files of payments and their notes: "DOGE"; that of a test network as in pool files.
+// The name in payment files and their notes: "DOGE". A test network has its name from pool files.
 const char *chain_label(const struct chain_params *chain);
 
 #endif

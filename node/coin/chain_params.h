@@ -36,7 +36,7 @@ struct asert_schedule {
     uint32_t bits;
     uint32_t height;
     uint32_t time;
-    uint32_t half_life_s; // a parent that is this much late doubles the target
+    uint32_t half_life_s; // the target doubles if the parent is this far behind schedule
 };
 
 #define FORK_BLOCKS_MAX 3
@@ -51,17 +51,17 @@ struct fork_block {
 struct chain_params {
     enum chain_code code;
     const char *name; // as in a pool file
-    // Its number in records while the node's pool does not pay it (node/base/coin.h). It is stored.
+    // The coin's number in stored records while the node's pool does not pay it (node/base/coin.h).
     uint8_t record_number;
     const char *coin;       // unit of amounts: "BTC"; NULL for test networks
     const char *coin_alias; // its other ticker at some exchanges, or NULL
-    // In sentences: "Bitcoin". Without CashAddr also the scheme of its URIs. NULL for test networks
+    // Display name: "Bitcoin". Without CashAddr also the URI scheme. NULL for test networks
     const char *title;
     // A block explorer with the pages /block/ID and /address/ADDRESS; NULL for test networks
     const char *explorer;
     const char *usual_aux_chain; // name of the auxiliary chain of new pools; NULL: none
     enum pow_kind pow;
-    uint64_t fixed_subsidy;    // of every block; 0: 50 coins, halved at each interval
+    uint64_t fixed_subsidy;    // subsidy of every block; 0: 50 coins, halved at each interval
     uint32_t halving_interval; // in levels
     uint16_t maturity;         // levels until a coinbase can be spent
     enum bits_rule bits_rule;
@@ -71,7 +71,8 @@ struct chain_params {
     uint32_t spacing;
     // T: blocks are fast above the first header with at least this median time; 0: never
     uint32_t fast_time;
-    // A level shortly before that header is expected. Peers that lack the rule warn of it; 0: none
+    // A level shortly before the expected change to fast blocks. Peers that lack the rule warn of
+    // this level; 0: none
     uint32_t fast_warning_level;
     bool retarget_reaches_before; // Litecoin: a retarget measures from one block earlier
     // Litecoin: halves the target near the limit, where the product would need 257 bits
@@ -82,9 +83,9 @@ struct chain_params {
     uint32_t anchor_height_min; // bits_rule and the last fork block hold from here on
     uint16_t usual_outputs;     // "outputs" of new pools; 0: the default of a pool file
     uint8_t p2pkh_version;
-    // The first is written. A different second one is Bitcoin's: see address_is_old_form.
+    // Encoding uses the first. A different second one is Bitcoin's: see address_is_old_form.
     uint8_t p2sh_versions[2];
-    uint8_t secret_version; // of private keys (WIF), which are never logged
+    uint8_t secret_version; // version byte of private keys (WIF), which are never logged
     // NULL: the chain has no segwit. Only P2PKH and P2SH are paid, and blocks have no witness data.
     const char *bech32_prefix;
     // Not NULL: addresses are CashAddr. The Base58 versions then only serve to recognise old-style
@@ -94,7 +95,7 @@ struct chain_params {
     // For messages: first characters of the addresses that can be paid
     const char *address_beginnings;
     bool has_mweb; // getblocktemplate needs the rule "mweb", and blocks have the extension
-    bool template_lacks_rules; // getblocktemplate is called without "rules", and answers without
+    bool template_lacks_rules; // neither request nor reply of getblocktemplate has "rules"
     // Transactions are sorted by id, so a child can precede its parent: a template is mined whole
     // or not at all. Its only limit is "sizelimit"; "depends", "sigops" and weights mean nothing.
     bool has_sorted_txs;
@@ -105,16 +106,16 @@ struct chain_params {
     const char *daemon_site;       // the page with its downloads; NULL: it is a part of shoal
     uint16_t daemon_prune_mib;     // its option "prune" that keeps a week of blocks; 0: not needed
     uint16_t daemon_disk_gb;       // free disk to plan for with that option; 0 for test networks
-    uint16_t daemon_download_gb;   // of its first sync, even with that option
+    uint16_t daemon_download_gb;   // download size of the first sync, even with pruning
     const char *daemon_name;       // "bitcoind"; its data directory is then ~/.bitcoin
-    const char *daemon_folder;     // of this chain in that directory: "testnet4"; NULL: none
+    const char *daemon_folder;     // this chain's subfolder there: "testnet4"; NULL: none
     const char *daemon_rpc_option; // option that enables RPC: "server=1"; NULL: always enabled
     bool daemon_has_cookie_perms;  // its newer releases have the option rpccookieperms
     bool daemon_has_one_prevblk;   // it also answers "bad-prevblk" if it lacks the parent block
     // The oldest release that enforces all consensus rules, as "version" of getnetworkinfo; 0: any
     uint32_t daemon_version_min;
-    // Not NULL: the versions are those of daemons whose "subversion" begins like this. For the
-    // setup it is also a hint at the coin, never a proof.
+    // If set, version numbers apply only to daemons whose "subversion" has this prefix. The setup
+    // also uses it as a hint at the coin, never as proof.
     const char *daemon_subversion;
     const char *other_subversion;  // the same hint for a daemon with other version numbers
     bool daemon_version_has_build; // two more digits follow the release: 29000000 is 29.0.0
@@ -127,8 +128,8 @@ struct chain_params {
     // Id of block 0, in hex as daemons show it. It tells apart the chains that daemons all call
     // "main" or "regtest". NULL: not compared.
     const char *first_block;
-    // By height. They tell apart the coins that share first_block: the first one that a daemon has
-    // replaced names its coin. Only the row of the coin that forked off has them.
+    // Sorted by height. They distinguish coins that share first_block: the first one that differs
+    // on a daemon identifies its coin. Only the row of the coin that forked off has them.
     struct fork_block fork_blocks[FORK_BLOCKS_MAX];
 };
 
@@ -168,7 +169,7 @@ uint32_t chain_retarget_bits(const struct chain_params *params, uint32_t scaled_
 struct aux_chain {
     uint8_t code;           // in the canonical form of a pool file; never 0
     uint64_t nominal_value; // R0 of the payout list: the least value of a block
-    uint16_t outputs;       // K
+    uint16_t outputs;       // K, the maximum number of payouts in a block
     uint64_t min_payout;
     const char *password_key; // miners give their address as "doge=ADDRESS"
     // Name, subsidy, maturity, addresses and daemon. The values for retargets are not used.
@@ -181,7 +182,7 @@ const struct aux_chain *aux_chain_by_name(const char *name);
 const struct aux_chain *aux_chain_row(size_t i);
 // The auxiliary chain of new pools on this chain; NULL: none.
 const struct aux_chain *aux_chain_usual(const struct chain_params *chain);
-// The first one with the proof of work of this chain; NULL: none.
+// The first auxiliary chain with the proof of work of this chain; NULL: none.
 const struct aux_chain *aux_chain_possible(const struct chain_params *chain);
 
 // Finds auxiliary chains too. NULL if there is no such chain.

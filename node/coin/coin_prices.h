@@ -1,4 +1,4 @@
-// Reads the prices of one coin, for the command and the API alike. The numbers do not tell their
+// Reads the prices of one coin, for the command and the API alike. The numbers do not show their
 // coin and currency, so this file looks for both in the words of the table and in its name:
 // Bitstamp_BTCUSD_d.csv, a cell BTC/USD, a column close_price_usd.
 #ifndef SHOAL_NODE_COIN_COIN_PRICES_H
@@ -11,7 +11,7 @@
 struct coin_prices_input {
     const char *text;
     const char *file_name; // without its folder; "": the prices were typed
-    // Those of the node's payments, with COINS_RECORDED_MAX places; NULL for any other coin.
+    // The chains of the node's payments by coin, COINS_RECORDED_MAX entries; NULL for other coins.
     const struct chain_params *const *chains;
     enum coin coin;
 };

@@ -1,7 +1,7 @@
 // The coinbase of protocol section 3. Its prefix, up to and including "SHL1", is the same for all
-// miners of a template and hashed once. The rest is H(share_info), the extranonce and the locktime.
-// The extranonce stands in the last output ("late") or in the scriptSig ("early"), where it splits
-// the prefix.
+// miners of a template and hashed once. The remainder is H(share_info), the extranonce and the
+// locktime. The extranonce stands in the last output ("late") or in the scriptSig ("early"), where
+// it splits the prefix.
 #ifndef SHOAL_NODE_COIN_COINBASE_H
 #define SHOAL_NODE_COIN_COINBASE_H
 
@@ -28,7 +28,7 @@ struct coinbase_output {
 };
 
 struct coinbase_spec {
-    int64_t height;                        // of the block, at least 1
+    int64_t height;                        // block height, at least 1
     const uint8_t *aux;                    // COINBASE_AUX_SIZE bytes or NULL
     const struct coinbase_output *outputs; // the payout list, in list order
     size_t outputs_count;
@@ -69,18 +69,18 @@ struct coinbase_prefix {
 };
 void coinbase_prefix_init(struct coinbase_prefix *prefix, const uint8_t *bytes, size_t size,
                           bool is_early);
-// The same with another head before the rest of an existing prefix.
+// Like coinbase_prefix_init, but combines a new head with the remainder of an existing prefix.
 void coinbase_prefix_join(struct coinbase_prefix *prefix, const uint8_t *head,
                           const struct coinbase_prefix *rest);
 // Writes the bytes before an early extranonce and returns their number.
 size_t coinbase_early_head(const struct coinbase_prefix *prefix,
                            uint8_t head[COINBASE_EARLY_HEAD_MAX]);
 
-// What completes a prefix.
+// The values that complete a prefix to a whole coinbase.
 struct coinbase_end {
     const struct hash256 *share_info_hash;
     const uint8_t *extranonce; // COINBASE_EXTRANONCE_SIZE bytes
-    int64_t height;            // of the block
+    int64_t height;            // block height
 };
 // Appends the whole coinbase, without witness data.
 void coinbase_write(const struct coinbase_prefix *prefix, const struct coinbase_end *end,

@@ -47,9 +47,9 @@ const uint8_t *script_payload(const struct script *script, size_t *size);
 int script_compare(const struct script *a, const struct script *b);
 bool script_equal(const struct script *a, const struct script *b);
 bool payee_equal(const struct payee *a, const struct payee *b);
-// A script in saved state. One that is not of the five types is damage.
+// Reads or writes a script in saved state. A script of another type marks the record as damaged.
 void codec_script(struct codec *codec, const char *name, struct script *script);
-// The same, but it may also be empty.
+// Like codec_script, but also accepts an empty script.
 void codec_script_or_none(struct codec *codec, const char *name, struct script *script);
 
 // Key of a worker for maps (node/base/map.h): its payout script and name. Not for stored data.

@@ -18,7 +18,7 @@ enum verdict {
     VERDICT_VALID,   // stored; announced to other peers
     VERDICT_INVALID, // breaks a rule: a fault of the sender
     VERDICT_IGNORED, // neither kept nor relayed, without penalty: node policy
-    VERDICT_LATER,   // of a header: not kept, because the disk has not answered yet; add it again
+    VERDICT_LATER,   // headers only: not kept because a disk read is pending; add it again
 };
 
 // Kinds of missing objects that waiting objects refer to.
@@ -32,11 +32,11 @@ enum missing_kind {
 // A query for the missing objects of one kind that keep a link from becoming valid.
 struct link_lack {
     struct hash256 link;
-    uint32_t source; // of its share
+    uint32_t source; // source of the link's share
     enum missing_kind kind;
 };
 
-// Ids of a chain that a node has, newest first. So another node finds the newest common one.
+// Ids from a node's chain, newest first, with which another node finds the newest common one.
 struct locator {
     const struct hash256 *ids;
     size_t count;
@@ -49,7 +49,7 @@ struct share_arrival {
     size_t size;
     const uint8_t *body; // may be NULL
     size_t body_size;
-    // Requested by sync: limits on its height do not apply, and more of it may wait.
+    // Requested by sync: height limits do not apply, and more such shares may be pending.
     bool is_sync;
     // Results of earlier steps, or NULL: the decoded bytes, the header's id, and its proof-of-work
     // hash.
@@ -70,11 +70,11 @@ struct new_share {
     const struct share *share; // the decoded bytes; the network does not use it
     const uint8_t *bytes;
     size_t size;
-    const uint8_t *body; // of a link, otherwise NULL
+    const uint8_t *body; // a link's body, otherwise NULL
     size_t body_size;
     bool is_own;       // found by our miners
-    bool is_announced; // before, without its body
-    bool is_fetched;   // by sync, with a proven chain: peers have it
+    bool is_announced; // already announced without its body
+    bool is_fetched;   // fetched by sync as part of a proven chain, so peers have it
 };
 
 #endif

@@ -24,9 +24,9 @@ struct roots_engine {
 };
 extern const struct roots_engine roots_engine_avx2, roots_engine_avx512; // x86-64 only
 
-// The fastest engine for so many hashes. NULL stands for one after the other, here and below.
+// The fastest engine for `count` hashes. Here and below, a NULL engine hashes one at a time.
 const struct roots_engine *roots_find_engine(size_t count);
-// SHA256d of up to ROOTS_MAX messages. With an engine, the longest one decides the time.
+// SHA256d of up to ROOTS_MAX messages. With an engine, the longest message determines the time.
 void roots_hash(const struct roots_engine *engine, const struct roots_message *messages,
                 size_t count, struct hash256 *hashes);
 // Replaces the first `count` leaves with their roots. The others must be initialised, and may

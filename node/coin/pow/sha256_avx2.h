@@ -73,7 +73,7 @@ static inline void compress_from(const __m256i start[8], __m256i w[64])
         w[i] = add(end[i], start[i]);
 }
 
-// The same from one state for all lanes.
+// Like compress_from, with the same initial state in all lanes.
 static inline void compress(const uint32_t start[8], __m256i w[64])
 {
     __m256i state[8];
@@ -82,7 +82,7 @@ static inline void compress(const uint32_t start[8], __m256i w[64])
     compress_from(state, w);
 }
 
-// Fills the block behind its first words, for a message of `bits`.
+// Writes the SHA-256 padding after the first `words` words, for a message of `bits` bits.
 static inline void pad(__m256i w[16], size_t words, uint32_t bits)
 {
     w[words] = all_lanes(0x80000000);

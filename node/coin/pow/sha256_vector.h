@@ -91,7 +91,7 @@ static void vector_blocks(uint32_t state[8], const uint8_t *data, size_t count)
     store(state + 4, efgh);
 }
 
-// The words after the last one of a message, and those that end a block with its size in bits.
+// Padding: end_mark follows the message, and end_size ends the block with the size in bits.
 static inline VECTOR end_mark(void)
 {
     return four_words(0x80000000, 0, 0, 0);
