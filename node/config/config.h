@@ -21,7 +21,7 @@
 #define CONFIG_WARNINGS_MAX   4
 #define CONFIG_ROWS_MAX       80
 #define CONFIG_NODE_NAME_SIZE 64
-// In upstream_user and upstream_password
+// Placeholders in upstream_user and upstream_password.
 #define UPSTREAM_ADDRESS     "{address}"
 #define UPSTREAM_WORKER      "{worker}"
 #define UPSTREAM_AUX_ADDRESS "{doge}"
@@ -42,12 +42,12 @@ enum config_reload {
     CONFIG_RESTART = 0, // not applied; reported as needing a restart
     CONFIG_AT_ONCE,     // takes effect immediately
     CONFIG_DAEMONS,     // reconnects to the daemons
-    CONFIG_AUX_DAEMONS, // the same for those of the auxiliary chain
+    CONFIG_AUX_DAEMONS, // reconnects to the daemons of the auxiliary chain
     CONFIG_LISTENERS,   // reopens the miners' ports; connected miners stay
     CONFIG_DASHBOARD,   // restarts the HTTP server
 };
 
-// A switch whose default depends on the pool, which the configuration does not know.
+// A switch whose default depends on the pool, which the configuration does not contain.
 enum config_choice { CONFIG_AUTO, CONFIG_OFF, CONFIG_ON };
 
 struct config_list {
@@ -92,9 +92,9 @@ struct config {
     bool upnp;
     enum config_choice rendezvous;      // auto: on in built-in pools
     struct config_list rendezvous_node; // "host:port"; replaces the bootstrap hosts
-    struct config_daemons daemon;       // without URLs: the node looks for both on this machine
+    struct config_daemons daemon;       // without URLs, both daemons are sought on this machine
     struct config_daemons aux_daemon;
-    // Without the auxiliary chain, miners with an address there are disconnected.
+    // While the auxiliary chain is unavailable, miners with an address on it are disconnected.
     bool aux_required;
     bool borrow_templates;             // from peers, for each coin whose daemons have none
     struct config_list lender;         // node ids of trusted lenders as lower-case hex
@@ -117,7 +117,7 @@ struct config {
     struct config_list upstream_url;            // fall-back pools (pool_url.h), preferred first
     char upstream_user[256];                    // "{address}.{worker}"
     char upstream_password[256];                // "": the miner's options
-    uint32_t upstream_after_s, upstream_back_s; // without own work, with it again
+    uint32_t upstream_after_s, upstream_back_s; // delays after own work ends and returns
     uint32_t upstream_share;            // percent of each miner's time, while the node has work
     char http_listen[CONFIG_TEXT_SIZE]; // "" for no dashboard
     struct config_list http_host;       // host names of the dashboard
@@ -132,12 +132,12 @@ struct config {
     double notify_away_minutes;
     char notify_secret[65];          // 64 hex digits; "": the one in the store
     char notify_program[512];        // an absolute path; "" for none
-    char otlp_url[CONFIG_TEXT_SIZE]; // of a collector of traces, with its whole path; "" for none
+    char otlp_url[CONFIG_TEXT_SIZE]; // full URL of a trace collector; "" for none
     enum log_level log_level;
     enum log_form log_form;
     struct config_warnings warnings;
     enum config_layer given[CONFIG_ROWS_MAX]; // the source of each row's value
-    bool is_invited[CONFIG_ROWS_MAX];         // the invitation in `pool` sets it, from that source
+    bool is_invited[CONFIG_ROWS_MAX];         // the value comes from the invitation in `pool`
 };
 
 // Reads defaults, CONFIG_SETUP_FILE, the file (if `config` is set in arguments or environment), the

@@ -39,8 +39,8 @@ bool config_check_receiver(const char *value, struct error *wrong);
 // A fall-back pool (pool_url.h).
 bool config_check_pool(const char *value, struct error *wrong);
 
-// These also complete the value in place, to the form that the node uses.
-// A coin daemon: as config_check_url, but a missing scheme, or that of a home server, is http.
+// These also complete the value in place, to the form that the node uses. A coin daemon: as
+// config_check_url, but a missing scheme, btcrpc or btcstandup becomes http.
 bool config_read_daemon(char url[CONFIG_TEXT_SIZE], struct error *wrong);
 // A collector of traces: as config_check_url, and the path ends with /v1/traces. A missing scheme
 // is http, and a missing port is then 4318.

@@ -16,14 +16,14 @@
 
 #include "node/config/config.h"
 
-// Follows the path of CONFIG_SETUP_FILE. So the draft of that file, which Settings tests under
-// another name, is read without the copy.
+// Suffix added to the path of CONFIG_SETUP_FILE. Settings tests a draft of that file under another
+// name, so the draft is read without the copy.
 #define CONFIG_PROXY_COPY_ENDING ".proxy"
 #define CONFIG_PROXY_COPY        CONFIG_SETUP_FILE CONFIG_PROXY_COPY_ENDING
 #define CONFIG_PROXY_LOST_REMEDY "set proxy again, or set it to an empty value to connect directly"
 
 enum config_layer config_proxy_source(const struct config *config);
-// True if the proxy is that of the copy.
+// True if the proxy was taken from the copy.
 bool config_proxy_is_from_copy(const struct config *config);
 
 #endif

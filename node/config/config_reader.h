@@ -14,7 +14,7 @@ struct config_reader {
     struct error *error; // the first error is kept
     enum config_layer layer;
     const char *setup_path; // NULL: CONFIG_SETUP_FILE in the data directory
-    struct error ambiguous; // the message about the first such number
+    struct error ambiguous; // message about the first ambiguous number
     // For each row, the currency that its price names; "": none.
     char currencies[CONFIG_ROWS_MAX][TYPED_CURRENCY_SIZE];
 };
@@ -32,7 +32,7 @@ bool config_reader_unknown(struct config_reader *reader, const char *name, const
 
 // config_file.c: reads the INI file. False with *error. Warns if other users can read its secrets.
 bool config_file_read(struct config_reader *reader, const char *path);
-// For a file with a secret.
+// Warns if all users can read this file, which contains a secret.
 void config_file_warn_if_readable(struct config_reader *reader, const char *path);
 
 // config_proxy.c: takes the proxy from its copy if the layers have lost it. False with *error.

@@ -12,7 +12,7 @@
 
 // Reads such a file; a missing one is empty. Keys that it lacks are zero. False with *error.
 bool config_setup_read(const char *path, struct config *setup, struct error *error);
-// Replaces the value of a key. False with the reason, which continues "The value".
+// Replaces the value of a key. False with the reason, worded to follow "The value".
 bool config_setup_set(struct config *setup, const char *key, const char *value,
                       struct error *wrong);
 void config_setup_remove(struct config *setup, const char *key);
@@ -25,7 +25,7 @@ bool config_read_with_setup(int argc, const char *const *argv, const char *path,
 bool config_setup_needs_no_daemon(const struct config *config);
 
 // After the restart: deletes CONFIG_SETUP_BEFORE if the node has started, else puts it back. True
-// if it was put back. That never removes a proxy: the node then stays stopped.
+// if it was put back. It is not put back if that would remove a proxy: the node then stays stopped.
 bool config_setup_settle(const char *data, bool has_started);
 
 #endif

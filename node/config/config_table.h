@@ -28,11 +28,11 @@ enum config_kind {
     CONFIG_HOSTS,     // HOST:PORT, without IPv6
     CONFIG_ORIGINS,   // http://HOST:PORT without a path
     CONFIG_POOLS,     // fall-back pools: stratum+tcp://HOST:PORT
-    CONFIG_RECEIVERS, // of notifications; never shown
+    CONFIG_RECEIVERS, // notification receivers; never shown
     CONFIG_TEXTS,
     CONFIG_NAMES,  // host names; a URL stands for its host
     CONFIG_SWITCH, // bool, 0 or 1; a flag without a value means 1
-    CONFIG_CHOICE, // enum config_choice: the same, or auto
+    CONFIG_CHOICE, // enum config_choice: like a switch, or auto
     CONFIG_COUNT,  // uint32_t in min..max
     CONFIG_NUMBER, // double in min..max, or 0 if zero_means is set
     CONFIG_MASK,   // uint32_t as 8 hex digits
@@ -44,17 +44,17 @@ struct config_row {
     const char *name;    // "stratum-listen"
     const char *section; // "stratum"; "" for keys outside of sections
     enum config_kind kind;
-    size_t offset; // of the field in struct config
+    size_t offset; // offset of the field in struct config
     size_t size;
     const char *default_text; // "" for none
-    double min, max;          // of CONFIG_COUNT and CONFIG_NUMBER
-    const char *zero_means;   // of CONFIG_NUMBER; NULL if 0 is not allowed
-    bool is_price;            // of CONFIG_NUMBER: the value may have a currency
-    bool is_percent;          // of CONFIG_COUNT: the value may end with a percent sign
+    double min, max;          // range for CONFIG_COUNT and CONFIG_NUMBER
+    const char *zero_means;   // CONFIG_NUMBER: the meaning of 0; NULL if 0 is not allowed
+    bool is_price;            // CONFIG_NUMBER: the value may have a currency
+    bool is_percent;          // CONFIG_COUNT: the value may end with a percent sign
     bool is_required;
     bool is_program;        // a path that the node runs: only the configuration file may set it
     const char *value_name; // in the help: FILE, DIR, or a list of all values: text|json
-    const char *range;      // valid values; continues "must be"
+    const char *range;      // valid values, worded to follow "must be"
     const char *help;       // sentences; the last one without a full stop
     enum config_reload reload;
     const char *old_name; // still accepted, not documented; NULL for most keys
@@ -95,12 +95,12 @@ bool config_row_add_items(const struct config_row *row, const char *value, struc
 // Writes the value as config_row_set accepts it, with *** instead of secrets.
 void config_row_write(const struct config_row *row, const struct config *config,
                       struct buffer *out);
-// The same with secrets, and with paths as config->data stores them (data_path.h).
+// Like config_row_write, but with secrets, and with paths in their stored form (data_path.h).
 void config_row_write_whole(const struct config_row *row, const struct config *config,
                             struct buffer *out);
 // Appends help, valid values and default as sentences.
 void config_row_write_help(const struct config_row *row, struct buffer *out);
-// The same below the name of its flag, wrapped to `width` columns.
+// Appends the name of the flag and its help below, wrapped to `width` columns.
 void config_row_write_flag(const struct config_row *row, struct buffer *out, size_t width);
 bool config_row_is_empty(const struct config_row *row, const struct config *config);
 // The environment variable of a key: SHOAL_STRATUM_LISTEN for "stratum-listen".

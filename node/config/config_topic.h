@@ -8,7 +8,7 @@ struct config_topic {
     const char *name;
     const char *other_names[8]; // ends with NULL
     const char *hint;           // follows a semicolon in an error message
-    // These three are written like those of a command.
+    // These three have the same format as in struct command.
     const char *meaning, *description, *examples;
     const char *settings[6]; // ends with NULL
 };

@@ -5,8 +5,8 @@
 
 #include "node/base/bytes.h"
 
-// Appends the path as the data directory `data` stores it. A relative argument belongs to the
-// working directory of this process.
+// Appends the path as the data directory `data` stores it. A relative argument is resolved against
+// the working directory of this process.
 void data_path_write(const char *path, const char *data, struct buffer *out);
 // The path that `stored` means in the file of settings `file`; the caller frees it. Earlier
 // releases stored absolute paths: one that cannot be read is looked for in the directory of `file`.

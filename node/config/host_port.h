@@ -8,8 +8,8 @@
 
 #define CONFIG_HOST_SIZE 256
 
-// True for a host name on its own. A key or an invitation is too long for one. No name ends in a
-// number, so a mistyped IP address is none either.
+// True for a bare host name. False for a key or an invitation, which are too long, and for a
+// mistyped IP address, because no name ends in a number.
 bool host_port_is_name(struct text_span text);
 // True for the name of an onion service, which only Tor can resolve (RFC 7686).
 bool host_port_is_onion(const char *host);

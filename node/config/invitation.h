@@ -26,7 +26,7 @@ struct invitation {
     size_t seeds_count;
     char secret[2 * INVITATION_SECRET_SIZE + 1]; // as the key `secret`; "" for none
     bool has_rendezvous;
-    char maker[65]; // its node id, as the key `lender`; "" in invitations of earlier releases
+    char maker[65]; // the inviter's node id, as in the key `lender`; "" from earlier releases
 };
 
 // Adds a seed. False if there are four already, or if `address` is not HOST:PORT.
@@ -38,7 +38,7 @@ bool invitation_encode(const struct invitation *invitation, char out[INVITATION_
 // invitation" that repeats nothing of it.
 bool invitation_decode(const uint8_t *values, size_t count, struct invitation *invitation,
                        struct error *error);
-// True if a field ends with the last of these values: nothing seems to be missing.
+// True if the values end at a field boundary, so the invitation does not look truncated.
 bool invitation_has_whole_fields(const uint8_t *values, size_t count);
 bool invitation_equal(const struct invitation *a, const struct invitation *b);
 // Wipes the secret.

@@ -1,5 +1,5 @@
-// Finds an invitation in text as people bring it: in any letter case, inside quotes, a sentence or
-// a URL, wrapped and quoted by a mail program, or saved in a file. The checksum tells where it
+// Finds an invitation in text as people paste it: in any letter case, inside quotes, a sentence or
+// a URL, wrapped and quoted by a mail program, or saved in a file. The checksum marks where it
 // ends. Also keeps invitations out of messages, because one with a secret is a password.
 #ifndef SHOAL_NODE_CONFIG_INVITATION_TEXT_H
 #define SHOAL_NODE_CONFIG_INVITATION_TEXT_H

@@ -11,7 +11,7 @@
 #include "node/config/host_port.h"
 
 struct pool_url {
-    bool is_own_pool; // "pool": any node of the same pool that serves miners; the rest is empty
+    bool is_own_pool; // "pool": any node of this pool that serves miners; no host or port
     char host[CONFIG_HOST_SIZE]; // a name or an IP address; IPv6 without brackets
     uint16_t port;
     bool is_encrypted;

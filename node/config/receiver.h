@@ -27,7 +27,7 @@ enum receiver_kind {
     RECEIVER_MATTERMOST,
     RECEIVER_GOTIFY,
     RECEIVER_MAIL,
-    RECEIVER_PROGRAM, // of the key notify-program, with its path as `url`; no text parses to it
+    RECEIVER_PROGRAM, // set by notify-program, with its path as `url`; never parsed from text
 };
 const char *receiver_kind_text(enum receiver_kind kind); // "webhook"
 
@@ -44,7 +44,7 @@ struct receiver {
     char to[RECEIVER_PART_SIZE];   // topic, chat or mail address; "" for the others
     char from[RECEIVER_PART_SIZE]; // sender of mails
     uint32_t thread;               // topic in a Telegram group; 0: none
-    // Of ntfy, without a slash at the end; "" for none.
+    // For ntfy only: URLs without a trailing slash; "" for none.
     char click[RECEIVER_PART_SIZE];      // the dashboard, which a tap on a message opens
     char public_url[RECEIVER_PART_SIZE]; // the server as owners reach it
 };

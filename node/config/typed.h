@@ -16,7 +16,7 @@ bool typed_daemon_url(char url[CONFIG_TEXT_SIZE], const char *user, const char *
 bool typed_seeds(const char *text, struct config_list *seeds, struct error *problem);
 // Reads addresses of pools as devices show them: blanks may surround "://" and the colon, and the
 // port may be a word of its own. `port` is the text of a separate field, or "". False with a
-// sentence; the key upstream-url checks the rest.
+// sentence; the key upstream-url makes the remaining checks.
 bool typed_pools(const char *text, const char *port, struct config_list *pools,
                  struct error *problem);
 // Copies the result of plain_text_next_word. False at the end of the text.
