@@ -13,7 +13,7 @@
 // An empty file in the data directory, from a restore until the next start.
 #define DATA_STORE_RESTORED_FILE "restored"
 // An empty file, for which a full disk usually has room. It exists while records wait for that
-// disk, so a start that finds it knows of their loss.
+// disk, so its presence at a start means that they were lost.
 #define DATA_STORE_UNSAVED_FILE "unsaved"
 
 struct data_store {
@@ -22,8 +22,8 @@ struct data_store {
     struct store *store;
     struct net_wake *wake;
     enum store_health health; // as last logged
-    bool is_marked;           // by DATA_STORE_UNSAVED_FILE
-    // From the notices of repairs, until the caller resets them
+    bool is_marked;           // DATA_STORE_UNSAVED_FILE exists
+    // Set from the store's repair notices; the caller resets them.
     bool is_repaired;
     uint8_t lost_tables;
 };
@@ -46,7 +46,8 @@ bool data_store_make_folder(const char *folder, struct error *error);
 bool data_store_open(struct data_store *data, const struct data_store_options *options,
                      struct error *error);
 void data_store_close(struct data_store *data);
-// Logs when writes begin to fail, and when they succeed again. Keeps DATA_STORE_UNSAVED_FILE.
+// Logs when writes begin to fail, and when they succeed again. Creates and removes
+// DATA_STORE_UNSAVED_FILE.
 void data_store_follow_health(struct data_store *data);
 // Logs repairs, migrations and compactions, and notes the repairs.
 void data_store_log_notices(struct data_store *data);

@@ -35,7 +35,7 @@ bool private_file_prepare(const char *path, const void *data, size_t size, struc
 bool private_file_commit(const char *path, struct error *error);
 // Deletes PATH.new.
 void private_file_abandon(const char *path);
-// Both steps at once: writes the file, or keeps the old one and returns false with a sentence.
+// Prepares and commits: writes the file, or keeps the old one and returns false with an error.
 bool private_file_write(const char *path, const void *data, size_t size, struct error *error);
 
 #endif

@@ -6,7 +6,7 @@
 #include "node/config/config.h"
 
 // Copies the proxy of CONFIG_SETUP_FILE. Deletes the copy if there is no proxy, or if the
-// configuration file sets it, whose line the copy must not outlast. A proxy in a flag or the
+// configuration file sets one: removing that line must remove the proxy. A proxy in a flag or the
 // environment changes nothing. False with the reason; the earlier copy then stays.
 bool proxy_copy_follow(const struct config *config, struct error *error);
 

@@ -4,8 +4,8 @@
 
 #include "node/io/daemon/backend.h"
 
-// False if the chain never has fast blocks, or the daemon in use has ruled out an upgrade before
-// that of the pool.
+// Whether fast blocks may begin earlier than the pool expects. False if the chain never has them,
+// or if the active daemon's upgrade status rules that out.
 bool activation_may_be_early(const struct backend *backend);
 
 #endif

@@ -28,7 +28,7 @@ struct backend_daemon_config {
     // No daemon is configured, and `url` is the usual one of this machine (local.h). Without other
     // credentials, the usual cookie files are tried.
     bool is_local;
-    const char *data; // with is_local: the data directory, which has one of these files
+    const char *data; // with is_local: the data directory, which has one such cookie file
 };
 
 // Durations of 0 select the default, which is given in the comment.
@@ -40,12 +40,12 @@ struct backend_config {
     size_t daemons_count;
     uint32_t coinbase_weight; // reserved for the coinbase; 0 = 40 000 units, about 230 outputs
     uint32_t coinbase_sigops; // reserved sigop cost (4 for a P2PKH output); 0 = 1 000
-    // Getbestblockhash in addition to the long-poll; 5 s, without long-poll at most 1 s
+    // Interval of getbestblockhash beside the long-poll; 5 s, without long-poll at most 1 s
     int64_t poll_ms;
     int64_t probe_ms;            // getblockchaininfo on every daemon; 10 s
     int64_t refresh_ms;          // maximum age of a template; 30 s
     int64_t unsafe_after_ms;     // time without a confirmed tip; 60 s
-    int64_t template_age_max_ms; // of a template whose tip is confirmed; 5 min
+    int64_t template_age_max_ms; // age limit of a template whose tip is confirmed; 5 min
     int64_t behind_after_ms; // fail over if another daemon has had a better tip for this long; 20 s
     // A preferred daemon that failed is trusted again after this time; 5 min
     int64_t return_after_ms;
@@ -53,7 +53,7 @@ struct backend_config {
     int64_t request_timeout_ms;  // small calls; 10 s
     int64_t template_timeout_ms; // submitblock, getblock; 30 s; twice that for a template
     int64_t longpoll_timeout_ms; // 10 min
-    // An abandoned one keeps a thread of the daemon busy for this long; 1 min
+    // An abandoned long-poll keeps a thread of the daemon busy for this long; 1 min
     int64_t longpoll_left_ms;
     int64_t backoff_min_ms; // 1 s, doubling, with jitter
     int64_t backoff_max_ms; // 5 s: the longest delay until a daemon that is back is used
@@ -67,7 +67,7 @@ struct backend_config {
 
 // Result of submitting a block to one daemon.
 enum block_fate {
-    BLOCK_ACCEPTED,     // null
+    BLOCK_ACCEPTED,     // submitblock returned null
     BLOCK_KNOWN,        // already there: from another daemon, or an answer was lost
     BLOCK_INCONCLUSIVE, // valid, but not (yet) on its best chain
     BLOCK_STALE,        // does not build on its tip
@@ -81,7 +81,7 @@ struct block_report {
     size_t daemon; // index in the config
     enum block_fate fate;
     const char *reason;    // from the daemon or the transport; empty if there is none
-    bool is_final_for_all; // no daemon is left without a result
+    bool is_final_for_all; // every daemon now has a result
 };
 
 enum headers_result {
@@ -101,7 +101,7 @@ struct backend_events {
     // No daemon confirmed the tip for unsafe_after_ms: the template has expired. Work is safe again
     // with the next template_changed.
     void (*work_unsafe)(void *context, const char *reason);
-    void *headers_context; // of the four events below
+    void *headers_context; // passed to the four events below
     // The daemon in use has accepted a new block, whose template follows; backend_fetch_headers
     // gets its header first. The same tip is reported once, and an older one may follow a newer
     // one. NULL: the owner can do nothing without the template.
@@ -112,7 +112,7 @@ struct backend_events {
     bool (*has_header)(void *context, const struct hash256 *id);
     // End of a backend_fetch_headers. If a daemon fails, the fetch continues with another one.
     void (*headers_finished)(void *context, const struct hash256 *tip, enum headers_result result);
-    void *blocks_context; // of the event below
+    void *blocks_context; // passed to block_result
     // Called once for each daemon and submitted block.
     void (*block_result)(void *context, const struct block_report *report);
 };
@@ -146,14 +146,14 @@ void backend_submit_again(struct backend *backend, const struct hash256 *hash, c
 void backend_fetch_headers(struct backend *backend, const struct hash256 *tip);
 // Ends the fetch without headers_finished; also from inside headers_arrived.
 void backend_cancel_headers(struct backend *backend);
-// The owner's verdict on a template: whether its daemon has other rules for fast blocks than the
-// pool. Other daemons are then preferred. Ignored unless the template is the current one.
+// Records whether the template's daemon has other rules for fast blocks than the pool. If so, other
+// daemons are preferred. Ignored unless the template is the current one.
 void backend_set_disagreement(struct backend *backend, const struct block_template *block_template,
                               bool disagrees);
 // True if the daemon in use reports another time for fast blocks than the pool has.
 bool backend_has_other_activation(const struct backend *backend);
-// The owner's provisional template on the tip reported last: a template of an older tip does not
-// replace it.
+// Sets the owner's provisional template for the tip reported last. A template on an older tip does
+// not replace it.
 void backend_use_provisional(struct backend *backend, struct block_template *block_template);
 // Changes poll_ms and unsafe_after_ms of the configuration.
 void backend_set_watch(struct backend *backend, int64_t poll_ms, int64_t unsafe_after_ms);
@@ -174,8 +174,8 @@ struct refused_branches {
     } tips[REFUSED_BRANCHES_MAX];
     size_t count;
 };
-// Those of the daemon in use; NULL until it has been asked. It is asked once a minute for as long
-// as this function is called.
+// The refused branches of the active daemon; NULL before the first query. The daemon is queried
+// once a minute for as long as this function is called.
 const struct refused_branches *backend_refused_branches(struct backend *backend);
 
 enum daemon_state {
@@ -196,18 +196,18 @@ struct daemon_view {
     enum daemon_state state;
     enum daemon_relay relay;
     bool is_active; // its templates are in use
-    bool is_slow;   // `error` says so, unless it has a worse problem
+    bool is_slow;   // described in `error`, unless there is a worse problem
     bool has_longpoll;
-    bool is_found;   // it was sought on this machine, and has shown the right coin since the start
+    bool is_found;   // auto-detected on this machine, and seen on the right coin since the start
     bool is_absent;  // nothing accepts connections at its URL
-    double progress; // of its sync by its own estimate, up to 1; 0 unknown
-    int64_t height;  // of its tip; -1 unknown
-    int64_t wanted_height;   // to which it must sync: that of its headers, or the anchor
+    double progress; // the daemon's estimate of its sync, up to 1; 0 unknown
+    int64_t height;  // tip height; -1 unknown
+    int64_t wanted_height;   // sync target: the height of its headers or of the anchor
     struct hash256 tip;      // zero if unknown
-    int64_t latency_ms;      // of the last small call; -1 unknown
+    int64_t latency_ms;      // duration of the last small call; -1 unknown
     int64_t answered_ms_ago; // -1: never
     uint64_t failures_count;
-    uint32_t version;     // of getnetworkinfo; 0: unknown
+    uint32_t version;     // from getnetworkinfo; 0: unknown
     struct error error;   // the problem and its remedy; empty without one
     struct error warning; // why it is too old and what to do; empty if it is not
     struct error notice;  // any other warning that it reports
@@ -218,19 +218,19 @@ struct backend_view {
     size_t ready_count;
     bool is_checking;  // a daemon has not answered yet
     bool lacks_report; // a daemon has not reported its version and warnings since the start
-    bool is_fetching;  // headers
+    bool is_fetching;  // a fetch of headers is running
     bool is_failing;   // every daemon has failed: a template that is still in use may be outdated
     bool has_work;     // a template is in use and its tip is confirmed
     int64_t template_height;                 // -1 without a template
     int64_t template_age_ms;                 // since it was requested
     int64_t confirmed_ms_ago;                // since its tip was confirmed; -1: never
     size_t submissions_count;                // pairs of block and daemon without a result
-    int64_t headers_fetched, headers_wanted; // while a long gap is closed; else 0
+    int64_t headers_fetched, headers_wanted; // progress in fetching a long gap; else 0
     struct error oversized;  // templates are too large, and the remedy; empty if they fit
     struct error activation; // a daemon differs from the pool about fast blocks; else empty
-    struct daemon_view daemons[LIMIT_DAEMONS]; // those from daemons_count on are not written
+    struct daemon_view daemons[LIMIT_DAEMONS]; // only the first daemons_count entries are set
 };
-// The member is_failing of the view alone.
+// Returns backend_view.is_failing without building the whole view.
 bool backend_is_failing(const struct backend *backend);
 // True if any daemon is in the state DAEMON_SYNCING. Accepts NULL.
 bool backend_is_syncing(const struct backend *backend);

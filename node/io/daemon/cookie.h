@@ -13,10 +13,10 @@
 
 struct cookie {
     char path[COOKIE_PATH_SIZE];
-    const struct chain_params *params; // of the daemon, for the error
+    const struct chain_params *params; // the daemon's chain, for error messages
     bool is_searched;                  // cookie_read chooses `path` among the usual ones (local.h)
     char data[COOKIE_PATH_SIZE];       // for a search: the data directory
-    // Filled in by cookie_read. Before a search: the last ones, which the daemon has rejected.
+    // Set by cookie_read. Before a search, they hold the credentials that the daemon last rejected.
     char user[HTTP_SECRET_SIZE], password[HTTP_SECRET_SIZE];
     struct error error; // empty: the file was read
 };

@@ -20,13 +20,13 @@ struct daemon_client {
     char shown[128];                    // the URL for messages, truncated if it is long
     char cookie_file[COOKIE_PATH_SIZE]; // empty: user and password are configured
     bool is_local;                      // as in struct backend_daemon_config
-    char data[COOKIE_PATH_SIZE];        // the same
+    char data[COOKIE_PATH_SIZE];        // as in struct backend_daemon_config
     bool searches_cookie;               // cookie_file is the last one tried; empty before the first
     unsigned cookies_count;             // number of different cookies read so far
     bool skips_keys;                    // a leading rpcuser= or rpcpassword= is not sent
-    struct net_lane *reader;            // of the cookie file; NULL before the first reading
+    struct net_lane *reader;            // reads the cookie file; NULL before the first read
     bool is_reading;
-    LIST_HEAD(, daemon_call) waiting; // calls until the cookie file is read
+    LIST_HEAD(, daemon_call) waiting; // calls that wait for the cookie file
 };
 
 // False with a message in `error` if the configuration is wrong. Does not read the cookie file.
@@ -51,14 +51,14 @@ struct daemon_call {
     struct daemon_client *client;
     struct http_exchange *exchange; // NULL: nothing is being sent
     LIST_ENTRY(daemon_call) waiting_entry;
-    bool is_waiting; // for the cookie file
+    bool is_waiting; // waits for the cookie file
     const char *body;
     size_t body_size;
     int64_t timeout_ms;
     size_t cut_size;
     struct template_sieve sieve;
     unsigned cookie;  // number of the cookie that was sent
-    bool skips_keys;  // as in the client, when the call was sent
+    bool skips_keys;  // client->skips_keys when the call was sent
     bool has_retried; // sent again with other credentials
     daemon_answered *answered;
     void *context;
@@ -75,7 +75,7 @@ struct daemon_call_spec {
 // `call`.
 bool daemon_call_start(struct daemon_call *call, struct daemon_client *client,
                        const struct daemon_call_spec *spec, struct error *error);
-// Whether an answer follows.
+// True if `answered` will still be called.
 bool daemon_call_is_pending(const struct daemon_call *call);
 void daemon_call_cancel(struct daemon_call *call); // does nothing if no call is pending
 
@@ -91,7 +91,7 @@ void daemon_describe_rule(const struct daemon_client *client, const char *rule,
 void daemon_describe_reply(const struct daemon_client *client, int status, const char *method,
                            const struct rpc_reply *reply, struct error *error);
 // Parses a body with one reply. NULL with a message in `error` if it is an error reply or no reply
-// at all; reply->is_error tells which.
+// at all; reply->is_error distinguishes the two.
 struct json *daemon_parse_reply(const struct daemon_client *client,
                                 const struct daemon_answer *answer, const char *method,
                                 struct rpc_reply *reply, struct error *error);

@@ -17,14 +17,14 @@
 
 #define NO_DAEMON SIZE_MAX
 
-#define POLL_ALONE_MS     1000 // without long-poll
+#define POLL_ALONE_MS     1000 // longest poll interval without long-poll
 #define LONGPOLL_QUICK_MS 500  // an answer sooner than this without news is not a long-poll
 
 // A small call with a body of its own.
 struct call_slot {
     struct daemon_call call;
     struct buffer body;
-    struct json_writer writer; // of the body
+    struct json_writer writer; // writes `body`
     struct mono_time sent_at;
     size_t cut_size; // as in struct daemon_call_spec
 };
@@ -33,7 +33,7 @@ struct call_slot {
 struct daemon_lag {
     bool is_lagging;
     int64_t awaited;          // height of headers that were well ahead of its tip; 0: none
-    struct now since;         // when it reported them
+    struct now since;         // when the daemon reported those headers
     struct hash256 dated_tip; // its tip then, or the last one whose time was requested
     int64_t dead_end;         // height of headers that the network does not build on; 0: none
 };
@@ -41,18 +41,19 @@ struct daemon_lag {
 // The last answer to getchaintips (branches.c).
 struct daemon_branches {
     struct refused_branches refused;
-    bool is_wanted; // after the next probe
+    bool is_wanted; // request them after the next probe
     struct mono_time again_at, valid_until;
 };
 
 // How a daemon differs from the pool about fast blocks (activation.c). Each is 0 if it does not.
 struct daemon_activation {
-    int64_t time;            // of its coming upgrade
-    int64_t spacing_s;       // of its next block
-    int64_t template_height; // of its last template, which has other rules
+    int64_t time;            // time of the daemon's coming upgrade
+    int64_t spacing_s;       // target spacing of its next block
+    int64_t template_height; // height of its last template, which follows other rules
 };
 
-// The best comes first. A daemon that is behind one with other rules has left the coin's miners.
+// Best first. RANK_BEHIND is worse than RANK_DISAGREES: a daemon that is behind one with other
+// rules no longer follows the chain that the coin's miners extend.
 enum daemon_rank { RANK_GOOD, RANK_SLOW, RANK_DISAGREES, RANK_BEHIND, RANK_FAILED };
 
 struct coin_daemon {
@@ -80,12 +81,12 @@ struct coin_daemon {
     bool is_behind;                // another daemon has had a better tip for behind_after_ms
     struct mono_time behind_since; // MONO_NEVER if it is not behind
     struct mono_time slow_until;
-    // It may be checking a proposal, also one that was cancelled, and answer nothing else.
+    // Until then, the daemon may be checking a proposal, even a cancelled one, and answer nothing.
     struct mono_time proposal_until;
     struct daemon_lag lag;
     struct daemon_branches branches;
     struct daemon_activation activation;
-    bool excludes_early_upgrade; // by its "upgrade_status"
+    bool excludes_early_upgrade; // according to its "upgrade_status"
     int64_t height;
     int64_t headers_height;    // 0 if it does not report it
     struct mono_time moved_at; // the last progress of its chain (stall.h)
@@ -96,19 +97,19 @@ struct coin_daemon {
     struct mono_time served_at;   // when the last answered call was sent, long-polls excluded
     struct call_slot version_call;
     struct mono_time version_at; // no request before this time
-    uint32_t version;            // of getnetworkinfo; 0: unknown
-    bool has_left_bitcoin;       // by its release
+    uint32_t version;            // from getnetworkinfo; 0: unknown
+    bool has_left_bitcoin;       // a release of Bitcoin Knots that refuses Bitcoin's blocks
     enum daemon_relay relay;
     char notice[RPC_MESSAGE_SIZE]; // its warnings
-    bool is_expiring;              // they announce its expiry
+    bool is_expiring;              // its warnings announce that the release expires
     bool has_batch;
     bool has_longpoll;
-    bool has_retried_longpoll; // after it was given up
+    bool has_retried_longpoll; // long-polling was tried again after being given up
     bool can_wait;             // it has waitforblockheight, which then replaces the long-poll
     // No new long-poll before this time: the last one was abandoned and still holds a thread of the
     // daemon, or it may have held the last thread.
     struct mono_time longpoll_free_at;
-    // The length of the pause for the second reason; 0: a long-poll has left room for other calls.
+    // Pause after a long-poll may have held the last thread; 0: long-polls do not block calls.
     int64_t longpoll_pause_ms;
 };
 
@@ -124,31 +125,32 @@ struct templates_state {
     struct call_slot get;
     struct call_slot longpoll;
     struct call_slot poll;
-    struct template_job *get_job; // of the last getblocktemplate; NULL if none runs
+    struct template_job *get_job; // parses the last getblocktemplate; NULL if none runs
     struct mono_time late_at;     // when the pending getblocktemplate counts as slow
     int64_t took_ms;              // from the request of the last template to its arrival
-    bool is_oversized; // the daemon's last template gave an empty block; a provisional one keeps it
-    bool is_doubted;   // since it came, its daemon has shown blocks of another chain
+    bool is_oversized; // the last template was too large to use; provisional ones leave this set
+    bool is_doubted;   // its daemon has since returned blocks of another chain
     bool wants_template;
-    bool wants_poll; // before poll_at
+    bool wants_poll; // poll without waiting for poll_at
     struct mono_time wanted_at;
-    struct hash256 wanted_tip; // a template on it, also one under way, is enough; zero: none is
+    // Any template on this tip will do, even a pending one; zero: a new request is needed.
+    struct hash256 wanted_tip;
     struct mono_time refresh_at;
     struct mono_time poll_at;
     struct mono_time longpoll_at;
-    // Of the session with the active daemon.
+    // State of the session with the active daemon.
     uint64_t session;
     uint64_t answers_count;
     uint64_t applied; // number of the answer that the template in use came with
     bool has_session_prev;
     struct hash256 session_prev;     // prev of its last template
-    struct mono_time mismatch_since; // since its own tip differs from that of its templates
+    struct mono_time mismatch_since; // since when the daemon's tip differs from session_prev
     char longpoll_id[256];
     struct hash256 longpoll_prev;    // session_prev when the long-poll was sent
-    unsigned longpoll_useless_count; // in a row
-    int64_t next_height;             // of the next block
+    unsigned longpoll_useless_count; // consecutive useless long-polls
+    int64_t next_height;             // height of the next block
     int64_t waited_height;           // next_height when the wait was sent
-    struct hash256 reported_tip;     // the last one without its template
+    struct hash256 reported_tip;     // the last tip passed to tip_changed
     struct mono_time reported_at;
 };
 
@@ -174,7 +176,7 @@ struct headers_state {
     int64_t backoff_ms;
     unsigned restarts_count;
     struct error logged;
-    uint64_t generation; // of the request; an event may start a new one
+    uint64_t generation; // identifies the request; an event may start a new one
     bool is_refused;     // an error reply or a wrong header arrived
     struct hash256 cursor;
     uint8_t back[HEADERS_BACK_MAX][HEADER_SIZE];
@@ -197,8 +199,8 @@ struct watch_answer {
 };
 
 struct watch_state {
-    struct watch_events events; // of the request
-    size_t count;               // of the caller's questions; that for the anchor follows them
+    struct watch_events events; // callbacks of the current request
+    size_t count;               // number of the caller's questions; one for the anchor follows them
     struct watch_question questions[WATCH_QUESTIONS_MAX + 1];
     struct watch_answer answers[WATCH_QUESTIONS_MAX + 1];
     struct many many;
@@ -211,7 +213,7 @@ struct backend {
     struct backend_config config; // defaults filled in; its texts are not used after backend_new
     struct backend_events events;
     struct http_client *http;
-    struct net_lane *parser; // of templates
+    struct net_lane *parser; // parses templates
     struct net_timer *timer;
     struct coin_daemon daemons[LIMIT_DAEMONS];
     size_t active; // NO_DAEMON if none works
@@ -226,10 +228,10 @@ struct backend {
 
 // backend.c
 void backend_wake(struct backend *backend); // schedules backend_tick for the next turn
-// Cancels its calls; backend_tick chooses another
+// Cancels the active daemon's calls; backend_tick then chooses another daemon.
 void backend_leave_active(struct backend *backend);
-// Moves `next` forward to the deadline. Ignores a deadline that has passed: an answer is pending
-// then, not a time.
+// Lowers *next to the deadline if that is earlier. Ignores a deadline that has passed: the backend
+// then waits for an answer, not for a timer.
 void deadline_add(struct mono_time *next, struct mono_time deadline, struct now now);
 // Doubles *backoff_ms (0 after a success) and returns the delay before the next try. The result is
 // shorter by a random part, at most half, so that nodes do not retry in step.
@@ -253,27 +255,27 @@ void probe_doubt(struct coin_daemon *daemon);
 void coin_daemon_fail(struct coin_daemon *daemon, enum daemon_state state, const char *error,
                       bool is_template_fault);
 void coin_daemon_answered(struct coin_daemon *daemon, const struct call_slot *slot);
-// The same for a call without a usable answer; answer->error has the reason.
+// Like coin_daemon_fail, for a call without a usable answer; answer->error has the reason.
 void coin_daemon_unanswered(struct coin_daemon *daemon, const struct daemon_answer *answer,
                             bool is_template_fault);
 void coin_daemon_sent_template(struct coin_daemon *daemon); // a valid template arrived
 // A probe has shown the right chain, and has set the heights.
 void coin_daemon_probed(struct coin_daemon *daemon, struct now now);
-// The time in the header of a lagging daemon's tip; 0: unknown.
+// Records the header time of a lagging daemon's tip; 0: unknown.
 void coin_daemon_dated_tip(struct coin_daemon *daemon, int64_t time_s);
 // True if it has headers well ahead of its tip, and they may be those of the network's chain.
 bool coin_daemon_has_headers_ahead(const struct coin_daemon *daemon);
-// Its best header is of a branch that it does not follow.
+// Records that the daemon's best header is on a branch that it does not follow.
 void coin_daemon_ignore_headers(struct coin_daemon *daemon);
-// True if the answer to this small call is only late because the daemon is busy. The caller then
-// repeats the call.
+// True if this small call has timed out only because the daemon is busy. The caller then repeats
+// the call.
 bool coin_daemon_excuse(struct coin_daemon *daemon, const struct call_slot *slot,
                         const struct daemon_answer *answer);
 void coin_daemon_mark_slow(struct coin_daemon *daemon, bool is_slow);
 bool coin_daemon_is_slow(const struct coin_daemon *daemon);
 void coin_daemon_describe_slow(const struct coin_daemon *daemon, struct error *error);
-int64_t coin_daemon_timeout_ms(const struct coin_daemon *daemon); // of small calls
-int64_t backend_long_timeout_ms(const struct backend *backend);   // of templates
+int64_t coin_daemon_timeout_ms(const struct coin_daemon *daemon); // for small calls
+int64_t backend_long_timeout_ms(const struct backend *backend);   // for templates
 enum daemon_rank coin_daemon_rank(const struct coin_daemon *daemon);
 // False until return_after_ms have passed since its last failure.
 bool coin_daemon_is_trusted(const struct coin_daemon *daemon, struct now now);
@@ -290,8 +292,8 @@ void notice_describe_expiry(const struct coin_daemon *daemon, struct error *warn
 void notice_describe(const struct coin_daemon *daemon, struct error *notice); // any other
 
 // activation.c
-void activation_read(struct coin_daemon *daemon, struct json_value info); // of getblockchaininfo
-bool activation_disagrees(const struct coin_daemon *daemon);              // by its last template
+void activation_read(struct coin_daemon *daemon, struct json_value info); // info: getblockchaininfo
+bool activation_disagrees(const struct coin_daemon *daemon); // judged by its last template
 // Empty unless the daemon differs from the pool.
 void activation_describe(const struct coin_daemon *daemon, struct error *warning);
 
@@ -302,7 +304,8 @@ void templates_end_session(struct backend *backend);
 // The daemon has not answered a call in time. If a long-poll of this node may hold its last thread,
 // long-polls pause, for longer each time; otherwise found blocks would also wait for a thread.
 void templates_blame_longpoll(struct coin_daemon *daemon);
-// The daemon has answered this call. That ends the pause if a long-poll was open meanwhile.
+// Call it after an answer. Ends the pause of long-polls if the answer came quickly while a
+// long-poll was open.
 void templates_acquit_longpoll(struct coin_daemon *daemon, const struct call_slot *slot);
 // The daemon has shown blocks of another chain, so its template may be of that chain, too.
 void templates_doubt(const struct coin_daemon *daemon);

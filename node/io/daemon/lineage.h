@@ -1,7 +1,7 @@
-// Tells which coin a daemon follows, by the ids of a few blocks of its chain. Several coins call
-// their chain "main"; some also share their first block, port and data directory. The first block
-// tells most coins apart, the fork blocks of chain_params.h the others, and the anchor of a pool
-// any further fork. A pruned daemon has the ids of all blocks.
+// Determines which coin a daemon follows, by the ids of a few blocks of its chain. Several coins
+// call their chain "main"; some also share their first block, port and data directory. The first
+// block tells most coins apart, the fork blocks of chain_params.h the others, and the anchor of a
+// pool any further fork. A pruned daemon has the ids of all blocks.
 //
 // No I/O: the caller asks getblockhash for each height of lineage_next, and passes the answer to
 // lineage_take. Used by the probe of a running node, and by the checks of setup and `pool new`.
@@ -15,19 +15,19 @@
 
 enum lineage_step { LINEAGE_FIRST_BLOCK, LINEAGE_FORKS, LINEAGE_ANCHOR, LINEAGE_DONE };
 
-// The caller sets the first group, and zeroes the rest.
+// The caller sets the first four members and zeroes the others.
 struct lineage {
     const struct chain_params *wanted;
-    int64_t tip_height; // of the daemon; higher blocks are not compared
+    int64_t tip_height; // the daemon's height; higher blocks are not compared
     int64_t anchor_height;
     struct hash256 anchor; // zero: not compared
 
     enum lineage_step step;
     const struct chain_params *origin; // the first row with the daemon's first block
     size_t forks_shared;               // fork blocks that the daemon has
-    bool has_left;                     // it has another block in place of the next one
+    bool has_left; // the daemon has another block in place of the next fork block
     bool lacks_anchor;
-    struct hash256 instead; // of the anchor
+    struct hash256 instead; // the daemon's block at anchor_height
 };
 
 // The height of the next block to compare. False if the check has ended.
@@ -46,10 +46,10 @@ bool lineage_is_right(const struct lineage *lineage, const char *url, struct err
 // has not reached the fork yet.
 bool lineage_is_open(const struct lineage *lineage);
 
-// The chain that "subversion" of getnetworkinfo suggests, among those with the first block of this
-// one. An operator can change that text, so it never refuses a daemon whose URL was given.
+// The chain that "subversion" of getnetworkinfo suggests, among those with the same first block as
+// `chain`. An operator can change that text, so a hint never rejects a daemon whose URL was given.
 const struct chain_params *lineage_hint(const struct chain_params *chain, const char *subversion);
-// False with an error if that is another chain than the wanted one. hinted: NULL if unknown.
+// False with an error if `hinted` differs from `wanted`. hinted: NULL if unknown.
 bool lineage_fits_hint(const struct chain_params *wanted, const struct chain_params *hinted,
                        const char *url, struct error *error);
 // True if both chains are known to have the same first block.

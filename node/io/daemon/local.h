@@ -20,7 +20,8 @@ void local_coin_word(const struct chain_params *params, char word[LOCAL_WORD_SIZ
 void local_cookie_path(const struct chain_params *params, const char *data, size_t i, char *path,
                        size_t size);
 void local_own_cookie_path(const char *data, char *path, size_t size);
-// The product of an earlier row that has the same program name, and so the same folder; else NULL.
+// The daemon_product of an earlier chain row whose daemon is another product with the same program
+// name, and so the same folder; else NULL.
 const char *local_namesake(const struct chain_params *params);
 // The key that configures a daemon of this chain instead, for messages.
 const char *local_config_key(const struct chain_params *params);

@@ -16,12 +16,12 @@ struct many_slot {
     struct many *many;
     struct daemon_call call;
     struct buffer body;
-    size_t index; // of the single call
+    size_t index; // number of the call, if it is sent singly
 };
 
 struct many_spec {
     struct daemon_client *client;
-    bool *has_batch; // of the daemon; set to false if it does not support batches
+    bool *has_batch; // the daemon's flag; set to false if it does not support batches
     size_t count;    // at most MANY_CALLS_MAX
     int64_t timeout_ms;
     // Writes call i with the id i.

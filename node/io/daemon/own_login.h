@@ -10,7 +10,7 @@
 #include "node/coin/chain_params.h"
 
 struct own_login {
-    char rpcauth[400]; // USER:SALT$HASH; the same for as long as the file is
+    char rpcauth[400]; // USER:SALT$HASH; constant while the cookie file is unchanged
 };
 
 // Reads the login, or creates it if the data directory has none. Blocks.

@@ -26,11 +26,11 @@ const char *proposal_daemon(const struct backend *backend);
 bool proposal_is_welcome(const struct backend *backend);
 // True while a found block is on its way to a daemon.
 bool proposal_is_in_the_way(const struct backend *backend);
-// That daemon has refused a block made of its own template: the backend continues with another one,
-// as after any failure. False, and nothing changes, if no other daemon works.
+// Call it when the daemon has refused a block made of its own template: the backend continues with
+// another one, as after any failure. False, and nothing changes, if no other daemon works.
 bool proposal_fail_over(struct backend *backend, const char *reason);
 
-// A proposal for that daemon, which must exist.
+// A proposal for the daemon that proposal_daemon names, which must exist.
 struct proposal *proposal_new(const struct backend *backend);
 // Cancels the call. Accepts NULL.
 void proposal_free(struct proposal *proposal);

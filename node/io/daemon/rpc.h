@@ -19,15 +19,15 @@ void rpc_end_call(struct json_writer *writer);
 #define RPC_STILL_SYNCING     (-10)
 #define RPC_DECODE_FAILED     (-22)
 #define RPC_WARMING_UP        (-28)
-#define RPC_EXPIRED           (-100) // only of Bitcoin Cash Node
+#define RPC_EXPIRED           (-100) // Bitcoin Cash Node only
 
 #define RPC_MESSAGE_SIZE 160
 struct rpc_reply {
     bool has_id; // the id is a number, stored in id
     uint64_t id;
     bool is_error;
-    int64_t code;                   // of an error; 0 if it has none
-    char message[RPC_MESSAGE_SIZE]; // of an error, control characters replaced; "" if it has none
+    int64_t code;                   // error code; 0 if there is none
+    char message[RPC_MESSAGE_SIZE]; // error text, control characters replaced; may be ""
     struct json_value result;       // if not is_error; may be null
 };
 

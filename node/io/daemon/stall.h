@@ -6,7 +6,7 @@
 
 #define STALL_HOURS 3
 
-// True if daemons sync, and none of them has come further for STALL_HOURS. Accepts NULL.
+// True if daemons are syncing and none has made progress for STALL_HOURS. Accepts NULL.
 bool stall_is_found(struct backend *backend);
 
 #endif

@@ -15,7 +15,7 @@ enum watch_pace { WATCH_PACE_OF_POOL, WATCH_PACE_ALREADY_FAST, WATCH_PACE_STILL_
 struct watch_tip {
     struct hash256 id;
     int64_t height;
-    uint32_t median_time; // later than that if the daemon does not report it
+    uint32_t median_time; // an overestimate if the daemon does not report it
     enum watch_pace pace;
 };
 
@@ -40,7 +40,7 @@ struct watch_events {
 
 // The current template. NULL while no daemon works, or if the template may be of another chain.
 const struct block_template *watch_template(const struct backend *backend);
-// The block that it builds on; false without one.
+// The block that the current template builds on; false without a template.
 bool watch_tip(const struct backend *backend, struct watch_tip *tip);
 bool watch_is_busy(const struct backend *backend);
 // These need a tip and a backend that is not busy. count: 1 to WATCH_QUESTIONS_MAX.
@@ -51,8 +51,8 @@ void watch_request_block(struct backend *backend, size_t daemon, const struct ha
                          const struct watch_events *events);
 
 // Any daemon that works can supply a block, and one may have what another has pruned. Keeps *daemon
-// if it works and its bit is not in `excluded`, else sets it to such a one, by preference the one
-// in use. False if there is none.
+// if it works and its bit is not in `excluded`, else chooses a daemon that meets both conditions,
+// preferably the active one. False if there is none.
 bool watch_choose_daemon(const struct backend *backend, unsigned excluded, size_t *daemon);
 // A number that rises when a daemon begins to work, also after a restart.
 uint64_t watch_arrivals(const struct backend *backend);

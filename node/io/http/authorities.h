@@ -14,11 +14,11 @@ struct authorities;
 struct authorities *authorities_new(struct net_loop *loop, void (*ready)(void *context),
                                     void *context);
 void authorities_free(struct authorities *authorities); // accepts NULL
-// False if they are being read: `ready` follows within five seconds.
+// False while the certificates are being read: `ready` is called within five seconds.
 bool authorities_are_ready(struct authorities *authorities);
-// Reads them again before the next connection, because a certificate was refused.
+// Reloads the certificates before the next connection, because one was refused.
 void authorities_doubt(struct authorities *authorities);
-// For a request of libcurl (CURL *) that has not started; must outlive it.
+// Sets the certificates on an unstarted libcurl request (CURL *). `authorities` must outlive it.
 void authorities_use(struct authorities *authorities, void *easy);
 // The same for a request that runs on a thread of its own, and reads the certificates there.
 void authorities_use_on_thread(void *easy);

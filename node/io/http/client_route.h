@@ -1,4 +1,4 @@
-// The way of one connection of libcurl: direct, or through the loop's proxy by the rule of
+// The route of one libcurl connection: direct, or through the loop's proxy by the rule of
 // node/io/net/proxy.h. A route is plain data, so a lane can use it. Proxy variables of the
 // environment, such as no_proxy, have no effect on it.
 #ifndef SHOAL_NODE_IO_HTTP_CLIENT_ROUTE_H
@@ -10,7 +10,7 @@
 
 enum client_way {
     CLIENT_WAY_DIRECT,
-    CLIENT_WAY_PRIVATE, // direct beside a proxy: fails if the name leads to a public address
+    CLIENT_WAY_PRIVATE, // bypasses the proxy; fails if the name resolves to a public address
     CLIENT_WAY_PROXY,
     CLIENT_WAY_NONE, // an onion address without a proxy: fails before its name is looked up
 };
@@ -18,7 +18,7 @@ enum client_way {
 // The owner wipes it. Its texts are empty unless the way is CLIENT_WAY_PROXY.
 struct client_route {
     enum client_way way;
-    bool has_private_address; // libcurl has dialed one on CLIENT_WAY_PRIVATE
+    bool has_private_address; // with CLIENT_WAY_PRIVATE: libcurl has dialed a private address
     char proxy_name[PROXY_URL_NAME_SIZE];
     char proxy_url[CLIENT_ROUTE_URL_SIZE]; // socks5h://USER:PASSWORD@HOST:PORT
 };
@@ -29,7 +29,7 @@ void client_route_find(struct net_loop *loop, enum net_party party, const char *
 // Sets the route on a handle of libcurl, which borrows it. The handle must not be used if that
 // fails.
 bool client_route_apply(struct client_route *route, void *easy);
-// The time limit for this route; 0, for none, stays.
+// Adjusts a time limit for this route; 0 (no limit) is returned unchanged.
 int64_t client_route_limit_ms(const struct client_route *route, int64_t direct_ms);
 // True if the result of libcurl is a failure of the route, and then rewrites `detail` to tell a
 // proxy that is down from a target that it cannot reach.

@@ -28,7 +28,7 @@ struct client_stream_options {
     const char *host; // a name or an IP address, IPv6 without brackets
     uint16_t port;
     bool is_encrypted;  // TLS; the certificate must be valid for the host (authorities.h)
-    int64_t timeout_ms; // for all until `connected`
+    int64_t timeout_ms; // total time allowed until `connected`
 };
 
 // Copies options and events. NULL if the system lacks resources.

@@ -31,7 +31,7 @@ struct http_answer {
     enum http_result result;
     int status;            // 0 unless HTTP_OK
     bool is_cut_off;       // with HTTP_BROKEN: the connection ended before a status line
-    int64_t retry_after_s; // of the header Retry-After; 0: none
+    int64_t retry_after_s; // from the header Retry-After; 0: none
     // Empty unless HTTP_OK. The callback may take over its memory and leave an empty buffer.
     struct buffer *body;
     int64_t duration_ms;
@@ -48,7 +48,7 @@ struct http_call {
     const char *user_agent; // NULL = none
     const void *body;       // NULL = GET, else POST; borrowed until answered or cancelled
     size_t body_size;
-    const char *content_type;   // of the body; NULL = application/json
+    const char *content_type;   // NULL = application/json
     int64_t timeout_ms;         // for the whole request
     int64_t connect_timeout_ms; // for resolving and connecting
     size_t reply_size_max;      // 0 = LIMIT_RPC_REPLY_SIZE

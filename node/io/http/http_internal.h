@@ -15,7 +15,7 @@
 #define HTTP_CACHE_BODY_MAX 1048576 // larger replies are not cached
 
 enum http_state {
-    HTTP_READING,   // a request, or waiting for one
+    HTTP_READING,   // reading a request, or waiting for one
     HTTP_HELD,      // the handler answers later
     HTTP_SENDING,   // the answer is being sent
     HTTP_STREAMING, // messages are sent until one side closes
@@ -23,7 +23,7 @@ enum http_state {
     HTTP_ENDED,     // the library is closing it
 };
 
-// Of libmicrohttpd, called "the library" below.
+// Types of libmicrohttpd, called "the library" below.
 struct MHD_Connection;
 struct MHD_Daemon;
 struct MHD_Response;
@@ -57,13 +57,13 @@ struct http_connection {
     LIST_ENTRY(http_connection) list_entry;
     struct MHD_Connection *library; // the library's object
     int descriptor;                 // owned by the library
-    struct ip host;                 // of the client: see ip_host
+    struct ip host;                 // the client's host: see ip_host
     char address[IP_TEXT_SIZE];
     enum http_state state;
     bool is_suspended;                // the library ignores the connection
     struct mono_time since, deadline; // entry into the state, and its time limit
     struct http_request request;      // its path is NULL before the head has been read
-    char *target;                     // of the request, which points into it
+    char *target;                     // request target; `request` points into it
     struct buffer body;
     struct http_stream *stream;
     struct http_parts parts;
@@ -85,8 +85,8 @@ struct http_core {
     struct net_listener *listener;
     struct tls_identity *identity; // for new connections; NULL: no TLS
     struct MHD_Daemon *library;
-    uv_poll_t *poll;        // of the library's epoll descriptor
-    struct net_timer *turn; // next turn that the library has requested by time
+    uv_poll_t *poll;        // watches the library's epoll descriptor
+    struct net_timer *turn; // fires at the library's next timeout
     struct net_timer *sweep;
     struct net_timer *flush;
     bool is_flush_due;
@@ -98,7 +98,7 @@ struct http_core {
     uint64_t next_ticket;
     char upload_key[HTTP_UPLOAD_KEY_SIZE]; // see struct http_reply
     struct mono_time upload_until;
-    struct buffer text;    // of the answer being written
+    struct buffer text;    // text of the answer being written
     struct buffer scratch; // bytes to be written
 };
 
@@ -111,8 +111,8 @@ void http_handshake_end(struct http_connection *connection);
 // Callbacks of the library: it has accepted core->accepted; it has finished the connection.
 void http_connection_begin(struct http_core *core, struct MHD_Connection *library);
 void http_connection_end(struct http_connection *connection);
-// A request: its head, each piece of its body, and at last an empty piece. False: close the
-// connection.
+// Called for a request's head, for each piece of its body, and finally with an empty piece. False:
+// close the connection.
 bool http_connection_request(struct http_connection *connection,
                              const struct http_request_line *line, const char *piece, size_t size);
 // NULL if the client of the request has disconnected
@@ -138,7 +138,7 @@ struct http_core *http_core_open(struct http_server *server, struct net_loop *lo
 void http_core_close(struct http_core *core);
 void http_core_publish(struct http_core *core, uint32_t kind, struct http_message *message);
 void http_core_send(struct http_core *core, uint64_t ticket, struct http_message *message);
-void http_core_end_streams(struct http_core *core); // all of them
+void http_core_end_streams(struct http_core *core); // ends all streams
 size_t http_core_body_limit(const struct http_core *core, const struct http_request *request);
 void http_core_counts(const struct http_core *core, struct http_server_counts *counts);
 // Runs the library.

@@ -39,11 +39,11 @@ struct http_reply {
     bool has_etag;             // send the body's ETag and answer If-None-Match
     bool is_gzip;              // the body is compressed: send Content-Encoding and Vary
     bool varies;               // depends on Accept-Encoding, although this body is not compressed
-    char set_cookie[256];      // "" for none; the same for the next ones
+    char set_cookie[256];      // "" for none, also in the fields below
     char allow[40];
     const char *location;
     const char *attachment; // Content-Disposition
-    const char *challenge;  // of a 401: WWW-Authenticate; default: "Bearer"
+    const char *challenge;  // WWW-Authenticate of a 401; default: "Bearer"
     int64_t retry_after_s;  // 0 for none
     size_t notes_count;     // Shoal-Notes: gaps and notes of the file in the body; 0 for none
     // Shoal-Version; "" for none

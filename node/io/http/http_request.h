@@ -53,8 +53,8 @@ struct http_request {
     const char *fields[HTTP_FIELDS_COUNT]; // "" if absent
     const char *body;                      // not zero-terminated
     uint64_t body_size;
-    const char *address; // of the client, without port: "192.0.2.7", "2001:db8::1"
-    uint16_t port;       // of the server
+    const char *address; // client address without port: "192.0.2.7", "2001:db8::1"
+    uint16_t port;       // the server's port
     bool is_loopback;
     bool is_home;      // from a private address, or through Tailscale
     bool is_secure;    // over TLS

@@ -27,13 +27,13 @@
 #include "node/io/net/loop.h"
 #include "node/io/net/tls.h"
 
-#define HTTP_BODY_SIZE_MAX    16384        // of a request, unless the options set another limit
+#define HTTP_BODY_SIZE_MAX    16384        // default limit of a request body
 #define HTTP_UPLOAD_PIECE_MAX (512u << 10) // nginx passes up to 1 MiB by default
 #define HTTP_UPLOAD_IDLE_MS   300000
 #define HTTP_CONNECTIONS_MAX  256
 #define HTTP_STREAMS_MAX      220 // leaves connections for requests
 #define HTTP_NAMES_MAX        8
-#define HTTP_ORIGIN_SIZE      1024 // of a website's name, with its terminating zero
+#define HTTP_ORIGIN_SIZE      1024 // size of an origin, with its terminating zero
 
 struct http_server;
 
@@ -50,7 +50,7 @@ typedef void http_stream_opened(void *context, uint64_t ticket);
 typedef void http_stream_closed(void *context, uint64_t ticket);
 // A held request needs no answer: its client has left, or its time is over.
 typedef void http_abandoned(void *context, uint64_t ticket);
-// A part of an answer is sent, and the next one is due. Without wants_more, the client has left.
+// A part of an answer is sent, and the next one is due. wants_more is false if the client has left.
 typedef void http_part_sent(void *context, uint64_t ticket, bool wants_more);
 
 struct http_server_options {
@@ -66,8 +66,8 @@ struct http_server_options {
     size_t open_paths_count;
     struct tls_identity *identity; // borrowed for http_server_open; NULL for plain HTTP
     bool is_home_only;             // refuse clients without a private address
-    size_t body_size_max;          // of a request; 0: HTTP_BODY_SIZE_MAX
-    size_t reply_size_max;         // of http_reply.text
+    size_t body_size_max;          // limit of a request body; 0: HTTP_BODY_SIZE_MAX
+    size_t reply_size_max;         // limit of http_reply.text
     int64_t held_ms;               // time limit for a later answer; 0: 20 s
     http_handler *handler;
     http_abandoned *abandoned; // may be NULL
@@ -108,7 +108,7 @@ struct http_message;
 // NULL if too large.
 struct http_message *http_message_new(const char *event, uint64_t number, const void *json,
                                       size_t size);
-// Only sets the id of a client of server-sent events, which sees no event. Not for a WebSocket.
+// A message that only sets the last event id of an SSE client, without an event. Not for WebSocket.
 struct http_message *http_message_new_id(uint64_t number);
 struct http_message *http_message_ref(struct http_message *message);
 void http_message_unref(struct http_message *message); // accepts NULL

@@ -13,7 +13,7 @@
 
 struct mail {
     const char *url; // smtp://HOST[:PORT] or smtps://HOST[:PORT], without user and password
-    struct client_route route; // of that URL
+    struct client_route route; // route to `url`
     const char *user;          // "": no authentication
     const char *password;
     const char *from, *to; // plain addresses

@@ -9,7 +9,7 @@
 #include "node/base/bytes.h"
 
 #define WEB_SOCKET_ACCEPT_SIZE 29
-#define WEB_SOCKET_FRAME_MAX   4096 // of a client
+#define WEB_SOCKET_FRAME_MAX   4096 // size limit of a client's frame
 #define WEB_SOCKET_CONTROL_MAX 125
 
 enum web_socket_kind {

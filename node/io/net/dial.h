@@ -1,5 +1,5 @@
-// The two ways of net_connect, and their shared parts. Only for node/io/net: other code must not
-// choose the way itself.
+// The two paths of net_connect, direct and through the proxy, and their shared parts. Only for
+// node/io/net: other code must not choose the path itself.
 #ifndef SHOAL_NODE_IO_NET_DIAL_H
 #define SHOAL_NODE_IO_NET_DIAL_H
 
@@ -17,7 +17,7 @@ struct net_connection *net_proxy_dial(struct net_loop *loop,
                                       const struct net_connection_events *events, void *context);
 // proxy.c: records the result of a handshake.
 void net_proxy_note(struct net_loop *loop, enum net_proxy_state state, const char *reason);
-// resolve.c: net_resolve_begin, also on a loop with a proxy, whose own name needs it.
+// resolve.c: like net_resolve_begin, but works on a loop with a proxy, to resolve the proxy's name.
 struct net_resolve *net_resolve_directly(struct net_loop *loop, const char *host, uint16_t port,
                                          net_resolved *resolved, void *context);
 

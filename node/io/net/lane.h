@@ -35,9 +35,9 @@ struct net_task {
 };
 
 struct net_lane_options {
-    // Calls `done` and gives up late tasks. Without a loop, only net_lane_settle does so.
+    // Calls `done` and gives up tasks past limit_ms. Without a loop, only net_lane_settle does so.
     struct net_loop *loop;
-    size_t load_max;      // of the tasks that wait, run (even if given up) or await their `done`
+    size_t load_max;      // total for tasks that wait, run (even if given up) or await their `done`
     size_t threads_max;   // 0 counts as 1. Tasks start in the order of their submission
     bool is_low_priority; // for computations: the loop gets the processor first
     bool is_batched;      // for many tiny tasks: a new one does not interrupt a running thread
@@ -54,7 +54,8 @@ struct net_lane *net_lane_new(const struct net_lane_options *options);
 bool net_lane_submit(struct net_lane *lane, const struct net_task *task);
 // Waits until no task waits or runs, at most wait_ms; false if one still does. From any thread.
 bool net_lane_wait(struct net_lane *lane, int64_t wait_ms);
-// Calls `done` now: with the data for tasks that have ended, and gives up the others that have one.
+// Calls `done` now for all tasks that have this callback. Finished tasks pass their data; the
+// others are given up.
 void net_lane_settle(struct net_lane *lane);
 // Drops waiting tasks and waits at most wait_ms for running ones. Calls free_data, never `done`.
 // False if a task still runs: all that it uses except its data must then stay until the process

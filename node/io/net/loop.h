@@ -25,16 +25,16 @@ void net_loop_stop(struct net_loop *loop);
 void net_loop_free(struct net_loop *loop);
 // Both clocks, read once per turn.
 struct now net_loop_now(struct net_loop *loop);
-// Reads them again within a turn that took long.
+// Reads the clocks again within a turn that took long.
 void net_loop_renew_now(struct net_loop *loop);
 
-// The place of its proxy (proxy.h); never NULL.
+// The loop's proxy state (proxy.h); never NULL.
 struct net_proxy *net_loop_proxy(struct net_loop *loop);
 
 // The current monotonic time in nanoseconds, for measuring durations. Its zero differs from that of
 // mono_time.
 uint64_t net_clock_ns(void);
-// Time that the loop has slept since its start, in nanoseconds. The rest of the time it was busy.
+// Time that the loop has slept since its start, in nanoseconds. It was busy at all other times.
 uint64_t net_loop_idle_ns(const struct net_loop *loop);
 
 // Sets the callback at the end of each turn, before the loop sleeps: used to ask engines for their

@@ -27,7 +27,7 @@ struct net_port_map_events {
 };
 
 struct net_port_map_options {
-    // Local port; also the requested outside port, replaced by the next free one
+    // Local port. The same outside port is requested, or else the next free one.
     uint16_t port;
     uint32_t lease_s;       // 0: NET_PORT_MAP_LEASE_S
     int64_t check_ms;       // 0: a minute

@@ -1,8 +1,9 @@
 // The SOCKS5 proxy of a loop (the key `proxy`): the rule for the connections that may go around it,
 // and its state. net_connect and node/io/http ask net_proxy_find for each connection, so their
-// callers only name the party. A connection that needs the proxy fails with it; none is repeated
-// directly. A loop with a proxy also refuses net_udp_open and net_resolve_begin. No loop looks up
-// an onion address (RFC 7686, section 2): without a proxy, its connection fails with PROXY_ONION.
+// callers only name the party. A connection that needs the proxy fails if the proxy does, and is
+// never retried directly. A loop with a proxy also refuses net_udp_open and net_resolve_begin. No
+// loop looks up an onion address (RFC 7686, section 2): without a proxy, its connection fails with
+// PROXY_ONION.
 #ifndef SHOAL_NODE_IO_NET_PROXY_H
 #define SHOAL_NODE_IO_NET_PROXY_H
 
@@ -27,12 +28,12 @@ enum net_proxy_state {
     NET_PROXY_LOGIN_REFUSED, // it needs a user and password, or other ones
 };
 
-// For the view. It has no secrets, and no text of the proxy.
+// Proxy state for the view. Contains no secrets and no text sent by the proxy.
 struct net_proxy_view {
     enum net_proxy_state state;
     char name[PROXY_URL_NAME_SIZE];     // "127.0.0.1:9050"
-    struct mono_time since;             // of the state
-    char reason[NET_PROXY_REASON_SIZE]; // of a state after NET_PROXY_UP: "connection refused"
+    struct mono_time since;             // when the state began
+    char reason[NET_PROXY_REASON_SIZE]; // cause of a failure state: "connection refused"
     // Targets that the proxy has not reached since the last one that it reached, and the latest
     // reason. Tor without a network is NET_PROXY_UP, and this count grows.
     uint32_t unreached_count;
@@ -50,8 +51,8 @@ struct net_proxy {
     struct log_budget log_budget;
 };
 
-// Sets the proxy for the rest of the loop's life; call it before the loop's first connection. `url`
-// is config->proxy, where "" means none.
+// Sets the proxy for the remainder of the loop's life; call it before the loop's first connection.
+// `url` is config->proxy, where "" means none.
 void net_proxy_set(struct net_loop *loop, const char *url);
 bool net_proxy_is_set(struct net_loop *loop);
 // Notes for the view whether the next start will have a proxy.

@@ -14,7 +14,7 @@
 struct router {
     char control_url[ROUTER_TEXT_SIZE];
     char service[ROUTER_TEXT_SIZE];
-    char own_address[64]; // of this machine in the router's network
+    char own_address[64]; // this machine's address in the router's network
 };
 
 // False with the reason if this machine has no route on which a router could be searched. miniupnpc

@@ -13,10 +13,10 @@ bool net_service_notify(const char *lines);
 // watchdog.
 int64_t net_service_watchdog_ms(void);
 
-// Tells the manager that another process, whose number is given, is the service from now on.
+// Notifies the manager that the process with this id is the service from now on.
 void net_service_pass_on(int process);
 // Waits until the manager has read all messages of this process, at most a second. Otherwise it
-// cannot tell to which service they belong after the end of the process.
+// cannot attribute them to the service after the end of the process.
 void net_service_leave(void);
 // Earlier releases announce their successor while it is their own child. systemd kills such a main
 // process at the next stop. Waits for the end of `parent`, and announces this process again. Does
@@ -24,13 +24,13 @@ void net_service_leave(void);
 void net_service_adopt(int parent);
 
 struct net_service;
-// Reports that the service is ready, with its status, and from then on, for the watchdog, that the
-// loop runs.
+// Reports that the service is ready, with its status. Then sends watchdog messages while the loop
+// runs.
 struct net_service *net_service_new(struct net_loop *loop, struct log *log, const char *status);
-// Reports a restart within this process. Until the next net_service_new, the watchdog allows the
-// time of a start.
+// Reports a restart within this process. Until the next net_service_new, the watchdog timeout is
+// extended by the time allowed for a start.
 void net_service_restart(void);
-// Reports that a long start makes progress. The manager allows the time of a start from now on.
+// Reports that a long start makes progress, which renews the manager's start timeout.
 void net_service_extend_start(void);
 void net_service_free(struct net_service *service); // accepts NULL
 

@@ -8,8 +8,8 @@
 
 #include "node/base/bytes.h"
 
-#define SOCKS_PART_SIZE    256                       // of host, user and password, with their zero
-#define SOCKS_MESSAGE_SIZE (1 + 2 * SOCKS_PART_SIZE) // the longest one of the client
+#define SOCKS_PART_SIZE    256 // size of host, user and password, with the final zero
+#define SOCKS_MESSAGE_SIZE (1 + 2 * SOCKS_PART_SIZE) // the client's longest message
 
 enum socks_step { SOCKS_AT_METHOD, SOCKS_AT_LOGIN, SOCKS_AT_REPLY };
 
@@ -17,7 +17,7 @@ enum socks_result {
     SOCKS_MORE,          // send the message, if there is one, and wait
     SOCKS_DONE,          // further bytes are those of the target
     SOCKS_UNREACHABLE,   // the proxy works, but does not connect to the target; see `reply`
-    SOCKS_LOGIN_REFUSED, // of user and password, or of all methods
+    SOCKS_LOGIN_REFUSED, // the proxy rejects the credentials, or all offered methods
     SOCKS_MALFORMED,
 };
 
@@ -27,12 +27,12 @@ struct socks {
     uint16_t port;              // 0: the handshake is done after the login
     char user[SOCKS_PART_SIZE], password[SOCKS_PART_SIZE]; // not empty
     enum socks_step step;
-    size_t size; // received of the current answer
+    size_t size; // bytes of the current answer received so far
     uint8_t start[5];
     uint8_t reply;
 };
 
-// Writes the first message. It offers a login and none, and the proxy chooses.
+// Writes the first message. It offers password login and no authentication; the proxy chooses.
 void socks_begin(struct buffer *out);
 // Reads up to the end of one answer of the proxy, and appends the next message to `out`.
 enum socks_result socks_receive(struct socks *socks, struct reader *in, struct buffer *out);

@@ -27,7 +27,7 @@ void net_successor_end(struct net_successor *successor, struct buffer *errors);
 
 struct net_predecessor {
     int socket;
-    int lock;   // of the store
+    int lock;   // the store's lock
     int errors; // standard error of the running process
     int parent; // its process id if this process is its child, else 0
 };

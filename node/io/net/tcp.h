@@ -95,13 +95,13 @@ void net_connection_begin(struct net_connection *connection,
 // Serves the connection before the new ones of a patient listener.
 void net_connection_prefer(struct net_connection *connection);
 // Serves the connection like a new one of a patient listener. Returns false if its descriptor is in
-// the upper half of those that the process may have, which such connections should leave to others.
+// the upper half of the process's limit, which demoted connections should leave to others.
 bool net_connection_demote(struct net_connection *connection);
 // Passes an open connection to another owner: all later events go to `events` with `context`.
 void net_connection_hand_over(struct net_connection *connection,
                               const struct net_connection_events *events, void *context);
 
-// The other end of an outbound connection. On a loop with a proxy, it decides the way (proxy.h).
+// The other end of an outbound connection. On a loop with a proxy, it selects the route (proxy.h).
 enum net_party {
     NET_PARTY_STRANGER, // a peer or a fall-back pool: always through the proxy
     NET_PARTY_OWN,      // a receiver, collector or device: direct if its host is private

@@ -18,15 +18,15 @@ struct tls_identity *tls_identity_open(const char *certificate, const char *key,
                                        struct error *error);
 // From one text with both, as tls_self_signed_write makes it. NULL if it is damaged.
 struct tls_identity *tls_identity_parse(const struct buffer *pem);
-// Adds a second certificate and key, in that form, before the first connection. A client gets the
-// first certificate that has the name that it requests (SNI), else the first one.
+// Adds a second certificate and key, as one PEM text, before the first connection. A client gets
+// the first certificate that has the name that it requests (SNI), else the first one.
 bool tls_identity_add(struct tls_identity *identity, const struct buffer *pem);
 struct tls_identity *tls_identity_ref(struct tls_identity *identity);
 void tls_identity_unref(struct tls_identity *identity); // accepts NULL
 // Contents of the files.
 char *tls_identity_certificate(struct tls_identity *identity);
 char *tls_identity_key(struct tls_identity *identity);
-// For a session (gnutls_session_t) that has not started; the identity must outlive it.
+// Sets the certificate of an unstarted session (gnutls_session_t). The identity must outlive it.
 void tls_identity_use(struct tls_identity *identity, void *session);
 
 // Host names and IP addresses under which clients reach the server.

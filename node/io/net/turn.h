@@ -1,23 +1,24 @@
-// For the owner of a patient listener (tcp.h), whose preferred connections the loop reads in
-// batches: one batch in a turn, with no other event in between.
+// Batched reads for the owner of a listener with is_patient (tcp.h). The loop reads its preferred
+// connections in one batch per turn, with no other event in between.
 #ifndef SHOAL_NODE_IO_NET_TURN_H
 #define SHOAL_NODE_IO_NET_TURN_H
 
 #include "node/io/net/loop.h"
 
-// A batch ends soon after so many bytes. A read counts as NET_TURN_READ_BYTES more.
+// A batch ends soon after NET_TURN_BYTES. Each read adds NET_TURN_READ_BYTES to that count.
 #define NET_TURN_BYTES      24576
 #define NET_TURN_READ_BYTES 64
 
 // The time until the next batch.
 struct net_rest {
-    unsigned least_ms; // for more urgent work of the owner
-    unsigned ms;       // if no bytes are left, so that more can arrive
+    unsigned least_ms; // minimum pause, for more urgent work of the owner
+    unsigned ms;       // pause if no unread bytes are left, so that more can arrive
 };
 
 typedef struct net_rest net_batch_ended(void *context);
-// Has `ended` called when the present batch ends, and before that whenever a peer ends its stream.
-// Only the last result counts. False outside of a batch, or if it has another context already.
+// Registers `ended` to be called when the current batch ends, and before that whenever a peer ends
+// its stream. Only its last result counts. False outside a batch, or if another context is
+// registered.
 bool net_turn_after_batch(struct net_loop *loop, net_batch_ended *ended, void *context);
 
 #endif

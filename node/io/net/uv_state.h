@@ -20,10 +20,10 @@ struct net_signals {
     void *context;
 };
 
-// Patient connections that are being read.
+// An epoll set of connections from listeners with is_patient (tcp.h).
 struct net_readers {
     int epoll;
-    int watched; // by libuv: the same, or its gate
+    int watched; // polled by libuv: `epoll`, or an outer epoll set that can mute it
     size_t count;
     uv_poll_t poll;
     uv_poll_cb ready; // NULL: not open
@@ -32,8 +32,8 @@ struct net_readers {
 // See turn.c.
 struct net_turn {
     struct net_readers preferred, others;
-    uv_timer_t rest;   // between two batches
-    bool has_accepted; // a patient connection, in this turn
+    uv_timer_t rest;   // pause between two batches
+    bool has_accepted; // a patient connection was accepted in this turn
     bool are_others_ready;
     bool is_in_batch;
     size_t batch_bytes; // in this turn
@@ -53,7 +53,7 @@ struct net_loop {
     bool is_firing;  // timer callbacks are running
     // Timers started by these callbacks; they fire in the next turn
     struct net_timer *overdue;
-    uv_idle_t next_turn;                     // runs while something waits for it
+    uv_idle_t next_turn;                     // active while timers wait for the next turn
     LIST_HEAD(, net_connection) connections; // all; closed by net_loop_free
     struct net_turn turn;
     struct net_proxy proxy;
@@ -95,12 +95,12 @@ struct net_connection {
     bool is_patient;   // see net_listen_options
     bool is_preferred; // see net_connection_prefer
     int descriptor;
-    struct net_readers *readers; // NULL: it is not read there
+    struct net_readers *readers; // its epoll set; NULL: none
 };
 
 // loop.c. For uv_close: frees the struct that handle->data points to.
 void net_handle_free(uv_handle_t *handle);
-// Whether net_loop_run goes on only because this wake-up may still come; at first it does.
+// Sets whether this wake-up alone keeps net_loop_run running. The default is true.
 void net_wake_keep_loop(struct net_wake *wake, bool keeps);
 
 // turn.c. Returns 0 or an error of libuv; net_turn_close follows in both cases.
@@ -113,7 +113,7 @@ bool net_turn_may_accept(struct net_loop *loop);
 // Reads a patient connection from now on, among the preferred ones or the others. Returns 0 or an
 // error of libuv.
 int net_turn_join(struct net_connection *connection);
-void net_turn_leave(struct net_connection *connection); // if it has joined
+void net_turn_leave(struct net_connection *connection); // does nothing unless it has joined
 
 // tcp.c, for listener.c and dial.c. Creates a connection that is linked into the loop, with its
 // handle not initialised.

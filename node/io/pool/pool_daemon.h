@@ -20,12 +20,12 @@ struct pool_daemon {
 // What a daemon reports about its chain.
 struct pool_daemon_state {
     bool is_reached;  // something listens there, even if the check failed
-    bool is_accepted; // the same for the credentials
+    bool is_accepted; // the credentials were accepted, even if the check failed
     int64_t height;
-    double difficulty; // of the block at that height; 0: not reported
+    double difficulty; // difficulty at that height; 0: not reported
     bool is_syncing;
     bool is_blocks_only;
-    bool lacks_fast_blocks; // it is syncing and still has slow ones, although new blocks are fast
+    bool lacks_fast_blocks; // its sync has not reached the chain's change to fast blocks
     const char *other_coin; // title of the coin that its blocks show, if that is not the wanted one
     bool lacks_anchor;      // it has another block at the height of the pool's anchor
     // While its blocks fit several chains: the one that its program suggests. Else NULL.

@@ -14,12 +14,12 @@
 #define POOL_EARLIER_MAX     16
 
 struct pool_earlier_list {
-    struct pool pools[POOL_EARLIER_MAX]; // by name
+    struct pool pools[POOL_EARLIER_MAX]; // sorted by name
     size_t count;
 };
 
 void pool_earlier_id(const struct hash256 *id, char out[POOL_EARLIER_ID_SIZE]);
-// The file of its settings, in the form of CONFIG_SETUP_FILE. True if it exists.
+// Writes the path of the pool's settings, a file like CONFIG_SETUP_FILE. True if it exists.
 bool pool_earlier_path(const char *data, const struct hash256 *id, char out[CONFIG_PATH_SIZE]);
 // False if that file does not exist or is not valid.
 bool pool_earlier_read(const char *data, const struct hash256 *id, struct pool *pool);
@@ -28,20 +28,21 @@ void pool_earlier_list(const char *data, struct pool_earlier_list *list);
 // True if the data directory keeps a store of this pool.
 bool pool_earlier_has_store(const char *data, const struct hash256 *id);
 
-// The i-th key that is wrong in the next pool, apart from those of daemons; NULL past the end.
+// The i-th key whose value does not carry over to the next pool, apart from the keys of daemons;
+// NULL past the end.
 const char *pool_earlier_key(size_t i, bool has_other_coin);
 // True if `leave-pool` names this pool.
 bool pool_earlier_may_leave(const struct config *config, const struct hash256 *id);
-// Appends the steps that change the pool outside Settings, where `config` has its pool. It does not
-// use the disk.
+// Appends instructions for changing the pool by flag, variable or file, whichever sets it in
+// `config`. Does not use the disk.
 void pool_earlier_advise(const struct config *config, const struct hash256 *left,
                          struct error *text);
-// False if the store of `left` must not make room for the configured pool, `next`.
+// False if the store of the old pool, `left`, must not be put aside for the configured one, `next`.
 bool pool_earlier_check_change(const struct config *config, const struct pool *left,
                                const struct pool *next, struct error *error);
 
-// Both need a closed store, can be repeated after a crash, and return false with errno.
-// Gives the store the name of its pool.
+// Both functions need a closed store, can be repeated after a crash, and return false with errno.
+// This one renames the store to chain/ID.mdb.
 bool pool_earlier_keep_store(const char *data, const struct hash256 *id);
 // Takes the store of this pool into use again, if it has one and no other is in use.
 bool pool_earlier_take_store(const char *data, const struct hash256 *id, bool *is_taken);

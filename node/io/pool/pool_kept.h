@@ -10,7 +10,7 @@
 #define POOL_KEPT_ID_SIZE 8
 
 struct pool_kept {
-    char name[32];                 // of the file in the folder chain
+    char name[32];                 // file name in the folder `chain`
     uint8_t id[POOL_KEPT_ID_SIZE]; // the beginning of the pool id
     uint64_t bytes;
     int64_t changed_ns; // Unix time
@@ -18,13 +18,13 @@ struct pool_kept {
     // From pool_kept_open
     struct store *store; // NULL: it cannot be read
     struct error error;
-    bool has_lost; // damage has cost records that no peer can supply
+    bool has_lost; // damage has destroyed records that no peer can supply
     bool has_pool;
-    bool has_rules; // it names its pool; stores of the release b0f5d6d9 do not
+    bool has_rules; // the store records its pool; those of release b0f5d6d9 do not
     struct pool pool;
 };
 
-// The latest first. The caller frees *items, also after a failure with errno.
+// Lists the stores, newest first. The caller frees *items, even after a failure, which sets errno.
 bool pool_kept_list(const char *data, struct pool_kept **items, size_t *count);
 // Opens the store, or a repaired copy of a damaged one, and finds its pool. The caller closes the
 // store. current: the pool of the node.
@@ -32,8 +32,8 @@ void pool_kept_open(struct pool_kept *kept, const char *data, const struct pool 
 // Finds the pool with this id, to which the store in use belongs. An unknown one has only its id.
 void pool_kept_identify(struct store *store, const char *data, const struct hash256 *id,
                         struct pool *pool);
-// Saves the pool in the store in use, so that its coins are known once it is kept. False if the
-// store cannot be read.
+// Records the pool in the active store, so that its coins are known after the store is put aside.
+// False if the store cannot be read.
 bool pool_kept_save_rules(struct store *store, const struct pool *pool);
 
 #endif

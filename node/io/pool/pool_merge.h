@@ -38,7 +38,7 @@ bool pool_merge_coin(const struct pool_merge *merge, unsigned number, struct mer
 // Where a store has the records of one kind and coin.
 struct merge_place {
     enum record_kind kind;
-    bool has_coin; // as the first byte of the keys
+    bool has_coin; // the coin is the first byte of the keys
     enum coin coin;
 };
 

@@ -13,7 +13,7 @@
 bool pool_value_read(const char *value, struct pool *pool, struct error *error);
 bool pool_value_of_invitation(const struct invitation *invitation, struct pool *pool,
                               struct error *error);
-// The value for messages: the word INVITATION instead of one.
+// The value as messages show it: an invitation is replaced by the word INVITATION.
 const char *pool_value_shown(const char *value);
 
 #endif
