@@ -7,8 +7,8 @@
 #include "node/base/error.h"
 #include "node/client/node_client.h"
 
-// Both create the data directory if it is missing. False with an error.
-// name: of the account; NULL: any.
+// Both create the data directory if it is missing. False with an error. A NULL name matches any
+// account.
 bool setup_account_exists(const char *data, const char *name, bool *exists, struct error *error);
 // Creates an account with the role admin. Changes the password if the account exists.
 bool setup_account_set(const char *data, const char *name, const char *password,
@@ -16,7 +16,7 @@ bool setup_account_set(const char *data, const char *name, const char *password,
 
 // The card of the first start, with the members account and account_password. It only checks them.
 extern const struct settings_card setup_account_card;
-// Saves the account of that card, which must be the running one. False with a problem.
+// Saves the account of setup_account_card, which must be change->card. False with a problem.
 bool setup_account_save(struct settings_change *change);
 
 #endif

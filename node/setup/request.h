@@ -1,6 +1,7 @@
 // The requests of the first start. The page sends {"cards": {CARD: {...}}}, with the members that
 // each card has in Settings. Programs may send all answers in one flat object, as the page of
-// earlier releases did. This file turns that into cards, and gives problems its names. No I/O.
+// earlier releases did. This file turns that into cards, and reports problems under the flat
+// object's field names. No I/O.
 #ifndef SHOAL_NODE_SETUP_REQUEST_H
 #define SHOAL_NODE_SETUP_REQUEST_H
 

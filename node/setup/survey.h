@@ -12,7 +12,7 @@
 // `pool` is the configured one, or NULL.
 void setup_survey_write(struct json_writer *writer, const struct config *config,
                         const struct pool *pool, struct wall_time now);
-// Members that the other answers have, too.
+// These write members that other answers of the setup have, too.
 void setup_survey_write_daemon(struct json_writer *writer, const char *name,
                                const struct trial_daemon *found);
 void setup_survey_write_pool(struct json_writer *writer, const struct pool *pool,

@@ -10,7 +10,7 @@ enum setup_task_kind {
     SETUP_FIND,       // the configuration so far, and daemons and ports of this machine
     SETUP_ACCOUNT,    // checks name and password of the account
     SETUP_TEST,       // asks the daemons
-    SETUP_PROXY,      // greets the proxy
+    SETUP_PROXY,      // tests a handshake with the proxy
     SETUP_INVITATION, // describes an invitation; takes no time
     SETUP_HASHRATE,   // reads a hashrate; takes no time
     SETUP_FINISH,     // saves account and settings
@@ -32,7 +32,7 @@ void setup_task_free(struct setup_task *task); // wipes the passwords
 void setup_task_run(struct setup_task *task);
 // Writes the result, or the problems. True if the settings are saved, so that the node can start.
 bool setup_task_answer(const struct setup_task *task, struct http_reply *reply);
-// Answers in the same form that no task runs.
+// Refuses a request without running a task, in the format of setup_task_answer.
 void setup_task_refuse(const char *sentence, struct http_reply *reply);
 
 #endif
