@@ -15,45 +15,55 @@
 
 // A problem as one look finds it.
 struct watch_problem {
-    const char *code; // the same for as long as it lasts
+    // The code stays the same for as long as the problem lasts.
+    const char *code;
     const char *text, *advice;
-    const char *payee;  // as in struct view_problem
-    const char *effect; // code of another problem that the text names; NULL: none. It is static
-    bool is_urgent;     // it is reported at once, in a message of its own
-    struct wall_time happened_at; // as in struct view_problem: each new time is reported again
-    size_t affected;              // so is each new maximum of this
+    // This sentence names the user at the fall-back pool. It may be NULL.
+    const char *payee;
+    // If the text also names another problem, this is its code, a static string. Else it is NULL.
+    const char *effect;
+    // An urgent problem is reported at once, in a message of its own.
+    bool is_urgent;
+    // The problem is reported again when this time changes, or `affected` reaches a new maximum.
+    struct wall_time happened_at;
+    size_t affected;
 };
 
+// A problem that is followed from look to look. Only reported problems are saved, and only their
+// code, text, advice and began_at.
 struct watched_problem {
     char code[24];
     char text[WATCH_TEXT_SIZE], advice[WATCH_ADVICE_SIZE];
-    char payee[WATCH_TEXT_SIZE]; // not stored
+    char payee[WATCH_TEXT_SIZE];
     struct wall_time began_at, ended_at;
-    struct mono_time since; // of the current state
+    struct mono_time since; // is_there last changed, or the problem recurred, at this time.
     bool is_there, is_notified;
-    bool is_urgent;     // not stored: the next look says it again
-    const char *effect; // not stored either
-    size_t affected;    // the maximum that is no news; not stored. 0: not known
-    bool is_seen;       // in the present look
-    // Whether its alert is a loss; not stored, and a restart repeats no message.
+    bool is_urgent;
+    const char *effect;
+    size_t affected; // Only a higher number is reported again. 0 means unknown.
+    bool is_seen;    // The current look has found the problem.
+    // These say whether the problem's alert meant a loss of money in the last look, whether it does
+    // in the current one, and whether that was reported. A restart counts the loss as reported.
     bool is_loss, is_loss_seen, is_loss_told;
     struct mono_time loss_changed;
 };
 
+// The caller zeroes this struct, and sets `happened` and `context`.
 struct watch_node {
-    notify_happened *happened; // set by the owner
+    notify_happened *happened;
     void *context;
-    struct watched_problem problems[WATCH_PROBLEMS_MAX]; // the worst first
+    struct watched_problem problems[WATCH_PROBLEMS_MAX]; // Each look adds the worst first.
     size_t count;
     bool has_changed;
 };
 
 // Finds the problems of the view, except those that the operator intends, and reports them.
 void watch_node_look(struct watch_node *watch, const struct look *look);
-// A look at other problems calls this for each one, the worst first, and then watch_node_report.
+// Notes a problem that is present. Call this for each one, the worst first, and then call
+// watch_node_report.
 void watch_node_see(struct watch_node *watch, const struct watch_problem *seen,
                     const struct look *look);
-// A problem that was reported does not end in this look.
+// Keeps a reported problem open in this look, even if the look has not found it.
 void watch_node_keep(struct watch_node *watch, const char *code);
 void watch_node_report(struct watch_node *watch, const struct look *look);
 bool watch_node_has_changed(struct watch_node *watch);

@@ -1,8 +1,8 @@
 // Examines each worker for the troubles of kinds.c, and groups the workers: 50 machines behind one
-// switch are one event. A worker that returns within the limit causes none, and neither does a node
-// that served no miners for a while. What was reported survives a restart.
+// failed switch are one event. A worker that returns within look.away_ms causes no event, and an
+// outage of the node does not count as its absence. Reported troubles survive a restart.
 //
-// No I/O: notify.c calls it regularly and saves its state.
+// This module does no I/O. watches.c calls it regularly, and notify.c stores its state.
 #ifndef SHOAL_NODE_NOTIFY_WATCH_WORKERS_H
 #define SHOAL_NODE_NOTIFY_WATCH_WORKERS_H
 
@@ -20,12 +20,13 @@ void watch_workers_free(struct watch_workers *watch);
 // if it needs another call.
 #define WATCH_WORKERS_AT_ONCE 4096
 bool watch_workers_look(struct watch_workers *watch, const struct look *look);
-// True once after each change of what was reported.
+// Returns whether the state to save has changed since the last call.
 bool watch_workers_has_changed(struct watch_workers *watch);
-// As watches_prepare.
+// Encodes some workers ahead of watch_workers_save, which must follow before the next look. Returns
+// false if more are left.
 bool watch_workers_prepare(struct watch_workers *watch);
 void watch_workers_save(struct watch_workers *watch, struct codec *codec);
-// has_bits: the record is of version 2, which has a bit for each trouble instead of its name.
+// Set has_bits for a record of version 2, which has a bit for each trouble instead of its name.
 void watch_workers_load(struct watch_workers *watch, struct codec *codec, bool has_bits,
                         struct now now);
 

@@ -1,6 +1,6 @@
-// The three watches together: of the node, of its workers and of money. They report each event
-// once; their saved state keeps it so over a restart. No I/O: notify.c calls them and stores the
-// record.
+// Runs the three sources of notifications: the node's problems, its workers and its money. Each
+// event is reported once, even across a restart. This module does no I/O: notify.c calls it and
+// stores its record.
 #ifndef SHOAL_NODE_NOTIFY_WATCHES_H
 #define SHOAL_NODE_NOTIFY_WATCHES_H
 
@@ -13,20 +13,21 @@
 
 struct watches;
 
-// What happened before `now` is no news.
+// Events from before `now` are not reported.
 struct watches *watches_new(const struct env *env, notify_happened *happened, void *context,
                             struct now now);
-void watches_free(struct watches *watches); // NULL is allowed
+void watches_free(struct watches *watches);
 // Begins or continues a look. Returns false if it needs another call (watch_workers_look).
 bool watches_look(struct watches *watches, const struct look *look);
-// Does a part of the work of watches_save, which must follow before the next look. Returns false if
-// more is left.
+// Encodes a part of the record, so that saving a large site does not block the event loop. Returns
+// false if more is left. watches_save must follow before the next look.
 bool watches_prepare(struct watches *watches);
-// Writes the record. False if nothing has changed since the last call, or if it does not fit.
+// Writes the record. Returns false if nothing has changed since the last call, or if the record
+// does not fit.
 bool watches_save(struct watches *watches, struct buffer *out);
 // Ignores a record of an unknown version.
 void watches_load(struct watches *watches, const void *record, size_t size, struct now now);
-// As watch_money_marks.
+// Returns the marks of reported payments. Load their separate record before watches_load.
 struct paid_marks *watches_marks(struct watches *watches, enum coin coin);
 
 #endif
