@@ -5,8 +5,8 @@
 #include "node/view/view_stratum.h"
 #include "node/view/view_upstream.h"
 
-// A node that is alone keeps its solo jobs in reserve while a fall-back pool serves the miners.
-// A daemon that disagrees or is behind has its own words.
+// Solo jobs do not count while a fall-back pool serves the miners. Nor do they count if the daemon
+// disagrees with the pool or is behind, because those problems have their own texts.
 bool view_is_mining_solo(const struct view *view)
 {
     const struct node_work *work = &view->mining->work;
@@ -31,7 +31,7 @@ bool view_has_miners(const struct view *view)
            (totals.has_seen_nearby || own.mining > 0 || own.stopped > own.rejected);
 }
 
-// Asks the finders of the wanted kinds; NULL: of all.
+// Runs the finder of each wanted kind of problem. If is_wanted is NULL, all kinds are wanted.
 static struct findings run(struct problem_search search, bool (*is_wanted)(enum problem_kind))
 {
     struct mining *mining = search.mining = search.view->mining;
@@ -86,7 +86,8 @@ struct banner {
     bool is_private, is_found;
 };
 
-// While a fall-back pool pays the miners, no problem is more than a warning.
+// Passes on the first problem that suits a banner, and adds where the miners work meanwhile. An
+// error becomes a warning while a fall-back pool pays them.
 static void visit_first(void *context, const struct view_problem *problem)
 {
     struct banner *banner = context;
@@ -113,8 +114,7 @@ static void visit_first(void *context, const struct view_problem *problem)
 
 bool view_banner(const struct view *view, bool is_private, view_problem_visit *visit, void *context)
 {
-    struct banner banner = {
-        .view = view, .is_private = is_private, .visit = visit, .context = context};
+    struct banner banner = {view, visit, context, .is_private = is_private};
     view_each_problem(view, is_private, visit_first, &banner);
     return banner.is_found;
 }

@@ -1,5 +1,6 @@
-// The search for problems, which view_problems.c runs. Each finder examines one part of the node.
-// If it finds its problem, it writes text and advice into the search, and returns problem_add.
+// The search for problems, which view_problems.c runs. Each kind of problem has a function that
+// detects it, its finder. If the problem is present, the finder writes text and advice into the
+// search, and returns the result of problem_add.
 #ifndef SHOAL_NODE_VIEW_VIEW_PROBLEMS_SEARCH_H
 #define SHOAL_NODE_VIEW_VIEW_PROBLEMS_SEARCH_H
 
@@ -7,10 +8,12 @@
 #include "node/view/view_problems.h"
 #include "node/view/view_state.h"
 
-// Defines the row of a code of view_problem_kinds.h. The arguments are its members.
+// Defines a kind of problem that view_problem_kinds.h lists. The further arguments initialise its
+// struct problem_kind_row.
 #define PROBLEM_ROW(code, ...)                                                                     \
     const struct problem_kind_row problem_row_##code = {#code, __VA_ARGS__}
 
+// The dashboard offers one of these links beside a problem.
 #define ACTION(words, href) (&(const struct problem_action){words, href})
 #define CHECK_DAEMON        ACTION("Check the full node", "#/settings/daemon")
 #define CHECK_AUX_DAEMON    ACTION("Check the full node", "#/settings/aux-daemon")
@@ -33,31 +36,35 @@ struct problem_search {
     const struct view *view;
     struct mining *mining;
     bool is_private;
-    bool has_fault; // one that can move miners has been found
+    bool has_fault; // An earlier finder has reported a fault that can move miners elsewhere.
     view_problem_visit *visit;
     void *context;
-    struct backend_view daemons; // of the pool's own coin
+    struct backend_view daemons; // These are the daemons of the pool's own coin.
     struct clock_view clock;
     struct feeds_view feeds;
-    bool has_begun; // while the first template is requested, missing work is not a problem
+    bool has_begun; // This is false while the first template is awaited; missing work is normal
+                    // then.
     struct findings findings;
-    enum problem_kind kind; // that the running finder is asked for
+    // The running finder examines this kind and coin, and writes into these buffers.
+    enum problem_kind kind;
     enum coin coin;
-    struct buffer text, advice; // of the next problem
+    struct buffer text, advice;
 };
 
-// Asks a finder, unless it has answered already. Another finder may call this before it writes.
+// Returns the answer of a finder, which runs at most once for each coin in a search. One finder may
+// ask for another, but only before it writes text or advice, because they share the buffers.
 enum finding problem_find(struct problem_search *search, enum problem_kind kind, enum coin coin);
 enum finding problem_absent_unless(bool is_unknown);
-// True for so long after a start or a live upgrade.
+// Returns true for the first `ms` milliseconds after a start or a live upgrade.
 bool problem_is_early(const struct problem_search *search, int64_t ms);
-// True while miners are sent away, or a restart may have forgotten that they were.
+// Returns true while miners are turned away for lack of work. It also does so shortly after a start
+// without own work, because a restart forgets those miners.
 bool problem_may_lack_service(const struct problem_search *search);
-// True while a daemon of the pool's own coin that is not ready may still have something to report.
+// Returns true while a daemon of the pool's own coin is not ready and may still reveal a problem.
 bool problem_awaits_daemons(const struct problem_search *search);
-// Reports the problem with the text and the advice that the search has.
+// Reports the problem with search->text and search->advice, and returns FINDING_PRESENT.
 enum finding problem_add(struct problem_search *search, struct view_problem problem);
-// Reports a problem that has its texts already.
+// Does the same with problem.text and problem.advice.
 enum finding problem_add_worded(struct problem_search *search, struct view_problem problem);
 void problem_begin_sentence(struct buffer *text, const char *words);
 void problem_end_sentence(struct buffer *text);
