@@ -9,13 +9,6 @@
 
 #define SPARE_PORT_DISTANCE 100
 
-static bool is_usual_port(const struct chain_params *chain, const char *url)
-{
-    const struct url parts = url_split(url);
-    uint16_t port;
-    return url_read_port(&parts, &port) && port == chain->rpc_port;
-}
-
 static bool check(const struct pool_daemon *daemon, const struct chain_params *chain,
                   const struct pool *pool, struct trial_daemon *found)
 {
@@ -47,12 +40,14 @@ static bool check_with_hint(const struct pool_daemon *daemon, const struct chain
     return true;
 }
 
-// The chain that the port suggests, or else the path of the cookie file; NULL: none.
+// Returns the chain that the port suggests, or else the path of the cookie file, or else NULL.
 static const struct chain_params *guess_chain(const struct pool_daemon *daemon)
 {
     const struct chain_params *chain;
+    const struct url url = url_split(daemon->url);
+    uint16_t port;
     for (size_t i = 0; (chain = chain_params_row(i)) != NULL; i++) {
-        if (is_usual_port(chain, daemon->url))
+        if (url_read_port(&url, &port) && port == chain->rpc_port)
             return chain;
     }
     for (size_t i = 0; daemon->cookie_file != NULL && (chain = chain_params_row(i)) != NULL; i++) {
@@ -72,7 +67,7 @@ bool trial_daemon_detect(const struct pool_daemon *daemon, struct trial_daemon *
     const struct chain_params *chain, *usual = guess_chain(daemon);
     if (usual != NULL && check_with_hint(daemon, usual, found))
         return true;
-    struct trial_daemon first = *found; // its error fits best
+    struct trial_daemon first = *found; // If all chains fail, the first error is reported.
     for (size_t i = 0; (chain = chain_params_row(i)) != NULL; i++) {
         if (chain != usual && check_with_hint(daemon, chain, found))
             return true;
@@ -90,38 +85,48 @@ uint16_t trial_daemon_spare_port(const struct chain_params *chain)
     return local_namesake(chain) == NULL ? 0 : (uint16_t)(chain->rpc_port + SPARE_PORT_DISTANCE);
 }
 
+// Tries the usual cookie files on a daemon that has refused a call without a login. If the daemon
+// accepts none, found->error is the most useful of its refusals.
+static void try_cookies(const struct chain_params *chain, const char *data,
+                        struct trial_daemon *found)
+{
+    const struct pool_daemon daemon = {.url = found->url, .cookie_file = found->cookie};
+    struct error refusal = found->error;
+    for (size_t i = 0; i < LOCAL_COOKIES_COUNT; i++) {
+        local_cookie_path(chain, data, i, found->cookie, sizeof(found->cookie));
+        if (access(found->cookie, R_OK) != 0)
+            continue;
+        // With rpcwhitelist, a daemon denies the calls of a correct login. A wrong login in a later
+        // file must not hide that error.
+        if (!trial_daemon_check(&daemon, chain, found) && found->error.code == ERROR_DENIED)
+            refusal = found->error;
+        if (found->state.is_accepted)
+            return;
+    }
+    found->cookie[0] = '\0';
+    if (refusal.code == ERROR_LOGIN)
+        found->error.code = ERROR_LOGIN; // A last file without any login has set another code.
+    else
+        found->error = refusal;
+}
+
+// Returns whether a daemon answers at this port of this machine, even if it is not usable.
 static bool find_at(uint16_t port, const struct chain_params *chain, const char *data,
                     struct trial_daemon *found)
 {
     *found = (struct trial_daemon){.chain = NULL};
     snprintf(found->url, sizeof(found->url), "http://127.0.0.1:%u", (unsigned)port);
-    struct pool_daemon daemon = {.url = found->url};
-    bool is_good = trial_daemon_check(&daemon, chain, found);
+    bool is_good = trial_daemon_check(&(struct pool_daemon){.url = found->url}, chain, found);
     if (is_good || !found->state.is_reached)
         return is_good;
-    // With rpcwhitelist, a daemon denies the calls of a correct login. Wrong logins must not hide
-    // that.
-    struct error refusal = found->error;
-    for (size_t i = 0; !found->state.is_accepted && i < LOCAL_COOKIES_COUNT; i++) {
-        local_cookie_path(chain, data, i, found->cookie, sizeof(found->cookie));
-        daemon.cookie_file = found->cookie;
-        if (access(found->cookie, R_OK) != 0 || trial_daemon_check(&daemon, chain, found))
-            continue;
-        if (found->error.code == ERROR_DENIED)
-            refusal = found->error;
-    }
-    if (!found->state.is_accepted) {
-        found->cookie[0] = '\0';
-        if (refusal.code == ERROR_LOGIN)
-            found->error.code = ERROR_LOGIN; // also if the last file had no login at all
-        else
-            found->error = refusal;
-    }
+    if (!found->state.is_accepted)
+        try_cookies(chain, data, found);
     found->chain = chain;
     return true;
 }
 
-// The spare port comes first: early in its sync, the namesake passes for this chain, too.
+// The spare port is tried first. The usual port may belong to another coin with the same early
+// blocks (local_namesake), whose daemon passes the check until it has synced past them.
 bool trial_daemon_find(const struct chain_params *chain, const char *data,
                        struct trial_daemon *found)
 {
