@@ -10,7 +10,7 @@ import { ago, amount, AUX_MONEY, blocksIn, bytes, count, counted, difficulty, OW
          since } from './units.js';
 
 /**
- * Both chains are in one document.
+ * Returns the path of the document that lists the blocks found here, for both coins.
  * @param {URLSearchParams} places
  */
 function foundAt(places) {
@@ -28,7 +28,7 @@ function luckWords({ expected }) {
 }
 
 /**
- * A young pool has the same numbers in all spans: only the longest one counts.
+ * A young pool has the same numbers in all spans, so only the longest span is shown.
  * @param {Api['Luck']} luck
  * @returns {Figure[]}
  */
@@ -49,30 +49,54 @@ const luckColumn = { label: 'Luck', kind: 'number', isMinor: true, cell: (block)
 const WEIGHT_MAX = 4000000;
 
 /**
+ * Describes the transactions of a template and their fees.
+ * @param {NonNullable<Api['Template']['template']>} template
+ * @param {boolean} isEmpty
+ */
+function contentsOf(template, isEmpty) {
+    if (isEmpty)
+        return { words: 'none', note: 'an empty block', fees: 'without fees' };
+    if (template.is_borrowed)
+        return { words: 'chosen by the lender', note: 'this node borrows the template',
+                 fees: 'including fees' };
+    return { words: count(template.transactions),
+             fees: `including ${amount(template.fees_sats)} in fees`,
+             note: !template.has_weight_limit ? `${bytes(template.size)} in all` :
+                 `weight ${count(template.weight)}, ${percent(template.weight / WEIGHT_MAX)} of ` +
+                 `the limit; ${counted(template.sigops, 'signature operation')}` };
+}
+
+/**
  * @param {NonNullable<Api['Template']['template']>} template
  * @param {Api['Status']} status
  * @returns {Fact[]}
  */
 function templateRows(template, { borrowing, network_difficulty: networkDifficulty }) {
     const { coinbase } = template;
-    const isEmpty = borrowing.source === 'empty';
-    const contents = isEmpty ? { words: 'none', note: 'an empty block' } : template.is_borrowed ?
-        { words: 'chosen by the lender', note: 'this node borrows the template' } :
-        { words: count(template.transactions),
-          note: !template.has_weight_limit ? `${bytes(template.size)} in all` :
-              `weight ${count(template.weight)}, ${percent(template.weight / WEIGHT_MAX)} of ` +
-              `the limit; ${counted(template.sigops, 'signature operation')}` };
+    const { fees, ...contents } = contentsOf(template, borrowing.source === 'empty');
     return [
         { label: 'Height', words: count(template.height), note: `after block ${template.prev}` },
         { label: 'Difficulty', words: difficulty(networkDifficulty ?? 0),
           note: 'that a share must reach to be a block' },
-        { label: 'Value', words: amount(template.value_sats),
-          note: isEmpty ? 'without fees' : template.is_borrowed ? 'including fees' :
-              `including ${amount(template.fees_sats)} in fees` },
+        { label: 'Value', words: amount(template.value_sats), note: fees },
         { label: 'Transactions', ...contents },
         { label: 'Coinbase', words: counted(coinbase.outputs, 'output'),
           note: `${bytes(coinbase.size)}; template received ${since(template.age_ms)}` },
     ];
+}
+
+/** @param {HTMLElement} root @returns {(documents: Shown, context: Context) => void} */
+function makeTemplate(root) {
+    const fold = makeFold('template', 'The block being mined');
+    const facts = fold.body.appendChild(makeFacts());
+    root.append(fold.card);
+    return (documents, context) => {
+        showProblem(fold, context.problem('template'));
+        const template = documents.template?.template ?? null;
+        setText(fold.note, template === null ? 'none' : count(template.height));
+        fillFacts(facts, template !== null ? templateRows(template, documents.status) :
+            [{ label: 'Block', tone: 'idle', words: 'none for this pool yet' }]);
+    };
 }
 
 /** @param {Api['Status']} status */
@@ -84,7 +108,7 @@ function noBlockWords(status) {
 const HISTORY = 'payouts/history?limit=12';
 
 /**
- * @param {import('./units.js').Money} money - Of the coin.
+ * @param {import('./units.js').Money} money
  * @returns {Column<Api['PayoutsHistory']['blocks'][number] & Now>[]}
  */
 function poolColumnsOf(money) {
@@ -124,7 +148,7 @@ function makeAuxPool(root) {
 }
 
 /**
- * @param {import('./units.js').Money} money - Of the coin.
+ * @param {import('./units.js').Money} money
  * @returns {Column<Api['LostBlock'] & Now>[]}
  */
 function lostColumnsOf(money) {
@@ -145,8 +169,8 @@ function lostColumnsOf(money) {
 
 /**
  * @param {HTMLElement} root
- * @param {string} id - Of the card.
- * @param {import('./units.js').Money} money - Of the coin.
+ * @param {string} id
+ * @param {import('./units.js').Money} money
  * @returns {(losses: Pick<Api['Blocks'], 'lost' | 'lost_total'> | null, now: number) => void}
  */
 function makeLost(root, id, money) {
@@ -234,16 +258,13 @@ export const blocks = {
         const figures = makeFigures('Luck', 'of-three');
         const pool = makeCard('pool-blocks', '');
         const list = makeFold('blocks', '');
-        const next = makeFold('template', 'The block being mined');
-        const facts = makeFacts();
-        next.body.append(facts);
         root.append(figures, pool.card);
         const showAuxPool = makeAuxPool(root);
         const showLost = makeLost(root, 'lost-blocks', OWN_MONEY);
         const showAuxLost = makeLost(root, 'aux-lost-blocks', AUX_MONEY);
         root.append(list.card);
         const showAux = makeAux(root);
-        root.append(next.card);
+        const showTemplate = makeTemplate(root);
         const place = makeTablePlace(list.body, 'Blocks found by miners of this node',
                                      [...blockColumns, luckColumn]);
         const pager = makePager(list.body, 'found', 'Pages of blocks found here');
@@ -265,12 +286,7 @@ export const blocks = {
             if (documents.luck !== null)
                 fillFigures(figures, luckFigures(documents.luck));
             figures.hidden = !hasLuck || !documents.luck?.spans.some(({ found }) => found > 0);
-            showProblem(next, context.problem('template'));
-            const template = documents.template?.template ?? null;
-            setText(next.note, template === null ? 'none' : count(template.height));
-            fillFacts(facts, template === null ? [{ label: 'Block', tone: 'idle',
-                words: 'none for this pool yet' }] :
-                templateRows(template, documents.status));
+            showTemplate(documents, context);
             showProblem(pool, context.problem(pathAt(HISTORY, context.places, 'pool')));
             if (documents.history !== null) {
                 fillPlace(poolPlace, documents.history.blocks.map((block) => ({ ...block, now })), {
