@@ -72,13 +72,26 @@ static uint32_t fork_time(const struct ledger *ledger, const struct coin_book *b
     return header == NULL || header->height == book->tip.height ? 0 : header->time;
 }
 
-static void review(struct ledger *ledger, const struct coin_book *book, struct ledger_block *block)
+void coin_book_mark_dispute(struct coin_book *book, struct ledger_block *block, bool is_disputed)
+{
+    if (is_disputed == ((block->loss.signs & SIGN_DISPUTED) != 0))
+        return;
+    block->loss.signs ^= SIGN_DISPUTED;
+    book->losses.has_news = true;
+    block_doubt_payments(block);
+}
+
+static void review(struct ledger *ledger, struct coin_book *book, struct ledger_block *block)
 {
     bool has_cause = ledger_has_cause_to_dispute(ledger, block);
     bool is_answered =
         book->has_tip && block->upkeep.checked == book->serial && block->height <= book->tip.height;
-    if (has_cause != block_is_disputed(block) && (has_cause || is_answered))
-        ledger_set_disputed(ledger, block, has_cause);
+    if (has_cause == block_is_disputed(block) || (!has_cause && !is_answered))
+        return;
+    coin_book_mark_dispute(book, block, has_cause);
+    ledger_pay_out(ledger, block, false);
+    if (!has_cause)
+        coin_book_recheck(book, block); // the dispute may have kept it from becoming mature
 }
 
 void ledger_review_disputes(struct ledger *ledger, enum coin coin, bool is_cut_off)

@@ -29,7 +29,7 @@ static void renew_book(struct ledger *ledger, struct coin_book *book, int64_t no
     record_remove(ledger->store, RECORD_COINBASE_SEARCH,
                   (struct bytes_view){&(uint8_t){(uint8_t)book->coin}, 1});
     book->search = (struct coinbase_search){.is_loaded = false};
-    book->txids = (struct txid_work){.is_done = false};
+    book->txids = (struct txid_work){.step = TXID_SEEKING};
     for (size_t i = 0; i < book->blocks.count; i++)
         ledger_doubt_records(book, book->blocks.items[i]);
 }

@@ -21,41 +21,52 @@ struct block_array {
 
 // How far the daemon's chain has been read.
 struct scan {
-    int64_t height;       // of the last block read or skipped; -1: not begun
-    int64_t until_s;      // time of the last foreign block read, at least the pool's beginning
-    bool has_skipped;     // older blocks were left out, and their gap has no end yet
-    enum gap_cause cause; // of that gap: GAP_JOINED_LATER, or GAP_NO_BLOCKS of earlier releases
-    uint32_t marks[SCAN_MARKS]; // beginnings of the newest ids, by height; 0: unknown
-    int64_t waits_since_s; // until it begins: when the first block came without a daemon; 0: none
+    // The last block that was read or skipped has this height. It is -1 before the scan begins.
+    int64_t height;
+    // The time of the last block read that is not in the ledger; at first, when the pool began.
+    int64_t until_s;
+    // Older blocks were left out, and their gap has no end yet.
+    bool has_skipped;
+    // The cause of that gap is GAP_JOINED_LATER, or GAP_NO_BLOCKS in stores of earlier releases.
+    enum gap_cause cause;
+    // The first bytes of the newest ids, by height, reveal a reorganisation. 0 means unknown.
+    uint32_t marks[SCAN_MARKS];
+    // The time at which the first block was added while the scan had not begun, or 0.
+    int64_t waits_since_s;
 };
 
 // How far the transaction ids of earlier payments have been completed since the start.
 struct txid_work {
     struct block_coinbase last; // the record that was read last
-    bool is_wanted;             // the block of that record has to be requested
-    bool is_done;
-    unsigned refusals; // in a row
-    bool has_refusal;  // the work begins again at the next ledger_retry
+    // The ledger seeks a record without an id, then wants its block from the daemon, and so on
+    // until none is left.
+    enum { TXID_SEEKING, TXID_WANTED, TXID_DONE } step;
+    // The daemon has failed to supply so many blocks in a row.
+    unsigned refusals;
+    // A block was not supplied, so the work begins again at the next ledger_retry.
+    bool has_refusal;
 };
 
-// The blocks that an earlier release has scanned, but has yet to search for solo blocks.
+// The blocks that an earlier release has scanned without looking for solo blocks.
 struct solo_backlog {
-    int64_t height; // of the highest one; 0: there is none
+    // The highest of them has this height, which is 0 if there are none.
+    int64_t height;
     int64_t since_s, until_s;
-    // Not stored
-    bool is_planned; // the store has this record, which those of earlier releases lack
+    // The store has a record of the backlog; earlier releases wrote none. This flag is not saved.
+    bool is_planned;
 };
 
+// The source from which the node learns of the coin's tips.
 enum chain_witness { WITNESS_NONE, WITNESS_DAEMON, WITNESS_HEADERS, WITNESS_LENDER };
 
 // The state of ledger_losses.c.
 struct loss_watch {
     enum chain_witness witness;
-    struct tip_trail trail; // of that witness
+    struct tip_trail trail; // the recent tips of that witness
     bool is_daemon_behind;
     bool has_news;             // a block has changed since the last pass
-    struct mono_time began_at; // of the first pass
-    struct mono_time pass_at;  // of the next pass without news
+    struct mono_time began_at; // when the first pass over the blocks ran
+    struct mono_time pass_at;  // when the next pass is due if no block changes
     // A daemon may report on a peer's block before the ledger has read its share.
     struct peer_block_report {
         struct hash256 id;
@@ -68,31 +79,35 @@ struct loss_watch {
 // The state of ledger_disputes.c, as of its last pass.
 struct dispute_watch {
     bool is_current; // no tip, answer or verdict has come since
+    // The daemon seems to get no blocks from the coin's network.
     bool is_cut_off;
-    struct hash256 best; // header
-    int64_t lowest;      // height of a disputed block; 0: there is none
-    int64_t since_s;     // the daemon's chain may differ from the coin's from then on; 0: unknown
+    struct hash256 best; // the id of the best header
+    int64_t lowest;      // the height of the lowest disputed block, or 0
+    // From this time on, the daemon's chain may differ from the coin's. 0 means unknown.
+    int64_t since_s;
 };
 
 // The blocks of one coin.
 struct coin_book {
     enum coin coin;
     struct map *by_id;
-    struct block_array blocks; // by height; owns them
-    struct block_array found;  // by number
+    struct block_array blocks; // owns all blocks, and is sorted by height
+    struct block_array found;  // lists the blocks found here, in that order
     int64_t floor;             // blocks of shares below this height are too old to add
-    bool wants_trim;           // false saves ledger_trim a pass over all blocks
+    bool wants_trim;           // ledger_trim may have a block to remove
     bool waits_for_disk;       // at least one block has late payments
 
-    struct watch_tip tip; // the last one known
+    struct watch_tip tip; // the last tip that a daemon has reported
     bool has_tip;         // a daemon works
-    uint64_t serial;      // counts the tips; a check holds for one of them
-    bool has_questions;   // false once all blocks are checked at this tip
+    // Each new tip gets the next number. The check of a block is valid for one number.
+    uint64_t serial;
+    bool has_questions; // false once all blocks are checked at this tip
 
-    uint64_t next_share;   // for sharechain_next_block_share
-    bool has_read_shares;  // that walk is at its end
-    bool has_dropped;      // ledger_trim has dropped a block while no daemon worked
-    struct hash256 header; // the best one, with which all pending blocks are compared; zero: none
+    uint64_t next_share;  // the cursor of sharechain_next_block_share
+    bool has_read_shares; // that cursor has passed all shares with blocks
+    bool has_dropped;     // ledger_trim has dropped a block while no daemon worked
+    // All pending blocks have been compared with this best header. Zero requests a new comparison.
+    struct hash256 header;
 
     struct loss_watch losses;
     struct dispute_watch disputes;
@@ -101,8 +116,9 @@ struct coin_book {
     struct solo_backlog backlog;
     struct coinbase_search search;
     struct txid_work txids;
+    // The scan has been behind for so long that the unread blocks count as a gap.
     bool is_stalled;
-    int64_t start_height; // of the first tip
+    int64_t start_height; // the height of the daemon's first tip since the start
     struct gaps gaps;
 };
 
@@ -112,18 +128,21 @@ struct ledger {
     struct store *store;
     int64_t started_s;
     bool is_loaded;
-    uint64_t arrivals;
-    uint64_t replacements; // of the share-chain, at the last look
-    struct hash256 link;   // the tip of the share-chain at the last look
-    struct hash_set pairs; // of addresses that were saved lately
-    struct script paired;  // for payments_check_pair
+    uint64_t arrivals; // counts the blocks that were added since the start
+    // The share-chain had this number of replacements and this tip at the last ledger_follow.
+    uint64_t replacements;
+    struct hash256 link;
+    // These pairs of a miner's payout address and auxiliary address were saved lately.
+    struct hash_set pairs;
+    // payments_check_pair continues after this address.
+    struct script paired;
     bool are_pairs_checked;
     struct coin_book books[COINS_COUNT];
     struct earlier_book earlier;
     // New shares with false auxiliary bits, whose hashes are still to be read.
     struct suspect_share {
         struct hash256 id;
-        uint32_t bits; // of the daemon
+        uint32_t bits; // the bits that the daemon requires
     } suspects[SUSPECTS_MAX];
     struct ring suspects_ring;
 };
@@ -135,30 +154,43 @@ static inline bool block_waits_for_disk(const struct ledger_block *block)
 }
 
 // ledger.c
-// The index of the first block at this height or above.
-size_t coin_book_index(const struct coin_book *book, int64_t height);
-// Asks the daemon about the block again, also if it is settled or was checked at this tip.
-void coin_book_recheck(struct coin_book *book, struct ledger_block *block);
-// Add a record from the store; blocks come first, then finds, then losses. The outputs are copied.
-void ledger_restore_block(struct ledger *ledger, const struct ledger_block *read);
-void ledger_restore_find(struct ledger *ledger, const struct ledger_block *read);
-void ledger_restore_loss(struct ledger *ledger, const struct ledger_block *read);
 // A time after everything that the node has seen so far, by the chains and not by its clock.
 static inline int64_t ledger_last_time(const struct ledger *ledger)
 {
     return ledger_newest_time(ledger) + DISORDER_S;
 }
-// Adds a block of the daemon's chain. It is stored before the daemon confirms it, because the scan
-// does not read it again after a restart.
-void ledger_adopt(struct ledger *ledger, const struct ledger_block *facts);
-// Makes payments and gaps agree with the block's state. may_be_paid: the block has no record in the
-// store, which may have its payments all the same.
-void ledger_pay_out(struct ledger *ledger, struct ledger_block *block, bool may_be_paid);
-// Begins or ends the dispute of a block in the chain, and removes or saves its payments.
-void ledger_set_disputed(struct ledger *ledger, struct ledger_block *block, bool is_disputed);
 // The header at this height on the branch of `best`. NULL if it is not in memory, or best is NULL.
 const struct header_node *ledger_find_header(const struct ledger *ledger,
                                              const struct header_node *best, int64_t height);
+
+// ledger_add.c
+// The index of the first block at this height or above.
+size_t coin_book_index(const struct coin_book *book, int64_t height);
+// These add a record from the store, and copy its outputs. Load blocks first, then finds, then
+// losses.
+void ledger_restore_block(struct ledger *ledger, const struct ledger_block *read);
+void ledger_restore_find(struct ledger *ledger, const struct ledger_block *read);
+void ledger_restore_loss(struct ledger *ledger, const struct ledger_block *read);
+// Adds a block of the daemon's chain. It is stored before the daemon confirms it, because the scan
+// does not read it again after a restart.
+void ledger_adopt(struct ledger *ledger, const struct ledger_block *facts);
+
+// ledger_checks.c
+// Asks the daemon about the block again, also if it is settled or was checked at this tip.
+void coin_book_recheck(struct coin_book *book, struct ledger_block *block);
+
+// ledger_pay_out.c
+// Saves or removes the block's payments, as its state requires. Set may_be_paid if the store has no
+// record of the block, because it may have its payments all the same.
+void ledger_pay_out(struct ledger *ledger, struct ledger_block *block, bool may_be_paid);
+// Makes the next ledger_pay_out compare the block's payments with its state again.
+void block_doubt_payments(struct ledger_block *block);
+// Repeats the pay-out of one block that waits for the disk. True if there may be more.
+bool ledger_retry_payments(struct ledger *ledger, struct coin_book *book);
+
+// ledger_trim.c
+// Frees the block at this index. If it was found here, book->found must not be used afterwards.
+void coin_book_remove(struct coin_book *book, size_t i);
 // Keeps the number of blocks within its limits, one block at a time. True if there is more to do.
 bool ledger_trim(struct ledger *ledger, struct coin_book *book);
 
@@ -167,6 +199,8 @@ bool ledger_trim(struct ledger *ledger, struct coin_book *book);
 bool ledger_is_recent(const struct header_node *best, int64_t height);
 
 // ledger_disputes.c
+// Sets or clears SIGN_DISPUTED, which ledger_losses.c saves later. ledger_pay_out must follow.
+void coin_book_mark_dispute(struct coin_book *book, struct ledger_block *block, bool is_disputed);
 bool ledger_has_cause_to_dispute(const struct ledger *ledger, const struct ledger_block *block);
 
 // ledger_store.c
@@ -174,7 +208,7 @@ bool ledger_has_cause_to_dispute(const struct ledger *ledger, const struct ledge
 #define LEDGER_AUX_NUMBER ((uint64_t)1 << 63)
 // The members of a coin_book that have a record each.
 enum progress_part { PROGRESS_SCAN, PROGRESS_UNREAD, PROGRESS_GAPS, PROGRESS_BACKLOG };
-// The values of the records of a block and of a find. Reading a block allocates its outputs.
+// These encode or decode the record of a block or a find. Decoding a block allocates its outputs.
 void ledger_block_fields(struct codec *codec, struct ledger_block *block);
 void ledger_find_fields(struct codec *codec, struct ledger_block *block);
 // Both return false if the disk has failed.
@@ -184,7 +218,7 @@ void ledger_store_block(struct ledger *ledger, struct ledger_block *block);
 void ledger_unstore_block(struct ledger *ledger, struct ledger_block *block);
 void ledger_store_loss(struct ledger *ledger, struct ledger_block *block);
 void ledger_unstore_loss(struct ledger *ledger, struct ledger_block *block);
-// Saves the state wherever the block has a record, and all of its find.
+// Saves the state of a stored block. For a block found here, it also saves the whole find.
 void ledger_store_state(struct ledger *ledger, struct ledger_block *block);
 void ledger_store_progress(struct ledger *ledger, struct coin_book *book, enum progress_part part);
 

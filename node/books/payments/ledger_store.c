@@ -23,14 +23,12 @@
 
 #define FIND_OWN      1 // first byte of a find
 #define FIND_AUX      2 // that of an auxiliary find, which ends with its share
-#define FIND_SIZE_MAX 512
 #define FIND_KEY_SIZE 8
 // Flags of a find. Earlier releases know only the first, and read any other flag as that one.
 #define FLAG_LINK    1
 #define FLAG_SOLO    2
 #define FLAG_CARRIED 4
 
-#define LOSS_SIZE_MAX     256
 #define PROGRESS_SIZE_MAX 2048 // the unread ranges are the largest record, with 1,474 bytes
 
 static const enum record_kind block_kinds[COINS_COUNT] = {
@@ -177,17 +175,23 @@ static void put_block_state(struct ledger *ledger, const struct ledger_block *bl
                (struct bytes_view){&state, sizeof(state)});
 }
 
+// Saves one of the records of a block. The one with the outputs is the largest.
+static void put_fields(struct ledger *ledger, enum record_kind kind, struct record_key key,
+                       void (*fields)(struct codec *, struct ledger_block *),
+                       struct ledger_block *block)
+{
+    uint8_t bytes[BLOCK_SIZE_MAX];
+    struct buffer value;
+    buffer_init_fixed(&value, bytes, sizeof(bytes));
+    struct codec codec = codec_writer(CODEC_PACKED, &value);
+    fields(&codec, block);
+    record_put(ledger->store, kind, name_of(&key), (struct bytes_view){value.data, value.size});
+}
+
 void ledger_store_block(struct ledger *ledger, struct ledger_block *block)
 {
-    struct record_key key = block_key(block);
-    struct buffer value;
-    buffer_init(&value, BLOCK_SIZE_MAX);
-    struct codec codec = codec_writer(CODEC_PACKED, &value);
-    ledger_block_fields(&codec, block);
     coinbases_save(ledger->store, block);
-    record_put(ledger->store, block_kinds[block->coin], name_of(&key),
-               (struct bytes_view){value.data, value.size});
-    buffer_clear(&value);
+    put_fields(ledger, block_kinds[block->coin], block_key(block), ledger_block_fields, block);
     put_block_state(ledger, block);
     block->upkeep.is_stored = true;
     ledger->books[block->coin].wants_trim = true;
@@ -205,16 +209,8 @@ void ledger_store_state(struct ledger *ledger, struct ledger_block *block)
 {
     if (block->upkeep.is_stored)
         put_block_state(ledger, block);
-    if (!block_is_found_here(block))
-        return;
-    struct record_key key = find_key(block);
-    uint8_t bytes[FIND_SIZE_MAX];
-    struct buffer value;
-    buffer_init_fixed(&value, bytes, sizeof(bytes));
-    struct codec codec = codec_writer(CODEC_PACKED, &value);
-    ledger_find_fields(&codec, block);
-    record_put(ledger->store, RECORD_FIND, name_of(&key),
-               (struct bytes_view){value.data, value.size});
+    if (block_is_found_here(block))
+        put_fields(ledger, RECORD_FIND, find_key(block), ledger_find_fields, block);
 }
 
 static struct record_key loss_key(const struct ledger_block *block)
@@ -245,14 +241,7 @@ static void loss_fields(struct codec *codec, struct ledger_block *block)
 
 void ledger_store_loss(struct ledger *ledger, struct ledger_block *block)
 {
-    struct record_key key = loss_key(block);
-    uint8_t bytes[LOSS_SIZE_MAX];
-    struct buffer value;
-    buffer_init_fixed(&value, bytes, sizeof(bytes));
-    struct codec codec = codec_writer(CODEC_PACKED, &value);
-    loss_fields(&codec, block);
-    record_put(ledger->store, RECORD_LOSS, name_of(&key),
-               (struct bytes_view){value.data, value.size});
+    put_fields(ledger, RECORD_LOSS, loss_key(block), loss_fields, block);
     ledger->books[block->coin].wants_trim = true;
     if (block_is_found_here(block)) // after a crash, its signs cannot be observed again
         store_flush(ledger->store);

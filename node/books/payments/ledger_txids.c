@@ -12,7 +12,7 @@ bool ledger_want_txid(struct ledger *ledger, const struct ledger_block *block)
     if (found == FOUND_NO) {
         coinbases_put(ledger->store, &coinbase);
         // The new record may be above the position of the work, so that begins again at the top.
-        ledger->books[block->coin].txids = (struct txid_work){.is_done = false};
+        ledger->books[block->coin].txids = (struct txid_work){.step = TXID_SEEKING};
     }
     return found != FOUND_LATER;
 }
@@ -23,12 +23,12 @@ bool ledger_seek_txid(struct ledger *ledger, enum coin coin)
     // Blocks are requested only after the search has listed all, so that the newest come first.
     if (coinbases_search(ledger->store, coin, &ledger->books[coin].search) != FOUND_NO)
         return true;
-    if (work->is_done || work->is_wanted)
+    if (work->step != TXID_SEEKING)
         return false;
     work->last.coin = coin;
     enum found found = coinbases_next_unknown(ledger->store, &work->last);
-    work->is_done = found == FOUND_NO;
-    work->is_wanted = found == FOUND_YES;
+    if (found != FOUND_LATER)
+        work->step = found == FOUND_YES ? TXID_WANTED : TXID_DONE;
     return found == FOUND_LATER;
 }
 
@@ -36,7 +36,7 @@ bool ledger_txid_height(const struct ledger *ledger, enum coin coin, int64_t *he
 {
     const struct coin_book *book = &ledger->books[coin];
     *height = book->txids.last.height;
-    return book->txids.is_wanted && book->has_tip && *height <= book->tip.height;
+    return book->txids.step == TXID_WANTED && book->has_tip && *height <= book->tip.height;
 }
 
 void ledger_txid_block(struct ledger *ledger, enum coin coin, const uint8_t *bytes, size_t size)
@@ -44,11 +44,12 @@ void ledger_txid_block(struct ledger *ledger, enum coin coin, const uint8_t *byt
     struct txid_work *work = &ledger->books[coin].txids;
     struct block_coinbase coinbase = work->last;
     struct hash256 id;
-    work->is_wanted = false;
+    if (work->step == TXID_WANTED)
+        work->step = TXID_SEEKING;
     if (bytes == NULL || !block_payouts_txid(bytes, size, coin == COIN_AUX, &coinbase.txid)) {
         work->has_refusal = true;
         // Several refusals in a row point to a pruned daemon, which lacks all older blocks, too.
-        work->is_done = ++work->refusals == REFUSALS_MAX;
+        work->step = ++work->refusals == REFUSALS_MAX ? TXID_DONE : TXID_SEEKING;
         return;
     }
     work->refusals = 0;
@@ -62,5 +63,5 @@ void ledger_txid_block(struct ledger *ledger, enum coin coin, const uint8_t *byt
 void ledger_retry_txids(struct coin_book *book)
 {
     if (book->txids.has_refusal)
-        book->txids = (struct txid_work){.is_done = false};
+        book->txids = (struct txid_work){.step = TXID_SEEKING};
 }
