@@ -13,15 +13,20 @@
 // A worker is silent after this time at the earliest.
 #define SILENT_MS_MIN (INT64_C(5) * 60 * 1000)
 
-// Whose miners use a worker's name or an address. Saved by number. Records of earlier releases do
-// not tell; they count as the owner's until the next login.
+// Tells whose miners use a worker's name or an address. The numbers are stored. Records of earlier
+// releases have no origin, and count as the owner's until the next login.
 enum miner_origin { ORIGIN_UNKNOWN, ORIGIN_OWNER, ORIGIN_GUEST };
+
+// What has come of a worker's logins. It begins as AWAITED, and any accepted share makes it WORKED.
+// A login after SILENT_MS_MIN of absence turns WORKED into AWAITED again. A worker that then leaves
+// by itself is LEFT_IDLE: further logins no longer count as a start.
+enum worker_visit { VISIT_AWAITED, VISIT_WORKED, VISIT_LEFT_IDLE };
 
 // The statistics of a worker or an address.
 struct tally {
     struct rate rate;
-    // Shares by verdict (tally_count). Most are rare, so few tallies need `carried`, which has
-    // what did not fit.
+    // Shares are counted by verdict in small counters. When one overflows, tally_count moves its
+    // value to `carried`, which is NULL until then.
     uint32_t accepted;
     uint16_t rejected[STRATUM_VERDICTS_COUNT - 1];
     uint64_t *carried;
@@ -37,16 +42,18 @@ static inline uint64_t tally_shares(const struct tally *tally, size_t verdict)
 
 struct last_hour {
     struct steps *steps;
-    struct bucket latest; // not yet in the list, which is in no cache
-    uint32_t number;      // of that step
+    // The current step and its number are kept here, so that a share need not load `steps`.
+    struct bucket latest;
+    uint32_t number;
 };
 
-// What only a worker without a connection, or behind a proxy, needs.
+// Only a worker without a connection, or behind a proxy, needs these list entries.
 struct worker_links {
     TAILQ_ENTRY(worker) idle;       // in group->idle, while it is not connected
     TAILQ_ENTRY(worker) idle_guest; // the same in book->idle_guests, if it is a guest
-    struct channel_id proxy;        // of its last share, if is_proxied
-    LIST_ENTRY(worker) proxied;     // in that session
+    // With is_proxied, its last share came through this session, which lists it in `proxied`.
+    struct channel_id proxy;
+    LIST_ENTRY(worker) proxied;
 };
 
 // The workers of an address that connected from the same IP address, the latest change first.
@@ -63,32 +70,37 @@ struct worker {
     // The time of its last accepted share, or of its connection: the worker is silent since then.
     struct mono_time silent_since;
     unsigned connections : 31;
-    bool is_removed : 1;           // a tick will forget it
-    uint16_t first_day;            // of its chart, since 1970
-    unsigned counted_state : 3;    // enum worker_state, as the counts have it
-    unsigned counted_activity : 3; // the same for enum worker_activity; NONE for a guest
-    bool has_worked : 1;           // silent_since is the time of a share
-    bool has_left_idle : 1;        // since its last share, it has returned and left again by itself
-    unsigned origin : 2;           // enum miner_origin
-    bool is_divided : 1;           // it is in divided_count
-    bool is_changed : 1;           // in a way that the log lacks: it is saved within a minute
-    bool has_new_figures : 1;      // it is saved within an hour
-    bool has_separator : 1;        // in its name
-    bool is_proxied : 1;           // it has shares in the session of another worker
-    bool is_saved : 1;             // it has a record
+    bool is_removed : 1; // a tick will forget it
+    uint16_t first_day;  // its chart begins on this day since 1970
+    // The counts include the worker under this enum worker_state and this enum worker_activity. A
+    // guest is counted as ACTIVITY_NONE.
+    unsigned counted_state : 3;
+    unsigned counted_activity : 3;
+    unsigned visit : 2;  // enum worker_visit
+    unsigned origin : 2; // enum miner_origin
+    bool is_divided : 1; // it is in divided_count
+    // It has a change that the log of work cannot restore, and is saved within a minute.
+    bool is_changed : 1;
+    // Its figures have changed, and are saved within an hour. This is independent of is_changed.
+    bool has_new_figures : 1;
+    bool has_separator : 1;           // its name has a separator (worker_group.h)
+    bool is_proxied : 1;              // it has shares in the session of another worker
+    bool is_saved : 1;                // the store has a record of it
     const struct worker_facts *facts; // see worker_facts_set
-    struct work_entry *entry;         // with its name
+    struct work_entry *entry;         // has its name and its logged work
     struct tally tally;
     struct worker_pace pace; // not saved
     float share_work;        // hashes of its last accepted share
     float foreign_percent;   // facts.foreign_percent before it is rounded
-    // What a share changes ends here.
-    double speed;               // of one device, as several can mine under one name
+    // The hashrate of one device; several can mine under one name. A share changes only the members
+    // above this one.
+    double speed;
     struct worker_links *links; // NULL while it needs none
-    struct worker_host *host;   // NULL: unknown or shared
+    struct worker_host *host;   // NULL if the IP address is unknown or local
     union {
         LIST_ENTRY(worker) neighbor; // in one list of its host
-        uint64_t mark;               // while the book loads: of its saved figures (work_log.h)
+        // While the book loads, this tells which rows of the log its figures include (work_log.h).
+        uint64_t mark;
     };
 };
 _Static_assert(offsetof(struct worker, tally) <= 56, "a list reads these bytes of each worker");
@@ -100,23 +112,25 @@ struct payout_group {
     TAILQ_HEAD(, worker) idle; // workers without a connection, the idlest first
     uint32_t connections;
     enum miner_origin origin;
-    bool is_evicted;                 // it has lost its place, and goes after its workers
-    size_t index;                    // in book->groups
+    // Another address has taken its place. It is freed once its workers are forgotten.
+    bool is_evicted;
+    size_t index;                    // its position in book->groups
     TAILQ_ENTRY(payout_group) entry; // in a list of idle groups, while it has no connection
     struct wall_time seen_at;
     struct rate foreign_rate; // the part of tally.rate for fall-back pools
-    // What a share needs begins here.
+    // A share uses the members from here to best_bar, so they are prefetched together.
     struct work_address *address;
     struct tally tally;
     struct last_hour hour;            // not saved
     bool is_changed, has_new_figures; // as in struct worker
-    double best_bar;                  // that of `best`, which most shares then need not load
-    struct best_shares *best;         // NULL: none yet
-    uint64_t mark;                    // of its saved figures
+    // A share must exceed this difficulty to enter `best`. The copy saves most shares a cache miss.
+    double best_bar;
+    struct best_shares *best; // NULL until the first accepted share
+    uint64_t mark;            // as in struct worker
     struct worker_counts counts;
     size_t divided_count; // workers with time for solo mining or for a fall-back pool
-    // Hashrates, as the last round of counts has summed them, and the present one so far. NULL
-    // until it has many workers.
+    // `last` has the hashrates that the last round of counts has summed, and `next` the sums of the
+    // current round. The pointer is NULL until the group has many workers.
     struct summed_parts {
         struct miner_parts last[RATE_SPANS], next[RATE_SPANS];
     } *parts;
@@ -130,25 +144,29 @@ struct round {
 
 struct miner_book {
     struct miner_book_options options;
-    // All addresses together. Only hour, counts and the start of its rate are used; not saved.
+    // This group stands for all addresses together, and is not saved. Only its hour, its counts and
+    // the start of its rate are used.
     struct payout_group *whole;
     struct payout_group **groups;
     size_t groups_count, groups_capacity;
-    TAILQ_HEAD(group_list, payout_group) idle_groups; // of the owner, the idlest first
-    struct group_list idle_guest_groups;              // the same, after those without work
-    TAILQ_HEAD(, worker) idle_guests;                 // the idlest first
+    // These list the owner's addresses, the guests' addresses and the guests' workers that have no
+    // connection. The one that has been idle longest comes first, but guests' addresses without
+    // work precede it.
+    TAILQ_HEAD(group_list, payout_group) idle_groups;
+    struct group_list idle_guest_groups;
+    TAILQ_HEAD(, worker) idle_guests;
     size_t guest_groups_count, guest_workers_count;
     struct activity_counts activities;
     size_t evicted_count;            // groups with is_evicted
     size_t removed_count;            // workers with is_removed
-    struct worker_order workers;     // of all addresses
+    struct worker_order workers;     // lists the workers of all addresses
     struct work_days *days;          // its table finds addresses and workers
-    struct map *facts;               // for worker_facts_set
+    struct map *facts;               // holds one copy of the facts that workers share
     struct map *hosts;               // script and IP address -> struct worker_host
     struct map *sessions;            // session id -> struct session_owner
     struct mono_time left_out_until; // see miner_book_is_full
-    struct mono_time turn_at;        // the next step of the round of groups
-    struct mono_time workers_at;     // the next step of the rounds of workers and counts
+    struct mono_time turn_at;        // when the round of groups continues
+    struct mono_time workers_at;     // when the rounds of workers and counts continue
     struct mono_time loaded_at;
     int64_t wall_ahead_ms; // the wall clock less the monotonic one, at the start
     struct round groups_round, workers_round, counts_round;
@@ -159,35 +177,56 @@ struct miner_book {
 struct session_owner {
     struct channel_id channel; // must be first: the key in book->sessions
     struct payout_group *group;
-    // NULL: over the limit of workers, or a guest with the name of one of the owner's workers
+    // It is NULL if the book had no room, or if a guest uses the name of one of the owner's
+    // workers.
     struct worker *worker;
-    const struct work_entry *entry; // of that worker: a share loads both at the same time
+    // This copy of worker->entry lets a share prefetch both at the same time.
+    const struct work_entry *entry;
     enum miner_origin origin;
-    struct team team;            // of all shares of the session, also those of further workers
-    LIST_HEAD(, worker) proxied; // the further workers
+    struct team team;            // applies to all workers of the session
+    LIST_HEAD(, worker) proxied; // lists the other workers that send shares through it
 };
 
 // miner_book.c
-void tally_count(struct tally *tally, size_t verdict, uint64_t shares);
-void group_add_best(struct payout_group *group, double difficulty, struct wall_time at,
-                    const char *worker);
-// At the limit an idle one is dropped; NULL if there is none.
+// Notes that the full book has dropped or refused a worker or an address that was last seen at
+// seen_at. The operator is told unless it was inactive.
+void miner_book_left_out(struct miner_book *book, struct wall_time seen_at, struct now now);
+// Sets the time at which a worker or an address was last seen. An unconfirmed clock cannot make it
+// older.
+void miner_book_see(const struct miner_book *book, struct wall_time *seen_at, struct now now);
+
+// miner_book_groups.c
+struct payout_group *group_new(struct now now);
+void group_free(struct payout_group *group);
+// Adds an address. At the limit it drops an idle one, or returns NULL if there is none.
 struct payout_group *miner_book_add_group(struct miner_book *book, const struct script *payout,
                                           enum miner_origin origin, struct now now);
 struct payout_group *miner_book_group(const struct miner_book *book, const struct script *payout);
 void group_set_origin(struct miner_book *book, struct payout_group *group,
                       enum miner_origin origin);
-// At the limit a worker or address had to go, last seen then, or found no room. Reported to the
-// operator unless it is inactive.
-void miner_book_left_out(struct miner_book *book, struct wall_time seen_at, struct now now);
-// Sets the time at which a worker or an address was last seen. An unconfirmed clock cannot make it
-// older.
-void miner_book_see(const struct miner_book *book, struct wall_time *seen_at, struct now now);
-// For a connected worker: no accepted share for a long time.
+// Finds or adds the group for a login. Returns NULL if there is no room.
+struct payout_group *miner_book_claim_group(struct miner_book *book, const struct script *payout,
+                                            enum miner_origin origin, struct now now);
+void group_set_connections(struct miner_book *book, struct payout_group *group, uint32_t count,
+                           struct now now);
+// Forgets some removed workers, and after them the evicted groups. True if more are left.
+bool miner_book_forget_some(struct miner_book *book);
+// Sorts the loaded groups by when they were last seen. The store has them in the order of scripts.
+void miner_book_order_groups(struct miner_book *book);
+
+// miner_book_sessions.c
+// Zeroes the rest of the field, so that equal facts have equal bytes. A NULL text changes nothing.
+void worker_facts_set_text(char *field, size_t size, const char *text);
+
+// miner_book_shares.c
+void tally_count(struct tally *tally, size_t verdict, uint64_t shares);
+void group_add_best(struct payout_group *group, double difficulty, struct wall_time at,
+                    const char *worker);
+// True if a connected worker has had no accepted share for longer than luck explains.
 bool worker_is_silent(const struct worker *worker, struct now now);
 // The time of its last accepted share, or of one that it has passed on as a proxy.
 struct mono_time worker_worked_at(const struct worker *worker);
-// Luck does not explain the time since then, whatever its connections were.
+// Like worker_is_silent, but counts from worker_worked_at, so that a new login changes nothing.
 bool worker_is_overdue(const struct worker *worker, struct now now);
 
 // miner_book_workers.c
@@ -198,18 +237,19 @@ struct worker *group_claim_worker(struct miner_book *book, const struct session_
 void worker_set_origin(struct miner_book *book, struct worker *worker, enum miner_origin origin);
 struct worker *miner_book_worker(const struct miner_book *book, const struct script *payout,
                                  const char *name);
-// It mines from now on. Time without work does not count for its pace.
+// Notes that the worker mines from now on. The pause before does not count for its pace.
 void worker_begin(struct worker *worker, struct now now);
-// One more connection, from this address with port (NULL: unknown), or one less.
+// These count one connection more or less. `address` has its IP address and port, or is NULL.
 void worker_arrive(struct miner_book *book, struct worker *worker, const char *address,
                    struct now now);
 void worker_leave(struct miner_book *book, struct worker *worker, struct now now);
-// It has a share in the session of another worker, and becomes the last to be forgotten.
+// Notes a share of the worker in the session of another. It becomes the last to be forgotten.
 void worker_join_proxy(struct miner_book *book, struct worker *worker, struct session_owner *owner,
                        struct now now);
 void worker_leave_proxy(struct worker *worker);
 void worker_forget(struct miner_book *book, struct worker *worker);
-#define FORGOTTEN_AT_ONCE 128 // workers, in a turn
+// One turn of the event loop forgets at most so many workers.
+#define FORGOTTEN_AT_ONCE 128
 // Forgets some workers with is_removed. True if more are left.
 bool miner_book_forget_removed(struct miner_book *book);
 // Removes some of the workers that have been away for a month.
@@ -222,7 +262,7 @@ void miner_book_settle(struct miner_book *book, struct now now);
 void miner_book_clear_workers(struct miner_book *book);
 
 // miner_book_view.c
-// Its own, or the one of its proxy.
+// Returns the number of its own connections, or 1 if it mines only through a proxy.
 uint32_t worker_connections(const struct worker *worker, struct now now);
 enum worker_state worker_state_of(const struct worker *worker, struct now now);
 // True if it has ever sent a valid share.
@@ -235,24 +275,24 @@ void worker_enter_counts(struct miner_book *book, const struct worker *worker);
 void worker_leave_counts(struct miner_book *book, const struct worker *worker);
 // Call it after an event that may have changed the state or the facts.
 void worker_recount(struct miner_book *book, struct worker *worker, struct now now);
-// A step of the round of counts.
+// Recounts the next `visits` workers, to notice states that time alone has changed.
 void miner_book_recount(struct miner_book *book, size_t visits, struct now now);
 
 // miner_book_log.c
-// The empty table of the book. NULL if the store cannot be read.
+// Creates the book's log of work, with an empty table. Returns NULL if the store cannot be read.
 struct work_days *miner_book_open_days(struct miner_book *book);
 
 // miner_book_charts.c
-// Also counts it for the node.
+// Adds a share to the charts of the last hour, for the address and for the whole node.
 void group_count_in_hour(const struct miner_book *book, struct payout_group *group,
                          struct bucket share, struct now now);
-// Call it once, after loading.
+// Estimates the charts of the last hour from the log. Call it once, after loading.
 void miner_book_derive_hours(struct miner_book *book, struct now now);
 
 // miner_book_store.c
 // False if the store cannot be read; nothing was written then.
 bool miner_book_load(struct miner_book *book, struct now now);
-// From the record of an address; zero as far as that is damaged.
+// These facts are read from the record of an address. Those in a damaged part are zero.
 struct saved_address {
     struct wall_time share_at;
     enum miner_origin origin;

@@ -127,7 +127,7 @@ enum worker_state worker_state_of(const struct worker *worker, struct now now)
 
 bool worker_has_mined(const struct worker *worker)
 {
-    return worker->has_worked || worker->tally.work_accepted > 0;
+    return worker->visit == VISIT_WORKED || worker->tally.work_accepted > 0;
 }
 
 enum worker_activity worker_activity_of(const struct worker *worker, enum worker_state state,
@@ -143,7 +143,7 @@ enum worker_activity worker_activity_of(const struct worker *worker, enum worker
     if (!worker_is_overdue(worker, now))
         return pace->is_low || pace->trend.is_slow ? ACTIVITY_SLOW : ACTIVITY_MINING;
     // After a pause, one login gets the usual time for a share, which is long for a slow miner.
-    bool is_starting = state != WORKER_SILENT && !worker->has_left_idle;
+    bool is_starting = state != WORKER_SILENT && worker->visit != VISIT_LEFT_IDLE;
     bool is_expected = now.mono.ms - worker_worked_at(worker).ms < WORKER_INACTIVE_MS;
     return is_expected && !is_starting ? ACTIVITY_STOPPED : ACTIVITY_WAITING;
 }
@@ -180,23 +180,18 @@ bool miner_book_find_worker(const struct miner_book *book, const struct script *
     return worker != NULL;
 }
 
-// The workers of an address in the order of their names, or with NULL those of all.
-static struct worker_walk walk_of(const struct miner_book *book, const struct script *payout)
+// Walks the workers after this place, in the order of their names.
+static struct worker_walk walk_from(const struct worker_order *order,
+                                    const struct worker_place *place)
 {
-    static const struct worker_order none = {.count = 0};
-    const struct payout_group *group = payout == NULL ? NULL : miner_book_group(book, payout);
-    if (payout == NULL)
-        return worker_order_walk(&book->workers, 0);
-    return worker_order_walk(group == NULL ? &none : &group->workers, 0);
+    return place->payout.size == 0 ? worker_order_walk(order, 0)
+                                   : worker_order_walk_after(order, &place->payout, place->name);
 }
 
 size_t miner_book_next_workers(const struct miner_book *book, struct worker_place *place,
                                size_t most, worker_found *found, void *context)
 {
-    struct worker_walk walk =
-        place->payout.size == 0
-            ? worker_order_walk(&book->workers, 0)
-            : worker_order_walk_after(&book->workers, &place->payout, place->name);
+    struct worker_walk walk = walk_from(&book->workers, place);
     const struct worker *worker, *last = NULL;
     size_t count = 0;
     // A walk loads only the states of workers into the cache. A second one adds the rest.
@@ -224,11 +219,12 @@ size_t miner_book_next_lines(const struct miner_book *book, const struct script 
                              struct worker_place *place, struct now now,
                              struct worker_line lines[WORKER_LINES_MAX])
 {
-    struct worker_walk walk = walk_of(book, payout);
+    const struct payout_group *group = payout == NULL ? NULL : miner_book_group(book, payout);
+    if (payout != NULL && group == NULL)
+        return 0;
+    struct worker_walk walk = walk_from(group == NULL ? &book->workers : &group->workers, place);
     const struct worker *worker;
     size_t i = 0;
-    if (place->payout.size > 0)
-        walk = worker_order_walk_after(walk.order, &place->payout, place->name);
     for (; i < WORKER_LINES_MAX && (worker = worker_order_next(&walk)) != NULL; i++) {
         struct wall_time since;
         enum worker_state state = find_state(worker, now, &since);
