@@ -55,14 +55,9 @@ struct ban_table *ban_table_new(const struct env *env, const struct stratum_conf
 
 void ban_table_free(struct ban_table *table)
 {
-    size_t cursor = 0;
-    struct hash256 key;
-    void *entry;
     if (table == NULL)
         return;
-    while (map_next(table->entries, &cursor, &key, &entry))
-        free(entry);
-    map_free(table->entries);
+    map_free_with_values(table->entries);
     free(table->listed);
     free(table);
 }

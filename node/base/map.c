@@ -65,6 +65,13 @@ void map_free(struct map *map)
     free(map);
 }
 
+void map_free_with_values(struct map *map)
+{
+    for (size_t i = map == NULL ? 0 : map->count; i > 0; i--)
+        free(map->values[i - 1]);
+    map_free(map);
+}
+
 size_t map_count(const struct map *map)
 {
     return map->count;

@@ -20,6 +20,8 @@ struct map *map_new_of_keyed(const struct env *env);
 // The same for values that begin with their number, a uint64_t.
 struct map *map_new_of_numbered(const struct env *env);
 void map_free(struct map *map);
+// Also calls free() on each value. NULL is allowed.
+void map_free_with_values(struct map *map);
 size_t map_count(const struct map *map);
 // NULL if the key is absent.
 void *map_find(const struct map *map, const struct hash256 *key);

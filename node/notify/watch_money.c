@@ -77,14 +77,9 @@ struct watch_money *watch_money_new(const struct env *env, notify_happened *happ
 
 void watch_money_free(struct watch_money *watch)
 {
-    size_t cursor = 0;
-    struct hash256 key;
-    void *payee;
     if (watch == NULL)
         return;
-    while (map_next(watch->payees, &cursor, &key, &payee))
-        free(payee);
-    map_free(watch->payees);
+    map_free_with_values(watch->payees);
     free(watch);
 }
 

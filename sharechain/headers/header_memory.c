@@ -21,12 +21,7 @@ struct header_cache *header_cache_new(const struct env *env)
 
 void header_cache_free(struct header_cache *cache)
 {
-    size_t cursor = 0;
-    struct hash256 id;
-    void *node;
-    while (map_next(cache->nodes, &cursor, &id, &node))
-        free(node);
-    map_free(cache->nodes);
+    map_free_with_values(cache->nodes);
     free(cache);
 }
 

@@ -29,11 +29,6 @@ void miner_book_see(const struct miner_book *book, struct wall_time *seen_at, st
 
 static void discard(struct miner_book *book)
 {
-    size_t cursor = 0;
-    struct hash256 key;
-    void *owner;
-    while (map_next(book->sessions, &cursor, &key, &owner))
-        free(owner);
     miner_book_clear_workers(book);
     for (size_t i = 0; i < book->groups_count; i++)
         group_free(book->groups[i]);
@@ -41,8 +36,8 @@ static void discard(struct miner_book *book)
     group_free(book->whole);
     work_days_free(book->days);
     map_free(book->facts);
-    map_free(book->hosts);
-    map_free(book->sessions);
+    map_free_with_values(book->hosts);
+    map_free_with_values(book->sessions);
     free(book);
 }
 

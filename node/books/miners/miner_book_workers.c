@@ -422,11 +422,6 @@ void miner_book_settle(struct miner_book *book, struct now now)
 
 void miner_book_clear_workers(struct miner_book *book)
 {
-    size_t cursor = 0;
-    struct hash256 key;
-    void *host;
-    while (map_next(book->hosts, &cursor, &key, &host))
-        free(host);
     struct worker_walk walk = worker_order_walk(&book->workers, 0);
     for (struct worker *worker; (worker = worker_order_next(&walk)) != NULL;)
         worker_free(book, worker);

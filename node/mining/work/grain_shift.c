@@ -100,11 +100,7 @@ void address_parts_update(struct address_parts *parts, const struct env *env,
 
 void address_parts_clear(struct address_parts *parts)
 {
-    struct hash256 key;
-    void *part;
-    for (size_t cursor = 0; parts->parts != NULL && map_next(parts->parts, &cursor, &key, &part);)
-        free(part);
-    map_free(parts->parts);
+    map_free_with_values(parts->parts);
     *parts = (struct address_parts){.parts = NULL};
 }
 
