@@ -2,11 +2,14 @@
 
 add_compile_options(${TEST_OPTIONS})
 
+shoal_library(unit SOURCES ../support/unit.c ../support/unit_main.c
+  LINKS PkgConfig::CMOCKA PkgConfig::SODIUM)
+
 # shoal_test(NAME SOURCES ... LINKS ...): a cmocka program, run by ctest and by tests/run.
 function(shoal_test name)
   cmake_parse_arguments(arg "" "" "SOURCES;LINKS" ${ARGN})
   add_executable(${name} ${arg_SOURCES})
-  target_link_libraries(${name} PRIVATE ${arg_LINKS} PkgConfig::CMOCKA)
+  target_link_libraries(${name} PRIVATE unit ${arg_LINKS})
   set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/tests/unit)
   add_test(NAME ${name} COMMAND ${name})
   shoal_label_test(${name} ${name})

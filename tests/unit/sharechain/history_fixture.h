@@ -2,11 +2,7 @@
 #ifndef SHOAL_TESTS_UNIT_SHARECHAIN_HISTORY_FIXTURE_H
 #define SHOAL_TESTS_UNIT_SHARECHAIN_HISTORY_FIXTURE_H
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 #include "tests/unit/node/mining/chain_port/chain_port_fixture.h"
 
 #define PAIR_BLOCK_LINKS 11
@@ -19,7 +15,11 @@ struct pair {
     struct port_sync sync; // from a to b
 };
 
-// A test that runs in one version of the protocol, or once in each. It begins with pair_open.
+// Tests that run in one version of the protocol, in two, or in each. They begin with pair_open.
+#define VERSION_TEST(name, version)   UNIT_CASES(name, IN_VERSION(name, version))
+#define TWO_VERSIONS_TEST(name, a, b) UNIT_CASES(name, IN_VERSION(name, a), IN_VERSION(name, b))
+#define EACH_VERSION_TEST(name)                                                                    \
+    UNIT_CASES(name, IN_VERSION(name, 1), IN_VERSION(name, 2), IN_VERSION(name, 3))
 #define IN_VERSION(test, version)                                                                  \
     {                                                                                              \
         #test " (version " #version ")", test, NULL, NULL, &(uint8_t)                              \

@@ -1,0 +1,56 @@
+#include "tests/support/unit.h"
+
+#include <assert.h>
+#include <sodium.h>
+#include <stdbool.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define TESTS_MAX 512 // of a group; not allocated, because some tests measure the heap
+
+// The linker defines the bounds of the section. A program without tests does not link.
+extern const struct unit_entry *entries[] __asm__("__start_unit_entries");
+extern const struct unit_entry *entries_end[] __asm__("__stop_unit_entries");
+
+static bool is_above(const struct unit_entry *a, const struct unit_entry *b)
+{
+    return a->line < b->line && strcmp(a->file, b->file) == 0;
+}
+
+// Files are in the order of linking, but compilers may emit the entries of a file in any order.
+static void sort_entries(size_t count)
+{
+    for (size_t i = 1; i < count; i++) {
+        const struct unit_entry *entry = entries[i];
+        size_t at = i;
+        for (; at > 0 && is_above(entry, entries[at - 1]); at--)
+            entries[at] = entries[at - 1];
+        entries[at] = entry;
+    }
+}
+
+int unit_run(const char *title, void *state)
+{
+    size_t end = ((uintptr_t)entries_end - (uintptr_t)entries) / sizeof(entries[0]);
+    int status = EXIT_SUCCESS;
+    if (sodium_init() < 0)
+        return EXIT_FAILURE;
+    sort_entries(end);
+    for (size_t at = 0; at < end;) {
+        struct CMUnitTest group = {0}, tests[TESTS_MAX];
+        size_t n = 0;
+        if (entries[at]->cases->test_func == NULL)
+            group = *entries[at++]->cases;
+        for (; at < end && entries[at]->cases->test_func != NULL; at++) {
+            for (size_t i = 0; i < entries[at]->count; i++, n++) {
+                assert(n < TESTS_MAX);
+                tests[n] = entries[at]->cases[i];
+                if (tests[n].initial_state == NULL)
+                    tests[n].initial_state = state;
+            }
+        }
+        if (_cmocka_run_group_tests(title, tests, n, group.setup_func, group.teardown_func) != 0)
+            status = EXIT_FAILURE;
+    }
+    return status;
+}
