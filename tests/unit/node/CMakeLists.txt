@@ -1,12 +1,14 @@
 set(support ${CMAKE_SOURCE_DIR}/tests/support)
 
 # shoal_test_folder(FOLDER libraries...): a program for each *_test.c of the folder, named like
-# net_tcp_test. Its other C files are the library net_fixture.
+# net_tcp_test. Files named like tcp_cases_*.c have further tests of that program. The other C files
+# are the library net_fixture.
 function(shoal_test_folder folder)
   get_filename_component(part ${folder} NAME)
   file(GLOB tests CONFIGURE_DEPENDS ${folder}/*_test.c)
   file(GLOB others CONFIGURE_DEPENDS ${folder}/*.c)
   list(REMOVE_ITEM others ${tests})
+  list(FILTER others EXCLUDE REGEX "_cases_[^/]*$")
   set(links ${ARGN})
   if(others)
     shoal_library(${part}_fixture SOURCES ${others} LINKS ${links} PkgConfig::CMOCKA)
@@ -15,7 +17,9 @@ function(shoal_test_folder folder)
   foreach(test IN LISTS tests)
     get_filename_component(name ${test} NAME_WE)
     string(REGEX REPLACE "^${part}_" "" name ${name})
-    shoal_test(${part}_${name} SOURCES ${test} LINKS ${links})
+    string(REGEX REPLACE "_test.c$" "_cases_*.c" pattern ${test})
+    file(GLOB cases ${pattern})
+    shoal_test(${part}_${name} SOURCES ${test} ${cases} LINKS ${links})
   endforeach()
 endfunction()
 

@@ -177,10 +177,11 @@ static void mining_channel_takes_2000_bytes_and_4000_in_a_hand_over(void **state
     rig_free(rig);
 }
 
+_Static_assert(sizeof(struct session) <= 2048, "half of what a session may cost is its jobs");
+_Static_assert(sizeof(struct job) <= 384, "a session keeps eight of them");
+
 int main(void)
 {
-    _Static_assert(sizeof(struct session) <= 2048, "half of what a session may cost is its jobs");
-    _Static_assert(sizeof(struct job) <= 384, "a session keeps eight of them");
     const struct CMUnitTest tests[] = {
         // This one is first, because a used heap may answer with a larger free block.
         cmocka_unit_test(mining_channel_takes_2000_bytes_and_4000_in_a_hand_over),

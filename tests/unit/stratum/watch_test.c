@@ -1,13 +1,11 @@
 // The watch with model devices. With --week, 1,000 healthy ones mine for a week, and each faulty
 // model is tried with 1,000 seeds.
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 #include "node/coin/pow/target.h"
 #include "stratum/engine.h"
+#include "tests/support/unit.h"
 #include "tests/unit/stratum/farm.h"
-#include <cmocka.h>
 
 #define FITTING  20 // payouts that a faulty device can process
 #define BITAXE   "bitaxe/BM1370/v2.16.0"
@@ -82,7 +80,7 @@ static int64_t time_in_growing_pool(uint64_t seed, enum farm_fault fault)
     return ms;
 }
 
-static void each_fault_is_named_within_five_minutes_while_the_pool_grows(void **state)
+UNIT_TEST(each_fault_is_named_within_five_minutes_while_the_pool_grows)
 {
     const struct extent *extent = *state;
     for (enum farm_fault fault = 0; fault < FARM_FAULTS; fault++) {
@@ -97,9 +95,8 @@ static void each_fault_is_named_within_five_minutes_while_the_pool_grows(void **
     }
 }
 
-static void each_fault_is_named_from_the_first_job_on(void **state)
+UNIT_TEST(each_fault_is_named_from_the_first_job_on)
 {
-    (void)state;
     static const char *const texts[STRATUM_SYMPTOMS_COUNT] = {
         "", "it sends invalid shares with", "it sends no shares with", "it disconnects with"};
     for (enum farm_fault fault = 0; fault < FARM_FAULTS; fault++) {
@@ -110,9 +107,8 @@ static void each_fault_is_named_from_the_first_job_on(void **state)
     }
 }
 
-static void fault_is_found_despite_solo_slices_or_a_high_difficulty(void **state)
+UNIT_TEST(fault_is_found_despite_solo_slices_or_a_high_difficulty)
 {
-    (void)state;
     static const struct {
         const char *agent, *password;
         double hashrate;
@@ -136,7 +132,7 @@ static void fault_is_found_despite_solo_slices_or_a_high_difficulty(void **state
     }
 }
 
-static void healthy_devices_are_never_refused_and_lose_next_to_nothing(void **state)
+UNIT_TEST(healthy_devices_are_never_refused_and_lose_next_to_nothing)
 {
     static const struct farm_model models[] = {
         {.errors_permille = 20},
@@ -181,9 +177,8 @@ static void healthy_devices_are_never_refused_and_lose_next_to_nothing(void **st
     farm_free(farm);
 }
 
-static void device_that_wakes_during_a_control_loses_one_share(void **state)
+UNIT_TEST(device_that_wakes_during_a_control_loses_one_share)
 {
-    (void)state;
     struct farm *farm = farm_new(1, 48);
     struct farm_device *device = farm_add(farm, (struct farm_model){.password = "d=100000"});
     farm_pause(farm, device, true);
@@ -201,9 +196,8 @@ static void device_that_wakes_during_a_control_loses_one_share(void **state)
 }
 
 // Its share takes half an hour, so most of its connections end without one.
-static void slow_device_that_reconnects_is_not_kept_on_controls(void **state)
+UNIT_TEST(slow_device_that_reconnects_is_not_kept_on_controls)
 {
-    (void)state;
     static const int lifetimes_s[] = {25, 55, 130, 900};
     for (size_t i = 0; i < sizeof(lifetimes_s) / sizeof(*lifetimes_s); i++) {
         struct farm *farm = farm_new(i, 48);
@@ -223,9 +217,8 @@ static void slow_device_that_reconnects_is_not_kept_on_controls(void **state)
 }
 
 // NiceHash leaves if the grains are too easy for it, but stays on a control, which has no grains.
-static void hang_up_on_too_easy_jobs_is_not_blamed_on_the_coinbase(void **state)
+UNIT_TEST(hang_up_on_too_easy_jobs_is_not_blamed_on_the_coinbase)
 {
-    (void)state;
     static const char *const trusted[] = {"NiceHash"};
     struct farm *farm = farm_new(1, 48);
     struct farm_model model = faulty(FARM_HANGS_UP);
@@ -243,9 +236,8 @@ static void hang_up_on_too_easy_jobs_is_not_blamed_on_the_coinbase(void **state)
     farm_free(farm);
 }
 
-static void device_without_shares_leaves_the_control_that_it_inherits(void **state)
+UNIT_TEST(device_without_shares_leaves_the_control_that_it_inherits)
 {
-    (void)state;
     struct farm *farm = farm_new(1, 48);
     struct farm_device *device = farm_add(farm, (struct farm_model){.password = "d=100000"});
     farm_pause(farm, device, true);
@@ -257,9 +249,8 @@ static void device_without_shares_leaves_the_control_that_it_inherits(void **sta
     farm_free(farm);
 }
 
-static void one_hang_up_does_not_change_the_symptom_of_a_silent_device(void **state)
+UNIT_TEST(one_hang_up_does_not_change_the_symptom_of_a_silent_device)
 {
-    (void)state;
     for (int64_t ms = 10 * SECOND; ms < NAMED_MS; ms += 10 * SECOND) {
         struct farm *farm = farm_new(1, 48);
         struct farm_device *device = farm_add(farm, faulty(FARM_STOPS));
@@ -272,9 +263,8 @@ static void one_hang_up_does_not_change_the_symptom_of_a_silent_device(void **st
     }
 }
 
-static void verdict_meets_each_login_until_it_expires_and_then_lasts_longer(void **state)
+UNIT_TEST(verdict_meets_each_login_until_it_expires_and_then_lasts_longer)
 {
-    (void)state;
     struct farm *farm = with_refused(faulty(FARM_STOPS));
     struct farm_device *device = farm->devices;
     for (int hours = 1; hours <= 2; hours++) {
@@ -289,9 +279,8 @@ static void verdict_meets_each_login_until_it_expires_and_then_lasts_longer(void
     farm_free(farm);
 }
 
-static void verdict_ends_with_other_firmware(void **state)
+UNIT_TEST(verdict_ends_with_other_firmware)
 {
-    (void)state;
     struct farm *farm = with_refused(faulty(FARM_STOPS));
     farm->devices->model.agent = "Antminer S21 Pro/2";
     farm->devices->model.coinbase_max = 0;
@@ -299,9 +288,8 @@ static void verdict_ends_with_other_firmware(void **state)
     farm_free(farm);
 }
 
-static void verdict_ends_when_the_coinbase_is_clearly_shorter(void **state)
+UNIT_TEST(verdict_ends_when_the_coinbase_is_clearly_shorter)
 {
-    (void)state;
     struct farm *farm = with_refused(faulty(FARM_STOPS));
     unsigned jobs = farm->devices->jobs;
     farm_set_payouts(farm, 46);
@@ -316,9 +304,8 @@ static void verdict_ends_when_the_coinbase_is_clearly_shorter(void **state)
     farm_free(farm);
 }
 
-static void healthy_namesake_is_never_refused(void **state)
+UNIT_TEST(healthy_namesake_is_never_refused)
 {
-    (void)state;
     for (enum farm_fault fault = 0; fault < FARM_FAULTS; fault++) {
         struct farm *farm = farm_new(1, 48);
         struct farm_device *healthy = farm_add(farm, (struct farm_model){.host = 1, .worker = 1});
@@ -333,9 +320,8 @@ static void healthy_namesake_is_never_refused(void **state)
     }
 }
 
-static void site_of_faulty_namesakes_is_refused_and_not_banned(void **state)
+UNIT_TEST(site_of_faulty_namesakes_is_refused_and_not_banned)
 {
-    (void)state;
     for (enum farm_fault fault = 0; fault < FARM_FAULTS; fault++) {
         struct farm *farm = farm_new(1, 48);
         struct stratum_totals totals;
@@ -350,9 +336,8 @@ static void site_of_faulty_namesakes_is_refused_and_not_banned(void **state)
     }
 }
 
-static void guest_gets_no_other_device_refused_by_taking_its_name(void **state)
+UNIT_TEST(guest_gets_no_other_device_refused_by_taking_its_name)
 {
-    (void)state;
     static const struct farm_model victims[] = {
         {.host = 1, .worker = 1},
         {.host = 2, .worker = 1, .is_guest = true},
@@ -369,9 +354,8 @@ static void guest_gets_no_other_device_refused_by_taking_its_name(void **state)
     }
 }
 
-static void evidence_is_bounded_and_guests_displace_none_of_the_owner(void **state)
+UNIT_TEST(evidence_is_bounded_and_guests_displace_none_of_the_owner)
 {
-    (void)state;
     struct farm *farm = with_refused(faulty(FARM_STOPS));
     struct farm_device *guest = farm_add(
         farm, (struct farm_model){.is_guest = true, .coinbase_max = 600, .fault = FARM_HANGS_UP});
@@ -388,9 +372,8 @@ static void evidence_is_bounded_and_guests_displace_none_of_the_owner(void **sta
     farm_free(farm);
 }
 
-static void trusted_device_passes_the_table_and_stays_watched(void **state)
+UNIT_TEST(trusted_device_passes_the_table_and_stays_watched)
 {
-    (void)state;
     static const char *const trusted[] = {"Antminer S19"};
     struct farm *farm = farm_new(1, 48);
     struct farm_device *device =
@@ -412,9 +395,8 @@ static void trusted_device_passes_the_table_and_stays_watched(void **state)
     farm_free(farm);
 }
 
-static void node_without_solo_jobs_blames_only_invalid_shares(void **state)
+UNIT_TEST(node_without_solo_jobs_blames_only_invalid_shares)
 {
-    (void)state;
     struct farm *farm = farm_new(1, 48);
     farm->denies_solo = true;
     const struct farm_device *silent = farm_add(
@@ -449,9 +431,8 @@ static bool is_probe_refused(struct farm *farm)
     return device->refusals > before;
 }
 
-static void probe_without_a_login_meets_the_verdict(void **state)
+UNIT_TEST(probe_without_a_login_meets_the_verdict)
 {
-    (void)state;
     struct farm *farm = farm_new(1, 48);
     farm->stratum->config.pool_version = 2;
     struct farm_model model = faulty(FARM_STOPS);
@@ -465,9 +446,8 @@ static void probe_without_a_login_meets_the_verdict(void **state)
     farm_free(farm);
 }
 
-static void verdict_on_a_guest_behind_a_proxy_meets_no_probe(void **state)
+UNIT_TEST(verdict_on_a_guest_behind_a_proxy_meets_no_probe)
 {
-    (void)state;
     struct farm *farm = farm_new(1, 48);
     farm->stratum->config.pool_version = 2;
     struct farm_model model = faulty(FARM_STOPS);
@@ -480,9 +460,8 @@ static void verdict_on_a_guest_behind_a_proxy_meets_no_probe(void **state)
     farm_free(farm);
 }
 
-static void test_continues_through_live_upgrades(void **state)
+UNIT_TEST(test_continues_through_live_upgrades)
 {
-    (void)state;
     for (enum farm_fault fault = 0; fault < FARM_FAULTS; fault++) {
         struct farm *farm = farm_new(1, 48);
         farm_add(farm, faulty(fault));
@@ -500,30 +479,5 @@ int main(int argc, char **argv)
     struct extent extent = {.seeds = 5, .devices = 30, .ms = 8 * HOUR};
     if (argc > 1 && strcmp(argv[1], "--week") == 0)
         extent = (struct extent){.seeds = 1000, .devices = 1000, .ms = 7 * (24 * HOUR)};
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test_prestate(each_fault_is_named_within_five_minutes_while_the_pool_grows,
-                                  &extent),
-        cmocka_unit_test(each_fault_is_named_from_the_first_job_on),
-        cmocka_unit_test(fault_is_found_despite_solo_slices_or_a_high_difficulty),
-        cmocka_unit_test_prestate(healthy_devices_are_never_refused_and_lose_next_to_nothing,
-                                  &extent),
-        cmocka_unit_test(device_that_wakes_during_a_control_loses_one_share),
-        cmocka_unit_test(slow_device_that_reconnects_is_not_kept_on_controls),
-        cmocka_unit_test(hang_up_on_too_easy_jobs_is_not_blamed_on_the_coinbase),
-        cmocka_unit_test(device_without_shares_leaves_the_control_that_it_inherits),
-        cmocka_unit_test(one_hang_up_does_not_change_the_symptom_of_a_silent_device),
-        cmocka_unit_test(verdict_meets_each_login_until_it_expires_and_then_lasts_longer),
-        cmocka_unit_test(verdict_ends_with_other_firmware),
-        cmocka_unit_test(verdict_ends_when_the_coinbase_is_clearly_shorter),
-        cmocka_unit_test(healthy_namesake_is_never_refused),
-        cmocka_unit_test(site_of_faulty_namesakes_is_refused_and_not_banned),
-        cmocka_unit_test(guest_gets_no_other_device_refused_by_taking_its_name),
-        cmocka_unit_test(evidence_is_bounded_and_guests_displace_none_of_the_owner),
-        cmocka_unit_test(trusted_device_passes_the_table_and_stays_watched),
-        cmocka_unit_test(node_without_solo_jobs_blames_only_invalid_shares),
-        cmocka_unit_test(probe_without_a_login_meets_the_verdict),
-        cmocka_unit_test(verdict_on_a_guest_behind_a_proxy_meets_no_probe),
-        cmocka_unit_test(test_continues_through_live_upgrades),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return unit_run("tests", &extent);
 }

@@ -1,14 +1,12 @@
 // Behaviour common to both stores: each test runs on each.
 #include "sharechain/store/store.h"
 
-#include <stdarg.h>
-#include <setjmp.h>
-#include <cmocka.h>
 #include <stdio.h>
 #include <string.h>
 #include "tests/support/raw_store.h"
 #include "tests/support/settle.h"
 #include "tests/support/test_folder.h"
+#include "tests/support/unit.h"
 
 struct fixture {
     struct store *store;
@@ -36,6 +34,12 @@ static int set_up_lmdb(void **state)
         print_error("%s\n", error.text);
     *state = fixture;
     return fixture->store == NULL ? -1 : 0;
+}
+
+static int set_up(void **state)
+{
+    const bool *is_lmdb = *state;
+    return *is_lmdb ? set_up_lmdb(state) : set_up_memory(state);
 }
 
 static int tear_down(void **state)
@@ -108,7 +112,7 @@ static void assert_each(struct store *store, enum store_table table, const char 
     buffer_clear(&listing.text);
 }
 
-static void value_is_read_back_at_once_and_when_settled(void **state)
+UNIT_TEST(value_is_read_back_at_once_and_when_settled, set_up, tear_down)
 {
     struct store *store = store_of(state);
     put(store, STORE_SHARES, "key", "value");
@@ -117,7 +121,7 @@ static void value_is_read_back_at_once_and_when_settled(void **state)
     assert_value(store, STORE_SHARES, "key", "value");
 }
 
-static void missing_key_is_not_found(void **state)
+UNIT_TEST(missing_key_is_not_found, set_up, tear_down)
 {
     struct store *store = store_of(state);
     assert_missing(store, STORE_SHARES, "key");
@@ -129,7 +133,7 @@ static void missing_key_is_not_found(void **state)
     assert_missing(store, STORE_SHARES, "key2");
 }
 
-static void later_put_replaces_the_earlier_one(void **state)
+UNIT_TEST(later_put_replaces_the_earlier_one, set_up, tear_down)
 {
     struct store *store = store_of(state);
     put(store, STORE_SHARES, "key", "first value");
@@ -142,7 +146,7 @@ static void later_put_replaces_the_earlier_one(void **state)
     assert_value(store, STORE_SHARES, "key", "third");
 }
 
-static void removed_key_is_gone_until_it_is_put_again(void **state)
+UNIT_TEST(removed_key_is_gone_until_it_is_put_again, set_up, tear_down)
 {
     struct store *store = store_of(state);
     put(store, STORE_SHARES, "key", "value");
@@ -158,7 +162,7 @@ static void removed_key_is_gone_until_it_is_put_again(void **state)
     assert_value(store, STORE_SHARES, "key", "again");
 }
 
-static void removal_of_a_missing_key_is_done_and_durable(void **state)
+UNIT_TEST(removal_of_a_missing_key_is_done_and_durable, set_up, tear_down)
 {
     struct store *store = store_of(state);
     uint64_t sequence = store_remove(store, STORE_SHARES, "never", 5);
@@ -167,7 +171,7 @@ static void removal_of_a_missing_key_is_done_and_durable(void **state)
     assert_true(store_durable(store) >= sequence);
 }
 
-static void empty_value_is_there(void **state)
+UNIT_TEST(empty_value_is_there, set_up, tear_down)
 {
     struct store *store = store_of(state);
     store_put(store, STORE_META, "key", 3, NULL, 0);
@@ -176,7 +180,7 @@ static void empty_value_is_there(void **state)
     assert_value(store, STORE_META, "key", "");
 }
 
-static void value_is_appended_to_what_the_buffer_holds(void **state)
+UNIT_TEST(value_is_appended_to_what_the_buffer_holds, set_up, tear_down)
 {
     struct store *store = store_of(state);
     put(store, STORE_META, "key", "value");
@@ -189,7 +193,7 @@ static void value_is_appended_to_what_the_buffer_holds(void **state)
     buffer_clear(&out);
 }
 
-static void tables_do_not_see_each_other(void **state)
+UNIT_TEST(tables_do_not_see_each_other, set_up, tear_down)
 {
     struct store *store = store_of(state);
     put(store, STORE_SHARES, "key", "share");
@@ -204,7 +208,7 @@ static void tables_do_not_see_each_other(void **state)
     }
 }
 
-static void key_and_value_may_hold_any_byte_and_the_longest_key_fits(void **state)
+UNIT_TEST(key_and_value_may_hold_any_byte_and_the_longest_key_fits, set_up, tear_down)
 {
     struct store *store = store_of(state);
     uint8_t key[STORE_KEY_SIZE_MAX], value[5000];
@@ -224,7 +228,7 @@ static void key_and_value_may_hold_any_byte_and_the_longest_key_fits(void **stat
     }
 }
 
-static void callers_memory_may_change_after_the_put(void **state)
+UNIT_TEST(callers_memory_may_change_after_the_put, set_up, tear_down)
 {
     struct store *store = store_of(state);
     char key[] = "key", value[] = "value";
@@ -237,7 +241,7 @@ static void callers_memory_may_change_after_the_put(void **state)
     assert_missing(store, STORE_META, "xxx");
 }
 
-static void each_visits_keys_in_the_order_of_bytes(void **state)
+UNIT_TEST(each_visits_keys_in_the_order_of_bytes, set_up, tear_down)
 {
     struct store *store = store_of(state);
     put(store, STORE_SHARES, "b", "1");
@@ -250,7 +254,7 @@ static void each_visits_keys_in_the_order_of_bytes(void **state)
     assert_each(store, STORE_SHARES, NULL, expected);
 }
 
-static void each_starts_at_the_first_key_not_smaller_than_from(void **state)
+UNIT_TEST(each_starts_at_the_first_key_not_smaller_than_from, set_up, tear_down)
 {
     struct store *store = store_of(state);
     put(store, STORE_SHARES, "b", "1");
@@ -264,7 +268,7 @@ static void each_starts_at_the_first_key_not_smaller_than_from(void **state)
     }
 }
 
-static void each_merges_what_is_settled_with_what_is_not(void **state)
+UNIT_TEST(each_merges_what_is_settled_with_what_is_not, set_up, tear_down)
 {
     struct store *store = store_of(state);
     put(store, STORE_SHARES, "b", "settled");
@@ -285,7 +289,7 @@ static void each_merges_what_is_settled_with_what_is_not(void **state)
     }
 }
 
-static void each_stops_when_the_visitor_says_so(void **state)
+UNIT_TEST(each_stops_when_the_visitor_says_so, set_up, tear_down)
 {
     struct store *store = store_of(state);
     put(store, STORE_SHARES, "a", "1");
@@ -314,7 +318,7 @@ static bool get_same_key_of_bodies(void *context, const void *key, size_t key_si
     return true;
 }
 
-static void visitor_may_look_up_other_entries(void **state)
+UNIT_TEST(visitor_may_look_up_other_entries, set_up, tear_down)
 {
     struct store *store = store_of(state);
     for (char key[] = "a"; key[0] <= 'z'; key[0]++) {
@@ -331,7 +335,7 @@ static void visitor_may_look_up_other_entries(void **state)
     assert_value(store, STORE_BODIES, "z", "z");
 }
 
-static void sequence_grows_and_becomes_durable(void **state)
+UNIT_TEST(sequence_grows_and_becomes_durable, set_up, tear_down)
 {
     struct store *store = store_of(state);
     uint64_t first = put(store, STORE_SHARES, "a", "1");
@@ -349,7 +353,7 @@ static void sequence_grows_and_becomes_durable(void **state)
     assert_string_equal(text.text, "");
 }
 
-static void schema_is_on_record(void **state)
+UNIT_TEST(schema_is_on_record, set_up, tear_down)
 {
     struct store *store = store_of(state);
     struct buffer out;
@@ -415,7 +419,7 @@ static uint64_t next_random(uint64_t *state)
     return *state >> 33;
 }
 
-static void many_random_changes_agree_with_a_plain_array(void **state)
+UNIT_TEST(many_random_changes_agree_with_a_plain_array, set_up, tear_down)
 {
     struct model *model = test_calloc(1, sizeof *model);
     model->store = store_of(state);
@@ -439,34 +443,8 @@ static void many_random_changes_agree_with_a_plain_array(void **state)
     test_free(model);
 }
 
-#define WITH(set_up, name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
-#define ALL_TESTS(set_up)                                                                          \
-    {                                                                                              \
-        WITH(set_up, value_is_read_back_at_once_and_when_settled),                                 \
-        WITH(set_up, missing_key_is_not_found),                                                    \
-        WITH(set_up, later_put_replaces_the_earlier_one),                                          \
-        WITH(set_up, removed_key_is_gone_until_it_is_put_again),                                   \
-        WITH(set_up, removal_of_a_missing_key_is_done_and_durable),                                \
-        WITH(set_up, empty_value_is_there),                                                        \
-        WITH(set_up, value_is_appended_to_what_the_buffer_holds),                                  \
-        WITH(set_up, tables_do_not_see_each_other),                                                \
-        WITH(set_up, key_and_value_may_hold_any_byte_and_the_longest_key_fits),                    \
-        WITH(set_up, callers_memory_may_change_after_the_put),                                     \
-        WITH(set_up, each_visits_keys_in_the_order_of_bytes),                                      \
-        WITH(set_up, each_starts_at_the_first_key_not_smaller_than_from),                          \
-        WITH(set_up, each_merges_what_is_settled_with_what_is_not),                                \
-        WITH(set_up, each_stops_when_the_visitor_says_so),                                         \
-        WITH(set_up, visitor_may_look_up_other_entries),                                           \
-        WITH(set_up, sequence_grows_and_becomes_durable),                                          \
-        WITH(set_up, schema_is_on_record),                                                         \
-        WITH(set_up, many_random_changes_agree_with_a_plain_array),                                \
-    }
-
 int main(void)
 {
-    const struct CMUnitTest on_memory[] = ALL_TESTS(set_up_memory);
-    const struct CMUnitTest on_lmdb[] = ALL_TESTS(set_up_lmdb);
-    int failed = cmocka_run_group_tests_name("memory", on_memory, NULL, NULL);
-    failed += cmocka_run_group_tests_name("lmdb", on_lmdb, NULL, NULL);
-    return failed;
+    int failed = unit_run("memory", &(bool){false});
+    return failed | unit_run("lmdb", &(bool){true});
 }

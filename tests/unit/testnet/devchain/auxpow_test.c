@@ -1,9 +1,7 @@
 // Merge-mined blocks, submitted by RPC to an auxiliary chain: what it accepts, and each fault with
 // its answer and the reason in the log.
-#include <setjmp.h>
-#include <stdarg.h>
 #include <string.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 #include "tests/unit/testnet/devchain/aux_maker.h"
 #include "tests/unit/testnet/devchain/rpc_fixture.h"
 
@@ -58,9 +56,8 @@ static void expect_refused(struct rpc_fixture *f, const struct aux_spec *spec, c
 }
 
 #define BLOCK_TEST(name, change, expect)                                                           \
-    static void name(void **state)                                                                 \
+    UNIT_TEST(name)                                                                                \
     {                                                                                              \
-        (void)state;                                                                               \
         struct rpc_fixture f;                                                                      \
         struct aux_spec spec;                                                                      \
         set_up(&f, &spec);                                                                         \
@@ -116,9 +113,8 @@ REFUSED_BLOCK(witness_is_refused, spec.has_witness = true, "unexpected-witness")
 REFUSED_BLOCK(too_many_sigops_are_refused, spec.payees = 20001, "bad-blk-sigops")
 
 // The AuxPoW counts: the largest block has a million bytes with it.
-static void block_of_a_million_bytes_is_the_largest(void **state)
+UNIT_TEST(block_of_a_million_bytes_is_the_largest)
 {
-    (void)state;
     struct rpc_fixture f;
     struct aux_spec spec;
     struct buffer block;
@@ -135,9 +131,8 @@ static void block_of_a_million_bytes_is_the_largest(void **state)
     expect_accepted(&f, &spec);
 }
 
-static void truncated_or_longer_blocks_are_undecodable(void **state)
+UNIT_TEST(truncated_or_longer_blocks_are_undecodable)
 {
-    (void)state;
     struct rpc_fixture f;
     struct aux_spec spec;
     struct buffer block;
@@ -152,46 +147,4 @@ static void truncated_or_longer_blocks_are_undecodable(void **state)
     }
     buffer_clear(&block);
     rpc_tear_down(&f);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(one_payee_is_accepted),
-        cmocka_unit_test(thousand_payees_are_accepted),
-        cmocka_unit_test(less_than_the_full_value_is_accepted),
-        cmocka_unit_test(parent_without_transactions_is_accepted),
-        cmocka_unit_test(rolled_version_bits_of_the_parent_are_accepted),
-        cmocka_unit_test(bytes_before_the_marker_are_accepted),
-        cmocka_unit_test(bytes_behind_the_tree_are_accepted),
-        cmocka_unit_test(tree_of_four_chains_is_accepted),
-        cmocka_unit_test(tree_of_thirty_levels_is_accepted),
-        cmocka_unit_test(early_root_needs_no_marker),
-        cmocka_unit_test(other_chain_id_is_refused),
-        cmocka_unit_test(transaction_behind_the_coinbase_is_refused),
-        cmocka_unit_test(parent_with_our_chain_id_is_refused),
-        cmocka_unit_test(branch_of_31_hashes_is_refused),
-        cmocka_unit_test(other_merkle_root_of_the_parent_is_refused),
-        cmocka_unit_test(root_in_wire_order_is_refused),
-        cmocka_unit_test(late_root_needs_a_marker),
-        cmocka_unit_test(second_marker_is_refused),
-        cmocka_unit_test(byte_between_marker_and_root_is_refused),
-        cmocka_unit_test(missing_tree_size_is_refused),
-        cmocka_unit_test(missing_end_of_the_tree_nonce_is_refused),
-        cmocka_unit_test(other_tree_size_is_refused),
-        cmocka_unit_test(other_slot_is_refused),
-        cmocka_unit_test(parent_without_work_is_refused),
-        cmocka_unit_test(block_without_auxpow_needs_own_work),
-        cmocka_unit_test(satoshi_too_much_is_refused),
-        cmocka_unit_test(other_height_is_refused),
-        cmocka_unit_test(unknown_parent_is_refused),
-        cmocka_unit_test(other_bits_are_refused),
-        cmocka_unit_test(base_version_three_is_refused),
-        cmocka_unit_test(other_merkle_root_is_refused),
-        cmocka_unit_test(witness_is_refused),
-        cmocka_unit_test(too_many_sigops_are_refused),
-        cmocka_unit_test(block_of_a_million_bytes_is_the_largest),
-        cmocka_unit_test(truncated_or_longer_blocks_are_undecodable),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

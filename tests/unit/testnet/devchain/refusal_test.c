@@ -1,8 +1,6 @@
 // Every way in which a miner can get a block wrong, one at a time.
-#include <setjmp.h>
-#include <stdarg.h>
 #include <string.h>
-#include <cmocka.h>
+#include "tests/support/unit.h"
 #include "tests/unit/testnet/devchain/block_maker.h"
 
 // A block on genesis with one witness transaction and one without, right in everything.
@@ -38,9 +36,8 @@ static enum block_verdict tear_down(struct fixture *f)
 }
 
 #define REFUSED(name, fault, wanted)                                                               \
-    static void name(void **state)                                                                 \
+    UNIT_TEST(name)                                                                                \
     {                                                                                              \
-        (void)state;                                                                               \
         struct fixture f;                                                                          \
         struct block_spec *spec = &f.spec;                                                         \
         set_up(&f);                                                                                \
@@ -82,9 +79,8 @@ REFUSED(too_many_sigops_are_bad_blk_sigops, spec->p2pkh_outputs = 20001, "bad-bl
 REFUSED(repeated_end_with_the_same_root_is_bad_txns_duplicate, spec->repeat_last = 1,
         "bad-txns-duplicate")
 
-static void limits_themselves_are_fine(void **state)
+UNIT_TEST(limits_themselves_are_fine)
 {
-    (void)state;
     struct test_chain test;
     struct block_spec spec;
     test_chain_open(&test);
@@ -111,9 +107,8 @@ static void limits_themselves_are_fine(void **state)
 
 // One transaction of 4 000 000 weight units less what the rest weighs, and then one unit more: the
 // padding is a witness-free output script, in steps of four.
-static void block_of_more_than_four_million_is_bad_blk_weight(void **state)
+UNIT_TEST(block_of_more_than_four_million_is_bad_blk_weight)
 {
-    (void)state;
     for (int is_over = 0; is_over < 2; is_over++) {
         struct test_chain test;
         struct block_spec spec;
@@ -161,9 +156,8 @@ static void block_of_more_than_four_million_is_bad_blk_weight(void **state)
     }
 }
 
-static void truncated_or_longer_bytes_are_undecodable(void **state)
+UNIT_TEST(truncated_or_longer_bytes_are_undecodable)
 {
-    (void)state;
     struct fixture f;
     struct buffer block;
     set_up(&f);
@@ -232,9 +226,8 @@ static void lock_relative(struct tx_spec *tx)
     tx->sequence = 1;
 }
 
-static void wrong_transactions_spoil_their_block(void **state)
+UNIT_TEST(wrong_transactions_spoil_their_block)
 {
-    (void)state;
     static const struct tx_fault faults[] = {
         {"bad-txns-inputs-missingorspent", spend_missing},
         {"bad-txns-inputs-missingorspent", spend_unknown},
@@ -262,9 +255,8 @@ static void wrong_transactions_spoil_their_block(void **state)
     }
 }
 
-static void double_spends_are_refused_within_a_block_and_across_blocks(void **state)
+UNIT_TEST(double_spends_are_refused_within_a_block_and_across_blocks)
 {
-    (void)state;
     struct test_chain test;
     struct block_spec spec;
     test_chain_open(&test);
@@ -287,9 +279,8 @@ static void double_spends_are_refused_within_a_block_and_across_blocks(void **st
     test_chain_close(&test);
 }
 
-static void child_must_come_after_its_parent(void **state)
+UNIT_TEST(child_must_come_after_its_parent)
 {
-    (void)state;
     struct test_chain test;
     struct block_spec spec;
     test_chain_open(&test);
@@ -312,9 +303,8 @@ static void child_must_come_after_its_parent(void **state)
 }
 
 // A coinbase that pays a bare open script may be spent a hundred blocks later.
-static void coinbase_ripens_for_a_hundred_blocks(void **state)
+UNIT_TEST(coinbase_ripens_for_a_hundred_blocks)
 {
-    (void)state;
     struct test_chain test;
     test_chain_open(&test);
     struct buffer block;
@@ -350,9 +340,8 @@ static void coinbase_ripens_for_a_hundred_blocks(void **state)
     test_chain_close(&test);
 }
 
-static void proposal_is_judged_without_work_and_changes_nothing(void **state)
+UNIT_TEST(proposal_is_judged_without_work_and_changes_nothing)
 {
-    (void)state;
     struct fixture f;
     struct buffer block;
     set_up(&f);
@@ -381,43 +370,4 @@ static void proposal_is_judged_without_work_and_changes_nothing(void **state)
     buffer_clear(&block);
     block_spec_clear(&f.spec);
     test_chain_close(&f.test);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        cmocka_unit_test(hash_above_target_is_high_hash),
-        cmocka_unit_test(bits_that_expand_to_nothing_are_high_hash),
-        cmocka_unit_test(other_bits_are_bad_diffbits),
-        cmocka_unit_test(harder_bits_are_bad_diffbits),
-        cmocka_unit_test(unknown_parent_is_prev_blk_not_found),
-        cmocka_unit_test(time_of_the_median_is_too_old),
-        cmocka_unit_test(time_two_hours_and_a_second_ahead_is_too_new),
-        cmocka_unit_test(version_three_is_bad_version),
-        cmocka_unit_test(negative_version_is_bad_version),
-        cmocka_unit_test(wrong_merkle_root_is_refused),
-        cmocka_unit_test(block_that_pays_a_satoshi_too_much_is_bad_cb_amount),
-        cmocka_unit_test(coinbase_without_its_height_is_bad_cb_height),
-        cmocka_unit_test(coinbase_script_of_one_byte_is_bad_cb_length),
-        cmocka_unit_test(coinbase_script_of_101_bytes_is_bad_cb_length),
-        cmocka_unit_test(coinbase_locked_for_its_own_height_is_nonfinal),
-        cmocka_unit_test(same_coinbase_twice_is_bad_txns_duplicate),
-        cmocka_unit_test(missing_coinbase_is_refused),
-        cmocka_unit_test(wrong_commitment_is_bad_witness_merkle_match),
-        cmocka_unit_test(witness_without_commitment_is_unexpected_witness),
-        cmocka_unit_test(nonce_without_commitment_is_unexpected_witness),
-        cmocka_unit_test(commitment_without_nonce_is_bad_witness_nonce_size),
-        cmocka_unit_test(nonce_of_31_bytes_is_bad_witness_nonce_size),
-        cmocka_unit_test(too_many_sigops_are_bad_blk_sigops),
-        cmocka_unit_test(repeated_end_with_the_same_root_is_bad_txns_duplicate),
-        cmocka_unit_test(limits_themselves_are_fine),
-        cmocka_unit_test(block_of_more_than_four_million_is_bad_blk_weight),
-        cmocka_unit_test(truncated_or_longer_bytes_are_undecodable),
-        cmocka_unit_test(wrong_transactions_spoil_their_block),
-        cmocka_unit_test(double_spends_are_refused_within_a_block_and_across_blocks),
-        cmocka_unit_test(child_must_come_after_its_parent),
-        cmocka_unit_test(coinbase_ripens_for_a_hundred_blocks),
-        cmocka_unit_test(proposal_is_judged_without_work_and_changes_nothing),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

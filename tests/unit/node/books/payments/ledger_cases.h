@@ -15,11 +15,6 @@
 #include "tests/unit/node/books/payments/late_read.h"
 #include "tests/unit/node/mining/chain_port/chain_port_fixture.h"
 
-// Each runs the tests of one file, and returns the number of failures.
-int ledger_cases_limits(void);
-int ledger_cases_records(void);
-int ledger_cases_trouble(void);
-
 #define LEDGER_TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 
 struct test {

@@ -1,7 +1,8 @@
 // The limits of the ledger: which blocks it keeps, and how many questions it asks of a daemon.
+#include "tests/support/unit.h"
 #include "tests/unit/node/books/payments/ledger_cases.h"
 
-static void many_blocks_cost_no_more_memory_or_questions(void **state)
+UNIT_TEST(many_blocks_cost_no_more_memory_or_questions, set_up, tear_down)
 {
     struct test *test = *state;
     const int64_t count = 3 * (int64_t)LEDGER_AUX_MAX;
@@ -23,7 +24,7 @@ static void many_blocks_cost_no_more_memory_or_questions(void **state)
     assert_int_equal(test->questions, 1);
 }
 
-static void invented_blocks_displace_no_real_one(void **state)
+UNIT_TEST(invented_blocks_displace_no_real_one, set_up, tear_down)
 {
     struct test *test = *state;
     const struct hash256 real = id_at(test, 5);
@@ -39,7 +40,7 @@ static void invented_blocks_displace_no_real_one(void **state)
     assert_int_equal(store_durable(test->node.store), written);
 }
 
-static void one_request_has_few_blocks_to_pay_and_the_ledger_is_complete_after_all(void **state)
+UNIT_TEST(one_request_has_few_blocks_to_pay_and_the_ledger_is_complete_after_all, set_up, tear_down)
 {
     struct test *test = *state;
     struct watch_question questions[WATCH_QUESTIONS_MAX];
@@ -54,7 +55,7 @@ static void one_request_has_few_blocks_to_pay_and_the_ledger_is_complete_after_a
     assert_int_equal(ledger_complete_height(test->ledger, COIN_AUX), -1);
 }
 
-static void settled_orphan_costs_no_question_until_a_restart(void **state)
+UNIT_TEST(settled_orphan_costs_no_question_until_a_restart, set_up, tear_down)
 {
     struct test *test = *state;
     add_three_outputs(test, 1);
@@ -69,7 +70,7 @@ static void settled_orphan_costs_no_question_until_a_restart(void **state)
     assert_int_equal(count_paid_outputs(test), 3);
 }
 
-static void block_that_is_not_final_stays_beyond_the_limit(void **state)
+UNIT_TEST(block_that_is_not_final_stays_beyond_the_limit, set_up, tear_down)
 {
     struct test *test = *state;
     const struct hash256 lowest = id_at(test, 1);
@@ -97,7 +98,7 @@ static bool has_share(const struct test *test, const struct hash256 *share)
     return false;
 }
 
-static void block_that_was_dropped_without_a_daemon_returns_with_one(void **state)
+UNIT_TEST(block_that_was_dropped_without_a_daemon_returns_with_one, set_up, tear_down)
 {
     struct test *test = *state;
     const struct hash256 share = mine_aux_block(test, 5);
@@ -112,7 +113,7 @@ static void block_that_was_dropped_without_a_daemon_returns_with_one(void **stat
     assert_true(has_share(test, &share));
 }
 
-static void share_below_the_oldest_block_of_a_full_ledger_adds_none(void **state)
+UNIT_TEST(share_below_the_oldest_block_of_a_full_ledger_adds_none, set_up, tear_down)
 {
     struct test *test = *state;
     for (int64_t height = 2; height < 2 + LEDGER_AUX_MAX; height++)
@@ -125,7 +126,7 @@ static void share_below_the_oldest_block_of_a_full_ledger_adds_none(void **state
     assert_true(has_share(test, &at));
 }
 
-static void mature_block_stays_beyond_the_limit_until_its_late_payments_are_saved(void **state)
+UNIT_TEST(mature_block_stays_beyond_the_limit_until_its_late_payments_are_saved, set_up, tear_down)
 {
     struct test *test = *state;
     for (int64_t height = 2; height < 2 + LEDGER_AUX_MAX; height++)
@@ -136,7 +137,7 @@ static void mature_block_stays_beyond_the_limit_until_its_late_payments_are_save
     assert_int_equal(ledger_blocks(test->ledger, COIN_AUX).count, LEDGER_AUX_MAX);
 }
 
-static void blocks_that_are_paid_already_fit_into_one_request(void **state)
+UNIT_TEST(blocks_that_are_paid_already_fit_into_one_request, set_up, tear_down)
 {
     struct test *test = *state;
     for (int64_t height = 1; height <= 10; height++)
@@ -148,7 +149,7 @@ static void blocks_that_are_paid_already_fit_into_one_request(void **state)
     assert_int_equal(answer_some(test, 1000, WATCH_QUESTIONS_MAX), 10);
 }
 
-static void old_find_stays_without_its_outputs_and_an_old_orphan_goes(void **state)
+UNIT_TEST(old_find_stays_without_its_outputs_and_an_old_orphan_goes, set_up, tear_down)
 {
     struct test *test = *state;
     const struct hash256 orphan = {{7}};
@@ -165,7 +166,7 @@ static void old_find_stays_without_its_outputs_and_an_old_orphan_goes(void **sta
     assert_true(found->outputs == NULL && !ledger_is_pool_block(found));
 }
 
-static void own_coin_keeps_more_blocks_than_the_auxiliary_one(void **state)
+UNIT_TEST(own_coin_keeps_more_blocks_than_the_auxiliary_one, set_up, tear_down)
 {
     struct test *test = *state;
     for (int64_t height = 1; height <= LEDGER_OWN_MAX + 1; height++) {
@@ -182,7 +183,7 @@ static void own_coin_keeps_more_blocks_than_the_auxiliary_one(void **state)
     assert_int_equal(ledger_blocks(test->ledger, COIN_OWN).count, LEDGER_OWN_MAX);
 }
 
-static void claim_that_came_first_goes_first_and_finds_are_no_claims(void **state)
+UNIT_TEST(claim_that_came_first_goes_first_and_finds_are_no_claims, set_up, tear_down)
 {
     struct test *test = *state;
     const struct hash256 first = id_at(test, 300);
@@ -199,7 +200,7 @@ static void claim_that_came_first_goes_first_and_finds_are_no_claims(void **stat
     assert_int_equal(ledger_blocks(test->ledger, COIN_AUX).items[0]->height, 1);
 }
 
-static void share_below_all_blocks_counts_unless_the_ledger_is_full_of_final_ones(void **state)
+UNIT_TEST(share_below_all_blocks_counts_unless_the_ledger_is_full_of_final_ones, set_up, tear_down)
 {
     struct test *test = *state;
     add(test, 9, id_at(test, 9));
@@ -213,24 +214,4 @@ static void share_below_all_blocks_counts_unless_the_ledger_is_full_of_final_one
     share = mine_aux_block(test, 6);
     ledger_follow(test->ledger);
     assert_true(has_share(test, &share));
-}
-
-int ledger_cases_limits(void)
-{
-    const struct CMUnitTest tests[] = {
-        LEDGER_TEST(many_blocks_cost_no_more_memory_or_questions),
-        LEDGER_TEST(invented_blocks_displace_no_real_one),
-        LEDGER_TEST(one_request_has_few_blocks_to_pay_and_the_ledger_is_complete_after_all),
-        LEDGER_TEST(settled_orphan_costs_no_question_until_a_restart),
-        LEDGER_TEST(block_that_is_not_final_stays_beyond_the_limit),
-        LEDGER_TEST(block_that_was_dropped_without_a_daemon_returns_with_one),
-        LEDGER_TEST(share_below_the_oldest_block_of_a_full_ledger_adds_none),
-        LEDGER_TEST(mature_block_stays_beyond_the_limit_until_its_late_payments_are_saved),
-        LEDGER_TEST(blocks_that_are_paid_already_fit_into_one_request),
-        LEDGER_TEST(old_find_stays_without_its_outputs_and_an_old_orphan_goes),
-        LEDGER_TEST(own_coin_keeps_more_blocks_than_the_auxiliary_one),
-        LEDGER_TEST(claim_that_came_first_goes_first_and_finds_are_no_claims),
-        LEDGER_TEST(share_below_all_blocks_counts_unless_the_ledger_is_full_of_final_ones),
-    };
-    return cmocka_run_group_tests_name("limits", tests, NULL, NULL);
 }

@@ -1,4 +1,5 @@
 // The records of the ledger in the store, also those of earlier releases, and a restart from them.
+#include "tests/support/unit.h"
 #include "tests/unit/node/books/payments/ledger_cases.h"
 
 // The bytes that 7ad9790 and 7abf79fc write for a block of the pool.
@@ -22,7 +23,7 @@ static void put_released_block(const struct test *test, const struct ledger_bloc
     store_put(test->node.store, STORE_META, key, sizeof(key), value.data, value.size);
 }
 
-static void released_blocks_get_their_state_from_their_payments(void **state)
+UNIT_TEST(released_blocks_get_their_state_from_their_payments, set_up, tear_down)
 {
     struct test *test = *state;
     struct coinbase_output output = {1000, maker_aux_script(1)};
@@ -40,7 +41,7 @@ static void released_blocks_get_their_state_from_their_payments(void **state)
 }
 
 // 7ad9790 saved no payments, and the state only of the blocks that its miners found.
-static void mature_finds_of_the_first_release_are_paid_out(void **state)
+UNIT_TEST(mature_finds_of_the_first_release_are_paid_out, set_up, tear_down)
 {
     struct test *test = *state;
     struct coinbase_output output = {1000, maker_aux_script(1)};
@@ -59,7 +60,7 @@ static void mature_finds_of_the_first_release_are_paid_out(void **state)
     assert_int_equal(ledger_found(test->ledger, COIN_OWN).items[0]->state, BLOCK_MATURE);
 }
 
-static void block_with_payments_is_in_the_chain_before_the_daemon_answers(void **state)
+UNIT_TEST(block_with_payments_is_in_the_chain_before_the_daemon_answers, set_up, tear_down)
 {
     struct test *test = *state;
     struct hanging_store hanging;
@@ -72,7 +73,7 @@ static void block_with_payments_is_in_the_chain_before_the_daemon_answers(void *
     assert_int_equal(block->state, BLOCK_IN_CHAIN);
 }
 
-static void find_keeps_its_number_and_its_own_share(void **state)
+UNIT_TEST(find_keeps_its_number_and_its_own_share, set_up, tear_down)
 {
     struct test *test = *state;
     const struct ledger_block *block = add_find(test, 1);
@@ -84,7 +85,7 @@ static void find_keeps_its_number_and_its_own_share(void **state)
     assert_true(script_equal(&block->payout_script, &finder));
 }
 
-static void cut_records_are_skipped_whole(void **state)
+UNIT_TEST(cut_records_are_skipped_whole, set_up, tear_down)
 {
     struct test *test = *state;
     const uint8_t coin = COIN_AUX, number[8] = {0x80, [7] = 1};
@@ -101,7 +102,7 @@ static void cut_records_are_skipped_whole(void **state)
     assert_int_equal(add_find(test, 3)->find.number, 3);
 }
 
-static void record_keeps_what_it_has_and_saves_each_fact_that_it_lacked(void **state)
+UNIT_TEST(record_keeps_what_it_has_and_saves_each_fact_that_it_lacked, set_up, tear_down)
 {
     struct test *test = *state;
     struct coinbase_output output = {7, maker_aux_script(1)};
@@ -125,7 +126,7 @@ static void record_keeps_what_it_has_and_saves_each_fact_that_it_lacked(void **s
     assert_true(block->link_height == 1 && block->outputs_count == 3 && block->time == 0);
 }
 
-static void repeated_checks_and_facts_write_nothing(void **state)
+UNIT_TEST(repeated_checks_and_facts_write_nothing, set_up, tear_down)
 {
     struct test *test = *state;
     const struct ledger_block *block = add_share_without_outputs(test, 1);
@@ -141,7 +142,7 @@ static void repeated_checks_and_facts_write_nothing(void **state)
     assert_int_equal(store_durable(test->node.store), written);
 }
 
-static void block_that_has_payments_keeps_their_time_and_its_own_state(void **state)
+UNIT_TEST(block_that_has_payments_keeps_their_time_and_its_own_state, set_up, tear_down)
 {
     struct test *test = *state;
     struct ledger_block *block = add_share_without_outputs(test, 1);
@@ -163,7 +164,7 @@ static void block_that_has_payments_keeps_their_time_and_its_own_state(void **st
     assert_int_equal(ledger_find(test->ledger, COIN_AUX, &paid.id)->time, 77);
 }
 
-static void restart_keeps_the_state_and_the_share_of_each_block(void **state)
+UNIT_TEST(restart_keeps_the_state_and_the_share_of_each_block, set_up, tear_down)
 {
     struct test *test = *state;
     struct ledger_block facts = {.id = {{5}}, .height = 5};
@@ -192,7 +193,7 @@ static void restart_keeps_the_state_and_the_share_of_each_block(void **state)
     assert_true(aux[4]->share.bytes[0] == 2 && aux[0]->outputs == NULL);
 }
 
-static void find_that_is_mature_only_by_its_own_record_waits_for_the_daemon(void **state)
+UNIT_TEST(find_that_is_mature_only_by_its_own_record_waits_for_the_daemon, set_up, tear_down)
 {
     struct test *test = *state;
     struct coinbase_output output = {1000, maker_aux_script(1)};
@@ -206,7 +207,7 @@ static void find_that_is_mature_only_by_its_own_record_waits_for_the_daemon(void
     assert_int_equal(count_payments(test, COIN_OWN), 0);
 }
 
-static void bytes_belong_only_to_the_find_with_their_number(void **state)
+UNIT_TEST(bytes_belong_only_to_the_find_with_their_number, set_up, tear_down)
 {
     struct test *test = *state;
     uint8_t key[10] = {0x80, [7] = 1}, small[2];
@@ -228,7 +229,7 @@ static void bytes_belong_only_to_the_find_with_their_number(void **state)
     assert_false(ledger_found(test->ledger, COIN_AUX).items[0]->find.is_kept);
 }
 
-static void pair_is_saved_once_and_ends_the_mark_of_missing_pairs(void **state)
+UNIT_TEST(pair_is_saved_once_and_ends_the_mark_of_missing_pairs, set_up, tear_down)
 {
     struct test *test = *state;
     struct store *store = test->node.store;
@@ -257,7 +258,7 @@ static void pair_is_saved_once_and_ends_the_mark_of_missing_pairs(void **state)
     assert_int_equal(payments_read_unpaired(store, &until_s), FOUND_NO);
 }
 
-static void start_completes_the_payments_of_mature_finds_and_then_writes_nothing(void **state)
+UNIT_TEST(start_completes_the_payments_of_mature_finds_and_then_writes_nothing, set_up, tear_down)
 {
     struct test *test = *state;
     struct coinbase_output output = {1000, maker_aux_script(1)};
@@ -294,7 +295,7 @@ static size_t encode_find(enum coin coin, bool is_solo, enum block_state state, 
 }
 
 // The record of the own coin ends with 8 bytes of confirmations and an empty reason.
-static void find_has_the_bytes_that_earlier_releases_read(void **state)
+UNIT_TEST(find_has_the_bytes_that_earlier_releases_read, set_up, tear_down)
 {
     struct test *test = *state;
     uint8_t bytes[200];
@@ -312,25 +313,4 @@ static void find_has_the_bytes_that_earlier_releases_read(void **state)
     reopen(test);
     struct ledger_list found = ledger_found(test->ledger, COIN_OWN);
     assert_true(found.count == 1 && found.items[0]->state == BLOCK_MATURE);
-}
-
-int ledger_cases_records(void)
-{
-    const struct CMUnitTest tests[] = {
-        LEDGER_TEST(released_blocks_get_their_state_from_their_payments),
-        LEDGER_TEST(mature_finds_of_the_first_release_are_paid_out),
-        LEDGER_TEST(block_with_payments_is_in_the_chain_before_the_daemon_answers),
-        LEDGER_TEST(find_keeps_its_number_and_its_own_share),
-        LEDGER_TEST(cut_records_are_skipped_whole),
-        LEDGER_TEST(record_keeps_what_it_has_and_saves_each_fact_that_it_lacked),
-        LEDGER_TEST(repeated_checks_and_facts_write_nothing),
-        LEDGER_TEST(block_that_has_payments_keeps_their_time_and_its_own_state),
-        LEDGER_TEST(restart_keeps_the_state_and_the_share_of_each_block),
-        LEDGER_TEST(find_that_is_mature_only_by_its_own_record_waits_for_the_daemon),
-        LEDGER_TEST(bytes_belong_only_to_the_find_with_their_number),
-        LEDGER_TEST(pair_is_saved_once_and_ends_the_mark_of_missing_pairs),
-        LEDGER_TEST(start_completes_the_payments_of_mature_finds_and_then_writes_nothing),
-        LEDGER_TEST(find_has_the_bytes_that_earlier_releases_read),
-    };
-    return cmocka_run_group_tests_name("records", tests, NULL, NULL);
 }

@@ -1,8 +1,9 @@
 // The ledger neither loses nor invents a payment after a crash, a stop or a late read of the store.
+#include "tests/support/unit.h"
 #include "tests/unit/node/books/payments/ledger_cases.h"
 
 // 7abf79fc gave an auxiliary payment the time of a link. It may be in a tax file already.
-static void slow_disk_neither_changes_nor_loses_a_payment(void **state)
+UNIT_TEST(slow_disk_neither_changes_nor_loses_a_payment, set_up, tear_down)
 {
     struct test *test = *state;
     struct coinbase_output output = {1000, maker_aux_script(1)};
@@ -40,7 +41,7 @@ static void slow_disk_neither_changes_nor_loses_a_payment(void **state)
     free(list.items);
 }
 
-static void late_read_leaves_mature_blocks_mature(void **state)
+UNIT_TEST(late_read_leaves_mature_blocks_mature, set_up, tear_down)
 {
     struct test *test = *state;
     struct hanging_store hanging;
@@ -105,31 +106,27 @@ static void crash_at_each_put(bool is_paid_before, uint8_t during, uint8_t after
     }
 }
 
-static void crash_while_a_mature_block_is_paid_loses_no_payment(void **state)
+UNIT_TEST(crash_while_a_mature_block_is_paid_loses_no_payment)
 {
-    (void)state;
     crash_at_each_put(false, 0, 0, 1000);
 }
 
-static void crash_while_an_orphan_loses_its_payments_leaves_none(void **state)
+UNIT_TEST(crash_while_an_orphan_loses_its_payments_leaves_none)
 {
-    (void)state;
     crash_at_each_put(true, 1, 1, 1000);
 }
 
-static void block_that_is_orphaned_after_a_crash_keeps_no_part_of_its_payments(void **state)
+UNIT_TEST(block_that_is_orphaned_after_a_crash_keeps_no_part_of_its_payments)
 {
-    (void)state;
     crash_at_each_put(false, 0, 1, 3);
 }
 
-static void orphan_that_returns_after_a_crash_gets_all_its_payments(void **state)
+UNIT_TEST(orphan_that_returns_after_a_crash_gets_all_its_payments)
 {
-    (void)state;
     crash_at_each_put(true, 1, 0, 3);
 }
 
-static void late_removal_of_payments_is_repeated_without_a_daemon(void **state)
+UNIT_TEST(late_removal_of_payments_is_repeated_without_a_daemon, set_up, tear_down)
 {
     struct test *test = *state;
     struct hanging_store hanging;
@@ -146,7 +143,7 @@ static void late_removal_of_payments_is_repeated_without_a_daemon(void **state)
     assert_int_equal(count_paid_outputs(test), 0);
 }
 
-static void block_is_not_mature_before_its_late_payments_are_saved(void **state)
+UNIT_TEST(block_is_not_mature_before_its_late_payments_are_saved, set_up, tear_down)
 {
     struct test *test = *state;
     struct hanging_store hanging;
@@ -161,7 +158,7 @@ static void block_is_not_mature_before_its_late_payments_are_saved(void **state)
     assert_int_equal(block->state, BLOCK_MATURE);
 }
 
-static void late_payments_of_a_mature_block_are_saved_at_the_next_start(void **state)
+UNIT_TEST(late_payments_of_a_mature_block_are_saved_at_the_next_start, set_up, tear_down)
 {
     struct test *test = *state;
     add(test, 2, id_at(test, 2));
@@ -171,7 +168,7 @@ static void late_payments_of_a_mature_block_are_saved_at_the_next_start(void **s
     assert_int_equal(count_paid_outputs(test), 3);
 }
 
-static void stop_during_the_check_of_a_deep_reorganisation_hides_no_orphan(void **state)
+UNIT_TEST(stop_during_the_check_of_a_deep_reorganisation_hides_no_orphan, set_up, tear_down)
 {
     struct test *test = *state;
     for (int64_t height = 10; height <= 50; height += 10)
@@ -186,7 +183,7 @@ static void stop_during_the_check_of_a_deep_reorganisation_hides_no_orphan(void 
     assert_int_equal(count_payments(test, COIN_AUX), 2); // at the heights 10 and 60
 }
 
-static void mature_block_stays_mature_while_its_payments_are_late(void **state)
+UNIT_TEST(mature_block_stays_mature_while_its_payments_are_late, set_up, tear_down)
 {
     struct test *test = *state;
     struct hanging_store hanging;
@@ -195,22 +192,4 @@ static void mature_block_stays_mature_while_its_payments_are_late(void **state)
     ask(test, COIN_AUX, 1001);
     hanging_store_respond(&hanging, test->node.store);
     assert_int_equal(ledger_blocks(test->ledger, COIN_AUX).items[0]->state, BLOCK_MATURE);
-}
-
-int ledger_cases_trouble(void)
-{
-    const struct CMUnitTest tests[] = {
-        LEDGER_TEST(slow_disk_neither_changes_nor_loses_a_payment),
-        LEDGER_TEST(late_read_leaves_mature_blocks_mature),
-        cmocka_unit_test(crash_while_a_mature_block_is_paid_loses_no_payment),
-        cmocka_unit_test(crash_while_an_orphan_loses_its_payments_leaves_none),
-        cmocka_unit_test(block_that_is_orphaned_after_a_crash_keeps_no_part_of_its_payments),
-        cmocka_unit_test(orphan_that_returns_after_a_crash_gets_all_its_payments),
-        LEDGER_TEST(late_removal_of_payments_is_repeated_without_a_daemon),
-        LEDGER_TEST(block_is_not_mature_before_its_late_payments_are_saved),
-        LEDGER_TEST(late_payments_of_a_mature_block_are_saved_at_the_next_start),
-        LEDGER_TEST(stop_during_the_check_of_a_deep_reorganisation_hides_no_orphan),
-        LEDGER_TEST(mature_block_stays_mature_while_its_payments_are_late),
-    };
-    return cmocka_run_group_tests_name("trouble", tests, NULL, NULL);
 }

@@ -2,12 +2,13 @@
 // that remain. The files ledger_cases_*.c have the other subjects of this program, and
 // tests/world/scenes/ledger_test.c has whole nodes.
 #include "node/books/payments/ledger.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/books/payments/ledger_cases.h"
 
 #define DAY_S         86400
 #define NEWEST_BLOCKS 120 // of the auxiliary chain
 
-static void mature_blocks_leave_with_a_reorganisation_during_an_outage(void **state)
+UNIT_TEST(mature_blocks_leave_with_a_reorganisation_during_an_outage, set_up, tear_down)
 {
     struct test *test = *state;
     for (int64_t height = 1; height <= 10; height++)
@@ -22,7 +23,7 @@ static void mature_blocks_leave_with_a_reorganisation_during_an_outage(void **st
     assert_int_equal(count_payments(test, COIN_AUX), 3);
 }
 
-static void answer_about_an_earlier_tip_is_asked_again(void **state)
+UNIT_TEST(answer_about_an_earlier_tip_is_asked_again, set_up, tear_down)
 {
     struct test *test = *state;
     struct watch_question question;
@@ -47,7 +48,7 @@ static void assert_gap(const struct test *test, const struct gap *gap, enum gap_
     assert_int_equal(gap->until_s - test->pool.genesis_time, until_days * DAY_S);
 }
 
-static void times_of_unread_blocks_are_gaps(void **state)
+UNIT_TEST(times_of_unread_blocks_are_gaps, set_up, tear_down)
 {
     struct test *test = *state;
     const int64_t now_s = test->pool.genesis_time + INT64_C(40) * DAY_S;
@@ -76,7 +77,7 @@ static void times_of_unread_blocks_are_gaps(void **state)
     assert_int_equal(gaps.count, 0);
 }
 
-static void answer_does_not_judge_a_block_that_came_after_the_question(void **state)
+UNIT_TEST(answer_does_not_judge_a_block_that_came_after_the_question, set_up, tear_down)
 {
     struct test *test = *state;
     struct watch_question question;
@@ -90,7 +91,7 @@ static void answer_does_not_judge_a_block_that_came_after_the_question(void **st
     assert_int_equal(later->state, BLOCK_PENDING);
 }
 
-static void answer_about_a_block_that_has_left_the_ledger_is_ignored(void **state)
+UNIT_TEST(answer_about_a_block_that_has_left_the_ledger_is_ignored, set_up, tear_down)
 {
     const struct test *test = *state;
     const struct watch_question question = {.is_by_id = true, .id = {{9}}};
@@ -98,7 +99,7 @@ static void answer_about_a_block_that_has_left_the_ledger_is_ignored(void **stat
     assert_null(ledger_find(test->ledger, COIN_AUX, &question.id));
 }
 
-static void mature_find_whose_outputs_are_gone_is_no_gap_after_a_restart(void **state)
+UNIT_TEST(mature_find_whose_outputs_are_gone_is_no_gap_after_a_restart, set_up, tear_down)
 {
     struct test *test = *state;
     struct hash256 prev = {{1}};
@@ -110,7 +111,7 @@ static void mature_find_whose_outputs_are_gone_is_no_gap_after_a_restart(void **
     assert_int_equal(count_stated_gaps(test), 0);
 }
 
-static void mature_block_of_the_new_branch_hides_none_of_the_old_one(void **state)
+UNIT_TEST(mature_block_of_the_new_branch_hides_none_of_the_old_one, set_up, tear_down)
 {
     struct test *test = *state;
     for (int64_t height = 10; height <= 50; height += 10)
@@ -126,7 +127,7 @@ static void mature_block_of_the_new_branch_hides_none_of_the_old_one(void **stat
     assert_int_equal(test->questions, 1);
 }
 
-static void mature_block_stays_mature_while_the_chain_is_shorter(void **state)
+UNIT_TEST(mature_block_stays_mature_while_the_chain_is_shorter, set_up, tear_down)
 {
     struct test *test = *state;
     const struct ledger_block *block = add_three_outputs(test, 5);
@@ -137,7 +138,7 @@ static void mature_block_stays_mature_while_the_chain_is_shorter(void **state)
     assert_true(test->questions == 1 && block->state == BLOCK_MATURE);
 }
 
-static void only_a_new_tip_or_a_new_daemon_brings_new_questions(void **state)
+UNIT_TEST(only_a_new_tip_or_a_new_daemon_brings_new_questions, set_up, tear_down)
 {
     struct test *test = *state;
     struct watch_question question;
@@ -163,7 +164,7 @@ static void answer_without_a_block(struct test *test, int64_t tip)
         ledger_receive(test->ledger, COIN_AUX, &(struct ledger_answer){.question = &questions[i]});
 }
 
-static void missing_answer_settles_no_block(void **state)
+UNIT_TEST(missing_answer_settles_no_block, set_up, tear_down)
 {
     struct test *test = *state;
     const struct ledger_block *block = add_three_outputs(test, 1);
@@ -173,7 +174,7 @@ static void missing_answer_settles_no_block(void **state)
 }
 
 // As during a reindex. The chain can also shrink between the report of its tip and the answer.
-static void daemon_without_a_block_at_the_height_takes_no_payment_away(void **state)
+UNIT_TEST(daemon_without_a_block_at_the_height_takes_no_payment_away, set_up, tear_down)
 {
     struct test *test = *state;
     const struct ledger_block *block = add_three_outputs(test, 5);
@@ -188,7 +189,8 @@ static void daemon_without_a_block_at_the_height_takes_no_payment_away(void **st
 }
 
 // After a start, all mature blocks are in doubt. Later only the highest one is checked.
-static void mature_block_stays_in_doubt_until_the_daemon_names_a_block_at_its_height(void **state)
+UNIT_TEST(mature_block_stays_in_doubt_until_the_daemon_names_a_block_at_its_height, set_up,
+          tear_down)
 {
     struct test *test = *state;
     add(test, 1, id_at(test, 1));
@@ -200,7 +202,7 @@ static void mature_block_stays_in_doubt_until_the_daemon_names_a_block_at_its_he
     assert_int_equal(test->questions, 2);
 }
 
-static void block_above_the_tip_is_asked_about_only_if_it_can_be_submitted_again(void **state)
+UNIT_TEST(block_above_the_tip_is_asked_about_only_if_it_can_be_submitted_again, set_up, tear_down)
 {
     struct test *test = *state;
     add_find(test, 5);
@@ -209,7 +211,7 @@ static void block_above_the_tip_is_asked_about_only_if_it_can_be_submitted_again
     assert_int_equal(test->questions, 1);
 }
 
-static void refused_find_becomes_an_orphan_only_if_it_was_in_the_chain(void **state)
+UNIT_TEST(refused_find_becomes_an_orphan_only_if_it_was_in_the_chain, set_up, tear_down)
 {
     struct test *test = *state;
     struct ledger_block *was_in = add_find(test, 1);
@@ -222,7 +224,7 @@ static void refused_find_becomes_an_orphan_only_if_it_was_in_the_chain(void **st
     assert_true(was_in->state == BLOCK_ORPHANED && never_in->state == BLOCK_PENDING);
 }
 
-static void claim_is_unseen_after_the_daemon_has_lacked_it_at_three_tips(void **state)
+UNIT_TEST(claim_is_unseen_after_the_daemon_has_lacked_it_at_three_tips, set_up, tear_down)
 {
     struct test *test = *state;
     const struct ledger_block *claim = add_three_outputs(test, 100);
@@ -243,7 +245,7 @@ static void claim_is_unseen_after_the_daemon_has_lacked_it_at_three_tips(void **
     assert_int_equal(test->questions, 0);
 }
 
-static void block_is_not_paid_before_its_missing_txid_is_listed(void **state)
+UNIT_TEST(block_is_not_paid_before_its_missing_txid_is_listed, set_up, tear_down)
 {
     struct test *test = *state;
     struct hanging_store hanging;
@@ -261,7 +263,7 @@ static void block_is_not_paid_before_its_missing_txid_is_listed(void **state)
         FOUND_YES);
 }
 
-static void solo_block_pays_the_address_of_its_coin_and_is_no_block_of_the_pool(void **state)
+UNIT_TEST(solo_block_pays_the_address_of_its_coin_and_is_no_block_of_the_pool, set_up, tear_down)
 {
     struct test *test = *state;
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
@@ -279,7 +281,7 @@ static void solo_block_pays_the_address_of_its_coin_and_is_no_block_of_the_pool(
     }
 }
 
-static void last_time_is_that_of_the_newer_chain(void **state)
+UNIT_TEST(last_time_is_that_of_the_newer_chain, set_up, tear_down)
 {
     struct test *test = *state;
     struct sharechain *chain = test->node.chain;
@@ -294,7 +296,7 @@ static void last_time_is_that_of_the_newer_chain(void **state)
     assert_int_equal(ledger_last_time(test->ledger), test->pool.genesis_time + 200 + DISORDER_S);
 }
 
-static void ledger_is_complete_up_to_scan_and_tip_once_the_shares_are_read(void **state)
+UNIT_TEST(ledger_is_complete_up_to_scan_and_tip_once_the_shares_are_read, set_up, tear_down)
 {
     struct test *test = *state;
     struct hash256 prev = {{1}};
@@ -314,7 +316,7 @@ static void ledger_is_complete_up_to_scan_and_tip_once_the_shares_are_read(void 
                  ledger_unread_height(test->ledger, COIN_AUX, &height));
 }
 
-static void block_of_a_third_branch_hides_no_mature_orphan_below_it(void **state)
+UNIT_TEST(block_of_a_third_branch_hides_no_mature_orphan_below_it, set_up, tear_down)
 {
     struct test *test = *state;
     add(test, 20, id_at(test, 20));
@@ -336,7 +338,7 @@ static void count_check(void *count, struct ledger_block *block, enum block_stat
     ++*(size_t *)count;
 }
 
-static void answer_judges_only_its_height_and_reports_only_finds(void **state)
+UNIT_TEST(answer_judges_only_its_height_and_reports_only_finds, set_up, tear_down)
 {
     struct test *test = *state;
     struct watch_question questions[2];
@@ -351,7 +353,7 @@ static void answer_judges_only_its_height_and_reports_only_finds(void **state)
     assert_int_equal(test->questions, 1);
 }
 
-static void each_coin_has_its_own_maturity(void **state)
+UNIT_TEST(each_coin_has_its_own_maturity, set_up, tear_down)
 {
     struct test *test = *state;
     static struct aux_chain slow;
@@ -363,37 +365,4 @@ static void each_coin_has_its_own_maturity(void **state)
     reopen(test);
     assert_int_equal(ledger_maturity(test->ledger, COIN_AUX, 1), 240);
     assert_int_equal(ledger_maturity(test->ledger, COIN_OWN, 1), test->pool.chain->maturity);
-}
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        LEDGER_TEST(mature_blocks_leave_with_a_reorganisation_during_an_outage),
-        LEDGER_TEST(answer_about_an_earlier_tip_is_asked_again),
-        LEDGER_TEST(times_of_unread_blocks_are_gaps),
-        LEDGER_TEST(answer_does_not_judge_a_block_that_came_after_the_question),
-        LEDGER_TEST(answer_about_a_block_that_has_left_the_ledger_is_ignored),
-        LEDGER_TEST(mature_find_whose_outputs_are_gone_is_no_gap_after_a_restart),
-        LEDGER_TEST(mature_block_of_the_new_branch_hides_none_of_the_old_one),
-        LEDGER_TEST(mature_block_stays_mature_while_the_chain_is_shorter),
-        LEDGER_TEST(only_a_new_tip_or_a_new_daemon_brings_new_questions),
-        LEDGER_TEST(missing_answer_settles_no_block),
-        LEDGER_TEST(daemon_without_a_block_at_the_height_takes_no_payment_away),
-        LEDGER_TEST(mature_block_stays_in_doubt_until_the_daemon_names_a_block_at_its_height),
-        LEDGER_TEST(block_above_the_tip_is_asked_about_only_if_it_can_be_submitted_again),
-        LEDGER_TEST(refused_find_becomes_an_orphan_only_if_it_was_in_the_chain),
-        LEDGER_TEST(claim_is_unseen_after_the_daemon_has_lacked_it_at_three_tips),
-        LEDGER_TEST(block_is_not_paid_before_its_missing_txid_is_listed),
-        LEDGER_TEST(solo_block_pays_the_address_of_its_coin_and_is_no_block_of_the_pool),
-        LEDGER_TEST(last_time_is_that_of_the_newer_chain),
-        LEDGER_TEST(ledger_is_complete_up_to_scan_and_tip_once_the_shares_are_read),
-        LEDGER_TEST(block_of_a_third_branch_hides_no_mature_orphan_below_it),
-        LEDGER_TEST(answer_judges_only_its_height_and_reports_only_finds),
-        LEDGER_TEST(each_coin_has_its_own_maturity),
-    };
-    int failed = cmocka_run_group_tests_name("states", tests, NULL, NULL);
-    failed += ledger_cases_limits();
-    failed += ledger_cases_records();
-    failed += ledger_cases_trouble();
-    return failed;
 }

@@ -260,6 +260,7 @@ static void a_tagged_hash_is_prefixed_with_its_tag_hashed_twice_over(void **cont
     }
 }
 
+// These tests are listed by hand, because most of them run again with the other implementation.
 int main(void)
 {
     const struct CMUnitTest tests[] = {

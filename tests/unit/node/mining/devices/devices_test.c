@@ -2,18 +2,14 @@
 #include "node/mining/devices/devices.h"
 #include <arpa/inet.h>
 #include <math.h>
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <cmocka.h>
 #include "node/base/memory.h"
 #include "node/io/net/tcp.h"
 #include "node/io/net/proxy.h"
 #include "tests/support/test_loop.h"
+#include "tests/support/unit.h"
 #include "tests/unit/node/mining/devices/recorded_replies.h"
 
 #define LIMIT_MS    60000
@@ -176,7 +172,7 @@ static void answer(struct mock *mock, const char *text)
     mock->answer_size = strlen(text);
 }
 
-static void axeos_tells_power_and_temperature(void **state)
+UNIT_TEST(axeos_tells_power_and_temperature, set_up, tear_down)
 {
     struct farm *farm = *state;
     answer(&farm->axeos, "HTTP/1.1 200 OK\r\nContent-Length: 53\r\n\r\n"
@@ -192,7 +188,7 @@ static void axeos_tells_power_and_temperature(void **state)
         turn(farm);
 }
 
-static void cgminer_api_is_asked_without_axeos(void **state)
+UNIT_TEST(cgminer_api_is_asked_without_axeos, set_up, tear_down)
 {
     struct farm *farm = *state;
     static const char text[] = "{\"SUMMARY\":[{\"Power Limit\":3600,\"Power\":3420,"
@@ -209,6 +205,16 @@ static void cgminer_api_is_asked_without_axeos(void **state)
     assert_int_equal(farm->axeos.count, 1); // the redirect was not followed
 }
 
+UNIT_TEST(axeos_is_asked_beside_a_proxy, set_up_with_proxy, tear_down)
+{
+    axeos_tells_power_and_temperature(state);
+}
+
+UNIT_TEST(cgminer_api_is_asked_beside_a_proxy, set_up_with_proxy, tear_down)
+{
+    cgminer_api_is_asked_without_axeos(state);
+}
+
 static void expect_figures(struct device_figures figures, double watts, double temperature_c)
 {
     assert_true(isnan(watts) ? isnan(figures.watts) : fabs(figures.watts - watts) < 1e-9);
@@ -223,7 +229,7 @@ static void answer_command(struct farm *farm, size_t i, const char *request, con
     farm->cgminer.special[i][1] = text;
 }
 
-static void braiins_os_needs_two_commands_and_later_gets_only_these(void **state)
+UNIT_TEST(braiins_os_needs_two_commands_and_later_gets_only_these, set_up, tear_down)
 {
     struct farm *farm = *state;
     answer_command(farm, 0, "{\"command\":\"tunerstatus\"}", BRAIINS_TUNER_STATUS);
@@ -238,7 +244,7 @@ static void braiins_os_needs_two_commands_and_later_gets_only_these(void **state
 
 // No whole answer of an L9 or L11 is published. Pull request 325 of asic-rs names the request and
 // the members, as seen on these machines; the numbers are their rated power.
-static void antminer_has_a_temperature_and_with_the_new_api_a_power(void **state)
+UNIT_TEST(antminer_has_a_temperature_and_with_the_new_api_a_power, set_up, tear_down)
 {
     static const char request[] = "{\"command\":\"stats\",\"new_api\":true}";
     struct farm *farm = *state;
@@ -256,7 +262,7 @@ static void antminer_has_a_temperature_and_with_the_new_api_a_power(void **state
     expect_figures(wait_for_figures(farm, "shed"), 3680, 78);
 }
 
-static void several_miners_behind_one_address_are_not_asked(void **state)
+UNIT_TEST(several_miners_behind_one_address_are_not_asked, set_up, tear_down)
 {
     struct farm *farm = *state;
     add_session(farm, "a");
@@ -268,9 +274,8 @@ static void several_miners_behind_one_address_are_not_asked(void **state)
 }
 
 // Only the decision: nothing connects to these addresses.
-static void only_private_addresses_of_direct_connections_may_be_asked(void **state)
+UNIT_TEST(only_private_addresses_of_direct_connections_may_be_asked)
 {
-    (void)state;
     static const struct {
         const char *address;
         bool is_proxied, may;
@@ -290,9 +295,8 @@ static void only_private_addresses_of_direct_connections_may_be_asked(void **sta
     assert_false(devices_may_request(&options, &(struct device_session){.address = &local}));
 }
 
-static void replies_of_known_firmware_are_read_and_others_are_not(void **state)
+UNIT_TEST(replies_of_known_firmware_are_read_and_others_are_not)
 {
-    (void)state;
     static const struct {
         const char *text;
         double watts, temperature_c;
@@ -325,24 +329,4 @@ static void replies_of_known_firmware_are_read_and_others_are_not(void **state)
                          !isnan(cases[i].watts) || !isnan(cases[i].temperature_c));
         expect_figures(figures, cases[i].watts, cases[i].temperature_c);
     }
-}
-
-#define FARM_TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
-
-int main(void)
-{
-    const struct CMUnitTest tests[] = {
-        FARM_TEST(axeos_tells_power_and_temperature),
-        FARM_TEST(cgminer_api_is_asked_without_axeos),
-        {"axeos_is_asked_beside_a_proxy", axeos_tells_power_and_temperature, set_up_with_proxy,
-         tear_down, NULL},
-        {"cgminer_api_is_asked_beside_a_proxy", cgminer_api_is_asked_without_axeos,
-         set_up_with_proxy, tear_down, NULL},
-        FARM_TEST(braiins_os_needs_two_commands_and_later_gets_only_these),
-        FARM_TEST(antminer_has_a_temperature_and_with_the_new_api_a_power),
-        FARM_TEST(several_miners_behind_one_address_are_not_asked),
-        cmocka_unit_test(only_private_addresses_of_direct_connections_may_be_asked),
-        cmocka_unit_test(replies_of_known_firmware_are_read_and_others_are_not),
-    };
-    return cmocka_run_group_tests(tests, NULL, NULL);
 }

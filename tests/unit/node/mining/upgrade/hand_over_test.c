@@ -1,16 +1,14 @@
 // Hand-overs that a release has written (tests/support/record_hand_over.py). Each is restored and
 // saved again: every field must return under its name and with its value.
-#include <setjmp.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <cmocka.h>
 #include "node/base/memory.h"
 #include "node/mining/upgrade/state.h"
 #include "stratum/engine.h"
 #include "stratum/save.h"
 #include "tests/support/deaf_stratum.h"
 #include "tests/support/share_maker.h"
+#include "tests/support/unit.h"
 
 #define FOLDER     SHOAL_SOURCE_DIR "/tests/released/%s/hand-over/%s"
 #define FIELDS_MAX 256
@@ -351,7 +349,7 @@ static void assert_sessions(const struct successor *successor)
 
 // Miners of Stratum V1 for the pool and solo, one that has left, and half a line. The miner of
 // Stratum V2 is only in the totals of a release that does not hand it over.
-static void node_with_miners_is_taken_over_whole(void **state)
+UNIT_TEST(node_with_miners_is_taken_over_whole)
 {
     struct successor *successor = successor_new(*state, "mining");
     struct stratum_totals totals;
@@ -374,7 +372,7 @@ static void node_with_miners_is_taken_over_whole(void **state)
     successor_free(successor);
 }
 
-static void node_on_a_fall_back_pool_is_taken_over_whole(void **state)
+UNIT_TEST(node_on_a_fall_back_pool_is_taken_over_whole)
 {
     struct successor *successor = successor_new(*state, "fall-back");
     assert_true(successor->facts.is_idle && !successor->facts.is_drained);
@@ -383,7 +381,7 @@ static void node_on_a_fall_back_pool_is_taken_over_whole(void **state)
     successor_free(successor);
 }
 
-static void drained_node_is_taken_over_whole(void **state)
+UNIT_TEST(drained_node_is_taken_over_whole)
 {
     struct successor *successor = successor_new(*state, "drained");
     assert_true(successor->facts.is_drained);
@@ -396,13 +394,7 @@ int main(void)
 {
     char releases[][9] = {"7abf79fc", "b0f5d6d9", "6cc9c0f1", "818c7855"};
     int failed = 0;
-    for (size_t i = 0; i < sizeof(releases) / sizeof(releases[0]); i++) {
-        const struct CMUnitTest tests[] = {
-            cmocka_unit_test_prestate(node_with_miners_is_taken_over_whole, releases[i]),
-            cmocka_unit_test_prestate(node_on_a_fall_back_pool_is_taken_over_whole, releases[i]),
-            cmocka_unit_test_prestate(drained_node_is_taken_over_whole, releases[i]),
-        };
-        failed += cmocka_run_group_tests_name(releases[i], tests, NULL, NULL);
-    }
+    for (size_t i = 0; i < sizeof(releases) / sizeof(releases[0]); i++)
+        failed |= unit_run(releases[i], releases[i]);
     return failed;
 }
