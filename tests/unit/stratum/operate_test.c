@@ -121,6 +121,7 @@ static void all_miners_may_return_at_once(void **state)
     stratum_set_limits(rig->stratum, &limits);
     for (size_t i = 0; i < 50; i++)
         rig_connect(rig, "192.0.2.1");
+    assert_int_equal(rig_totals(rig).sessions, 50);
     rig_free(rig);
 }
 

@@ -1,4 +1,5 @@
 // A batch: what it accepts, how it is added to the share-chain, and who is blamed if that fails.
+#include <errno.h>
 #include "tests/unit/dht/sync/sync_script.h"
 
 #define PENDING_MS 30000
@@ -262,7 +263,9 @@ static void shares_are_refused_before_the_batch_has_listed_any(void **state)
 static void freeing_no_batch_is_allowed(void **state)
 {
     (void)state;
+    errno = EIO; // as in the clean-up after a failure
     sync_batch_free(NULL);
+    assert_int_equal(errno, EIO);
 }
 
 int main(void)

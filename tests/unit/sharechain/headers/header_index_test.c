@@ -5,6 +5,7 @@
 #include <stdarg.h>
 #include <stddef.h>
 #include <cmocka.h>
+#include <errno.h>
 #include <string.h>
 #include "tests/support/seeded.h"
 
@@ -98,7 +99,9 @@ static void page_must_be_whole_sorted_of_this_index_and_the_next_one(void **stat
 static void freeing_no_index_is_allowed(void **state)
 {
     (void)state;
+    errno = EIO; // as in the clean-up after a failure
     header_index_free(NULL);
+    assert_int_equal(errno, EIO);
 }
 
 int main(void)

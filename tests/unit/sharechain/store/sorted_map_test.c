@@ -4,6 +4,7 @@
 #include <stdbool.h>
 #include <setjmp.h>
 #include <cmocka.h>
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -148,7 +149,9 @@ static void many_changes_leave_what_a_plain_array_holds(void **state)
 static void freeing_no_map_is_allowed(void **state)
 {
     (void)state;
+    errno = EIO; // as in the clean-up after a failure
     sorted_map_free(NULL);
+    assert_int_equal(errno, EIO);
 }
 
 int main(void)

@@ -241,8 +241,11 @@ static void failed_read_at_any_point_of_a_rescue_loses_no_record(void **state)
 
 static void interrupted_read_is_repeated(void **state)
 {
+    struct sample *sample = *state;
     fake_system()->read_error = EINTR;
-    sample_open(*state);
+    sample_open(sample);
+    assert_int_equal(sample_count(sample->store, 0, END), END);
+    assert_int_equal(fake_system()->read_error, 0);
 }
 
 static void failed_chore_is_repeated_after_ten_minutes(void **state)
@@ -322,9 +325,11 @@ static void held_store_does_not_repair(void **state)
 
 static void file_system_that_reports_no_size_is_not_full(void **state)
 {
+    struct sample *sample = *state;
     fake_system()->is_small = fake_system()->has_no_size = true;
-    break_leaf(*state);
-    sample_open(*state);
+    break_leaf(sample);
+    sample_open(sample);
+    assert_int_equal(sample_count(sample->store, 0, END), END);
 }
 
 static void failed_commit_on_a_full_disk_counts_as_nearly_full(void **state)

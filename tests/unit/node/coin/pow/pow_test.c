@@ -4,6 +4,7 @@
 #include <setjmp.h>
 #include <stdint.h>
 #include <cmocka.h>
+#include <errno.h>
 #include <openssl/sha.h>
 #include <sodium.h>
 #include <string.h>
@@ -78,7 +79,9 @@ static void rows_describe_their_algorithms(void **context)
 static void freeing_no_memory_is_fine(void **context)
 {
     (void)context;
+    errno = EIO; // as in the clean-up after a failure
     pow_memory_free(NULL);
+    assert_int_equal(errno, EIO);
 }
 
 int main(void)

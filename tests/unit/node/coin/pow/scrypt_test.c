@@ -5,6 +5,7 @@
 #include <setjmp.h>
 #include <stdint.h>
 #include <cmocka.h>
+#include <errno.h>
 #include <sodium.h>
 #include <string.h>
 #include "node/base/hex.h"
@@ -154,7 +155,9 @@ static void the_widest_implementation_is_used_and_unknown_ones_are_refused(void 
 static void freeing_no_memory_is_fine(void **context)
 {
     (void)context;
+    errno = EIO; // as in the clean-up after a failure
     scrypt_memory_free(NULL);
+    assert_int_equal(errno, EIO);
 }
 
 int main(void)

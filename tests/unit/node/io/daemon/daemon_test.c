@@ -350,6 +350,7 @@ static void backend_may_be_freed_at_any_moment(void **state)
         fake_daemon_settings(harness.daemons[0])->fault = ms % 2 == 0 ? FAULT_NONE : FAULT_HANG;
         harness_start(&harness);
         harness_run_for(&harness, ms / 2);
+        harness_expect_silent_end(&harness);
         harness_clear(&harness);
     }
 }

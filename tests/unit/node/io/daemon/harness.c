@@ -161,6 +161,21 @@ void harness_start(struct harness *harness)
         fail_msg("%s", error.text);
 }
 
+static size_t count_events(const struct harness *harness)
+{
+    return harness->templates_count + harness->unsafe_count + harness->tips_count +
+           harness->headers_calls + harness->headers_finished_count + harness->reports_count;
+}
+
+void harness_expect_silent_end(struct harness *harness)
+{
+    backend_free(harness->backend);
+    harness->backend = NULL;
+    size_t before = count_events(harness);
+    harness_run_for(harness, 20);
+    assert_int_equal(count_events(harness), before);
+}
+
 void harness_clear(struct harness *harness)
 {
     backend_free(harness->backend);

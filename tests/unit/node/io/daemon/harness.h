@@ -60,6 +60,8 @@ void harness_init(struct harness *harness, size_t daemons_count);
 void harness_hurry(struct harness *harness);
 void harness_start(struct harness *harness);
 void harness_clear(struct harness *harness);
+// Frees only the backend, and runs the loop. The test fails if an event still arrives.
+void harness_expect_silent_end(struct harness *harness);
 // Kills a daemon, or starts it again on its port (with a new chain of the given branch and length).
 void harness_kill(struct harness *harness, size_t i);
 void harness_revive(struct harness *harness, size_t i, size_t blocks, uint32_t branch);

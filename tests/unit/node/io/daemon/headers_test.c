@@ -337,6 +337,7 @@ static void backend_may_be_freed_in_the_middle(void **state)
         know_chain(&harness, 20);
         start_fetching(&harness);
         harness_run_for(&harness, ms);
+        harness_expect_silent_end(&harness);
         harness_clear(&harness);
     }
 }

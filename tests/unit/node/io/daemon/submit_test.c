@@ -492,6 +492,7 @@ static void backend_may_be_freed_with_blocks_on_their_way(void **state)
         harness_submit(&harness);
         harness_submit(&harness);
         harness_run_for(&harness, ms % 3);
+        harness_expect_silent_end(&harness);
         harness_clear(&harness);
     }
 }

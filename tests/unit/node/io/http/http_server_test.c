@@ -340,10 +340,14 @@ static void answer_to_a_client_that_is_gone_is_dropped(void **state)
         turn(fixture);
     plain_reset(client);
     turn(fixture);
+    int next = dial(fixture);
     buffer_init(&body, 100);
     struct http_reply reply = {.status = 200, .content_type = "text/plain", .text = &body};
     http_server_answer(fixture->server, fixture->ticket, &reply);
     turn(fixture);
+    say(next, GET("/c"));
+    assert_hears(fixture, next, "/c 0 ");
+    close(next);
     buffer_clear(&body);
 }
 

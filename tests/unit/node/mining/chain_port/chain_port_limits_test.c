@@ -1,4 +1,5 @@
 // Rare cases at the port: extreme pools, several proofs at once, and reads that are late.
+#include <errno.h>
 #include <string.h>
 #include "node/mining/chain_port/chain_port_state.h"
 #include "sharechain/state.h"
@@ -36,9 +37,11 @@ static void plausible_ids_end_at_the_easiest_grain_or_at_half_of_all(void **stat
 static void freeing_nothing_is_allowed(void **state)
 {
     (void)state;
+    errno = EIO; // as in the clean-up after a failure
     chain_port_free(NULL);
     port_proof_free(NULL);
     sharechain_free(NULL);
+    assert_int_equal(errno, EIO);
 }
 
 // Sync takes all shares from one peer while it cannot check them.
