@@ -79,6 +79,13 @@ static void assert_one_payment(struct json_value payments)
     assert_true(is_solo(json_first(payments)));
 }
 
+static int set_up(void **state)
+{
+    node_fixture_set_up(state);
+    node_fixture_grow(*state, 30, 3);
+    return 0;
+}
+
 static void solo_block_is_a_payment_of_its_miner(void **state)
 {
     struct node_fixture *fixture = *state;
@@ -190,13 +197,6 @@ static void solo_block_is_told_when_it_is_found_and_when_it_is_deep(void **state
 }
 
 #define SOLO_TEST(f) cmocka_unit_test_setup_teardown(f, set_up, node_fixture_tear_down)
-
-static int set_up(void **state)
-{
-    node_fixture_set_up(state);
-    node_fixture_grow(*state, 30, 3);
-    return 0;
-}
 
 int main(void)
 {
