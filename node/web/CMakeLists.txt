@@ -1,22 +1,7 @@
 # Embeds the files of the dashboard in the program.
-set(files index.html manual_pages.js markdown.js page_manual.js remedies.js checklist.js
-  style.css theme.js app.js banners.js bans.js chain_picture.js
-  chart.js connect.js documents.js dom.js earnings.js efficiency.js
-  feed.js forms.js health.js history_chart.js
-  invitation.js link_picture.js notified.js page_history.js page_pool.js
-  breakdown.js page_block.js page_blocks.js page_chain.js page_miner.js
-  page_miners.js page_overview.js page_payments.js page_peers.js page_settings.js page_share.js
-  page_standings.js page_worker.js pager.js parts.js patch.js power.js restore.js roles.js settings_lists.js
-  daemon_service.js factory_users.js
-  daemon_steps.js settings_card.js settings_form.js settings_kinds.js settings_kinds_daemon.js
-  settings_kinds_pool.js settings_values.js setup_step.js setup_links.js setup_state.js setup_kept.js
-  settings_notifications.js setup.css setup.html setup.js table.js theme_choice.js units.js
-  workers.js zone.js icon.svg icon.png manifest.webmanifest
-  address_choice.js next_payout.js odds.js activity.js good_news.js pool_life.js smoothing.js
-  connect_devices.js connect_form.js copy.js field_notes.js setup_odds.js setup_running.js
-  setup_screens.js setup_public_pools.js public_nodes.js settings_kinds_public.js settings_kinds_proxy.js
-  settings_kinds_loans.js)
-list(TRANSFORM files PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/)
+# The first letter excludes hidden files, such as the locks of editors.
+file(GLOB_RECURSE files CONFIGURE_DEPENDS [a-z]*.html [a-z]*.css [a-z]*.js [a-z]*.png [a-z]*.svg
+  [a-z]*.webmanifest)
 
 include(scripts.cmake)
 list(APPEND files ${script_modules})

@@ -7,7 +7,7 @@
 #include <stdint.h>
 
 struct web_file {
-    const char *path; // "/" for index.html, else "/" and the file's name
+    const char *path; // "/" for index.html, else "/" and the path in node/web or the bare name
     const char *content_type;
     const uint8_t *data;
     size_t size;

@@ -18,7 +18,7 @@ export default [
     },
     // Tests of pages have functions that run in the browser.
     {
-        files: ['node/web/*', 'tests/e2e/dashboard/*', 'tests/e2e/lib/{browser,calm_phone}.mjs'],
+        files: ['node/web/**', 'tests/e2e/dashboard/*', 'tests/e2e/lib/{browser,calm_phone}.mjs'],
         languageOptions: { globals: globals.browser },
     },
 ];
