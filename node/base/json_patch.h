@@ -1,5 +1,5 @@
 // Describes how a JSON value differs from an earlier one. docs/reference/api.md, Changes, has the
-// format, and node/web/patch.js applies it. The time is linear in the size of the values.
+// format, and node/web/data/patch.js applies it. The time is linear in the size of the values.
 #ifndef SHOAL_NODE_BASE_JSON_PATCH_H
 #define SHOAL_NODE_BASE_JSON_PATCH_H
 

@@ -1,16 +1,16 @@
 // The frame around every page: selects the page from the address, shows the node's name, state,
 // banners and good news above it, and redraws when data arrives.
-import { alarmsOf, coinNoticesOf, noticesOf, showBanners } from './banners.js';
-import { Documents } from './documents.js';
-import { byId, make, setText, setTone } from './dom.js';
-import { pathOf } from './earnings.js';
-import { makeNews, newsDocuments } from './good_news.js';
-import { overview } from './page_overview.js';
-import { keepAddress, keptAddress } from './parts.js';
-import { makeThemeChoice } from './theme_choice.js';
-import { AUX_MONEY, duration, OWN_MONEY, setCoins, setPrices } from './units.js';
+import { alarmsOf, coinNoticesOf, noticesOf, showBanners } from './frame/banners.js';
+import { Documents } from './data/documents.js';
+import { byId, make, setText, setTone } from './widgets/dom.js';
+import { pathOf } from './figures/earnings.js';
+import { makeNews, newsDocuments } from './frame/good_news.js';
+import { overview } from './pages/overview.js';
+import { keepAddress, keptAddress } from './widgets/parts.js';
+import { makeThemeChoice } from './frame/theme_choice.js';
+import { AUX_MONEY, duration, OWN_MONEY, setCoins, setPrices } from './figures/units.js';
 
-// page_NAME.js exports the page NAME (Page in types.d.ts). The overview is part of this module; the
+// pages/NAME.js exports the page NAME (Page in types.d.ts). The overview is part of this module; the
 // other pages load after it is shown.
 const OTHERS = ['miners', 'miner', 'worker', 'blocks', 'block', 'chain', 'share', 'peers', 'payments',
                 'pool', 'standings', 'history', 'settings', 'manual'];
@@ -52,7 +52,7 @@ function wantedPlace() {
 
 /** @param {string} name @returns {Promise<Page>} */
 async function pageOf(name) {
-    return OTHERS.includes(name) ? (await import(`./page_${name}.js`))[name] : overview;
+    return OTHERS.includes(name) ? (await import(`./pages/${name}.js`))[name] : overview;
 }
 
 /** @param {HTMLElement} nav @param {string} href @returns {boolean} Whether it has this link. */
@@ -190,7 +190,7 @@ function showState(documents) {
 /**
  * @param {Open} shown
  * @param {Known} documents
- * @param {import('./banners.js').Banner[]} alarms
+ * @param {import('./frame/banners.js').Banner[]} alarms
  */
 function showTitle(shown, documents, alarms) {
     const title = shown.page.title(shown.parameter, documents);

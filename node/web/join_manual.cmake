@@ -1,5 +1,5 @@
 # cmake -DOUT=manual.md -DTOP=/shoal "-DFILES=/shoal/docs/README.md;..." -P join_manual.cmake: joins
-# the files of the manual for manual_pages.js. Each begins with a comment that has its path in TOP.
+# the files of the manual for manual/pages.js. Each begins with a comment that has its path in TOP.
 
 set(text "")
 foreach(file IN LISTS FILES)

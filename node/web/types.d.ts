@@ -65,7 +65,7 @@ declare global {
     /** What the frame (app.js) offers to a page. */
     interface Context {
         parameter: string;
-        /** The query of the page address: choices, and positions in long lists (pager.js). */
+        /** The query of the page address: choices, and positions in long lists (widgets/pager.js). */
         places: URLSearchParams;
         /** The node's clock, in seconds. */
         now(): number;
@@ -134,7 +134,7 @@ declare global {
     /** The rights of the viewer. */
     interface Rights { mayAct: boolean }
 
-    /** A table with its buttons and texts (makeTablePlace in table.js). */
+    /** A table with its buttons and texts (makeTablePlace in widgets/table.js). */
     interface TablePlace<Row> {
         table: HTMLTableElement;
         body: HTMLElement;
@@ -145,10 +145,10 @@ declare global {
         isOpen: boolean;
         refill(): void;
     }
-    /** A card of a page (makeCard in parts.js). */
+    /** A card of a page (makeCard in widgets/parts.js). */
     interface Card { card: HTMLElement; body: HTMLElement; lead: HTMLElement }
 
-    /** An input, or with `options` a choice (makeField in forms.js). */
+    /** An input, or with `options` a choice (makeField in widgets/forms.js). */
     interface Field {
         name: string;
         label: string;
@@ -163,7 +163,7 @@ declare global {
     /** The text for success, or a function that makes it from the answer. */
     type Done = string | ((document: any) => string);
     type Values = Record<string, any>;
-    /** A form that sends a request (makeForm in forms.js). */
+    /** A form that sends a request (makeForm in widgets/forms.js). */
     interface FormOptions {
         fields: Field[];
         label: string;
@@ -174,7 +174,7 @@ declare global {
         done: Done;
         onDone?(document: any): void;
     }
-    /** A button that sends a request (makeDeed in forms.js). */
+    /** A button that sends a request (makeDeed in widgets/forms.js). */
     interface DeedOptions {
         label: string;
         question?: string;
@@ -185,7 +185,7 @@ declare global {
         done: Done;
         onDone?(document: any): void;
     }
-    /** What the buttons of one action do (followActions in forms.js); about: their data-about. */
+    /** What the buttons of one action do (followActions in widgets/forms.js); about: their data-about. */
     interface Deed {
         question(about: string): string;
         method?: string;

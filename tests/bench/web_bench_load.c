@@ -140,7 +140,7 @@ static bool is_of_overview(const struct web_file *file)
     if (strncmp(file->content_type, "image/", 6) == 0)
         return strncmp(file->path, "/icon.", 6) == 0;
     if (strncmp(file->path, "/setup", 6) == 0)
-        return strcmp(file->path, "/setup_public_pools.js") == 0; // Settings imports it
+        return strcmp(file->path, "/setup/public_pools.js") == 0; // Settings imports it
     return strcmp(file->path, "/manual.md") != 0;
 }
 

@@ -6,7 +6,7 @@ import re
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 INDEX = ROOT / "docs/README.md"
-MOVES = ROOT / "node/web/manual_moves.txt"
+MOVES = ROOT / "node/web/manual/moves.txt"
 BLOCK = re.compile(r"```.*?```", re.DOTALL)
 ROUTE = re.compile(r"#/manual/([\w-]+)(?:\?at=([\w-]+))?")
 WORDS_MAX = 12000
@@ -23,7 +23,7 @@ def anchors(text: str) -> set[str]:
 
 
 def name_of(page: pathlib.Path) -> str:
-    """As in node/web/manual_pages.js."""
+    """As in node/web/manual/pages.js."""
     if page.name != "README.md":
         return page.stem
     return "about" if page.parent == ROOT else page.parent.name

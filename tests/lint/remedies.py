@@ -2,7 +2,7 @@
 
 Every sentence in the sources of the node counts as a message that a page may show, unless it is
 known to go elsewhere. A configuration key, flag, command or file to delete in it needs a row in
-node/web/remedies.js, and each link into Settings needs its card or field.
+node/web/widgets/remedies.js, and each link into Settings needs its card or field.
 
 Banners do not use that table. Their messages give the remedy in words, and may add a key or command
 in parentheses.
@@ -13,7 +13,7 @@ from collections.abc import Iterator
 
 from tree import LITERALS, Finding, Rule, Tree, blank, line_of
 
-TABLE = "node/web/remedies.js"
+TABLE = "node/web/widgets/remedies.js"
 KEYS = "node/config/config_table.c"
 SOURCES = ("node/", "stratum/", "sharechain/", "dht/")
 
@@ -28,7 +28,7 @@ OTHER_READERS = (
     "node/config/config_table.c",
     "node/config/config_topic.c",
     "node/config/daemon_setting.c",
-    "node/web/daemon_service.js",
+    "node/web/settings/daemon_service.js",
 )
 # Files that word banners.
 BANNERS = (
@@ -70,10 +70,10 @@ EXEMPT = {
     "node/mining/miners/miners_tls.c": ["the miner "],
     # A browser that is refused, or has no account, must not be able to change that.
     "node/io/http/http_guard.c": ["Without TLS", "The host name"],
-    "node/web/page_settings.js": ["To set a new password"],
+    "node/web/pages/settings.js": ["To set a new password"],
     "node/web/setup.html": ["The code proves"],
     # A node that does not run has no page.
-    "node/web/setup_running.js": ["The node does not answer"],
+    "node/web/setup/running.js": ["The node does not answer"],
     # It says why a field is missing.
     "node/api/settings/settings.c": ["A browser cannot set"],
 }
@@ -197,7 +197,7 @@ def sample(text: str, path: str = "node/view/a.c", row: str = "") -> dict[str, s
     return {
         KEYS: '    {"upnp", ""},\n    {"peer-listen", ""},\n    {"daemon-user", ""},\n',
         TABLE: f"    [{row}],\n" if row else "",
-        "node/web/settings_kinds.js": "fields: [{ key: 'peer-listen', name: 'port' }]",
+        "node/web/settings/kinds/all.js": "fields: [{ key: 'peer-listen', name: 'port' }]",
         path: text,
     }
 

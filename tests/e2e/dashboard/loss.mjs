@@ -40,7 +40,7 @@ async function loseDaemon(scene, watched) {
 
 // Runs in the page. A request fails while an earlier one still waits for its answer.
 async function staysLost() {
-    const { Documents } = await import(new URL('documents.js', location.href));
+    const { Documents } = await import(new URL('data/documents.js', location.href));
     const store = Object.assign(Object.create(Documents.prototype),
                                 { entries: new Map(), onChange() {} });
     const answered = store.request({ path: 'status' }, performance.now() - 1);

@@ -43,7 +43,7 @@ async function judgePages(watched) {
 
 async function judgeReleasedLinks(watched) {
     const { page } = watched;
-    const moved = read('node/web/manual_moves.txt').match(/^miners#device-limits (.+)/m)[1];
+    const moved = read('node/web/manual/moves.txt').match(/^miners#device-limits (.+)/m)[1];
     const [message] = read('tests/released/6cc9c0f1/manual.txt')
         .match(/(?<=^troubleshooting#)cannot-.+/m);
     for (const [old, place] of [['miners?at=device-limits', moved],

@@ -8,7 +8,7 @@ const NOW = 1800000000;
 
 function smooth(watched, series) {
     return watched.page.evaluate(async (all) => {
-        const { smoothed } = await import(new URL('smoothing.js', location.href));
+        const { smoothed } = await import(new URL('charts/smoothing.js', location.href));
         return all.map(smoothed);
     }, series);
 }

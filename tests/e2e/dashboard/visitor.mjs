@@ -19,7 +19,7 @@ function importModule(name) {
 }
 
 async function judgeUnits() {
-    const units = await importModule('units.js');
+    const units = await importModule('figures/units.js');
     const plain = (text) => text.replace(/[\u00a0\u202f]/g, ' ');
     const cases = [
         [units.hashrate(0), '0 H/s'], [units.hashrate(1), '1 H/s'],

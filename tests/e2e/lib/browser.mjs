@@ -12,7 +12,7 @@ const CHROMIUM_FLAGS = ['--no-sandbox', '--disable-gpu', '--disable-quic', '--no
 const THRIFTY_FLAGS = ['--in-process-gpu', '--enable-features=NetworkServiceInProcess2',
     '--js-flags=--max-opt=1 --min-semi-space-size=16 --single-threaded-gc'];
 const AXE = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
-const SKIP_MS = 5000; // the longest rest between two requests for a document: node/web/documents.js
+const SKIP_MS = 5000; // the longest rest between requests for a document: web/data/documents.js
 const SKIP_AFTER_MS = 300;
 const DOCUMENTS = '**/api/v1/**';
 const CHANGES = /\/api\/v1\/changes\?/;
@@ -65,7 +65,7 @@ function hasTextSoon({ selector, wanted, ms }) {
 
 // Runs in the page.
 async function knowsOwner() {
-    const { ownerAddress } = await import(new URL('parts.js', location.href));
+    const { ownerAddress } = await import(new URL('widgets/parts.js', location.href));
     const addresses = await (await fetch('api/v1/addresses?limit=1')).json();
     return ownerAddress({ addresses }) !== null;
 }

@@ -8,7 +8,7 @@ import { httpAnswer } from '../lib/http.mjs';
 import { TOP } from '../lib/processes.mjs';
 
 const { patched } = await import('data:text/javascript,' +
-    encodeURIComponent(readFileSync(join(TOP, 'node/web/patch.js'), 'utf8')));
+    encodeURIComponent(readFileSync(join(TOP, 'node/web/data/patch.js'), 'utf8')));
 
 async function read({ url }, path) {
     const answer = await fetch(`${url}api/v1/${path}`);

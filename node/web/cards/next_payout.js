@@ -1,0 +1,56 @@
+// The card of the Payments tab that tells what an address can expect next, and why.
+import { make, setText } from '../widgets/dom.js';
+import { blocksWords, earningFigures, earningWords, isAtFallBack } from '../figures/earnings.js';
+import { fillFigures, isPaid, makeCard, makeFigures } from '../widgets/parts.js';
+import { setMessage } from '../widgets/remedies.js';
+import { epochWords, percent, roughly, sentence } from '../figures/units.js';
+
+/**
+ * Explains the payout: exact, or drawn for small miners. is_exact is null if neither applies.
+ * @param {Api['Address']} miner
+ */
+function payoutWords({ window, is_exact: isExact, next_block_sats: sats, explanation, earnings }) {
+    const { payment } = earnings;
+    if (isExact === null || payment === null)
+        return sentence(explanation);
+    const part = `You have ${percent(window.part)} of the pool’s recent work (PPLNS)`;
+    return isExact ? `${part}. A block found now pays you exactly that: ${roughly(Number(sats))}.` :
+        `${part}, too little for a payout from every block. Instead ${blocksWords(payment)}, ` +
+            `drawn by lot, pays you about ${roughly(payment.sats)}: the same on average.`;
+}
+
+/** @param {Api['Address']} miner @param {Api['Status']} status @returns {string} May be empty. */
+function reasonWords(miner, { job }) {
+    const { pending, window, paid, earnings, workers_mining: mining } = miner;
+    if (window.part > 0)
+        return payoutWords(miner);
+    if (job?.is_solo === false && Number(pending.credited) + pending.loose_count > 0)
+        return `Your work is recorded, and counts for payouts after ${epochWords()}.`;
+    if (isAtFallBack(miner))
+        return ''; // earningWords names the pool that pays
+    if (job?.is_solo !== false || earnings.solo !== null)
+        return payoutWords(miner);
+    if (paid.some(isPaid))
+        return 'This address has no recent work to be paid for.';
+    return 'No work is recorded for this address yet.' +
+        (mining > 0 ? ' A small miner can need hours for that.' : '');
+}
+
+export function makeNextPayout() {
+    const { card, body } = makeCard('expected', 'What to expect');
+    const figures = makeFigures('What to expect');
+    const [reason, odds] = [make('p', { class: 'after' }), make('p', { class: 'after', id: 'odds' })];
+    card.classList.add('sea');
+    body.append(figures, reason, odds);
+    /** @param {Shown} documents @param {number} now */
+    const show = ({ miner = null, status }, now) => {
+        card.hidden = miner === null;
+        if (miner === null)
+            return;
+        // The sums have their own card.
+        fillFigures(figures, earningFigures(miner, { status, payments: null }, now));
+        setText(reason, reasonWords(miner, status));
+        setMessage(odds, `${earningWords(miner, status)} ${miner.aux?.advice ?? ''}`.trim());
+    };
+    return { card, show };
+}

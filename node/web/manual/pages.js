@@ -1,0 +1,81 @@
+// The texts of the built-in manual, and the addresses of their links. docs/README.md is the index.
+
+/** @typedef {{ path: string, text: string }} Source - The path is that in the source tree. */
+
+export const INDEX = 'docs';
+const MOVES = 'moves.txt';
+const AGAIN_MS = 1000;
+
+/** @type {Map<string, Source>} By name. */
+const pages = new Map();
+/** @type {Map<string, string>} */
+const moves = new Map();
+
+/** A README has the name of its folder. @param {string} path */
+function nameOf(path) {
+    return path.replace(/(\/README)?\.md$/, '').split('/').at(-1) || 'about';
+}
+
+/** @param {string} file - A part of manual.md: see join_manual.cmake. */
+function addFile(file) {
+    const path = file.slice(0, file.indexOf(' '));
+    const text = file.slice(file.indexOf('\n') + 1);
+    if (path.endsWith(MOVES))
+        [...text.matchAll(/^(\w\S+) (\S+)$/gm)].forEach(([, from, to]) => moves.set(from, to));
+    else
+        pages.set(nameOf(path), { path, text });
+}
+
+/** Waits while the node does not respond. */
+export async function loadPages() {
+    while (pages.size === 0) {
+        const text = await fetch('manual.md').then((answer) => (answer.ok ? answer.text() : ''))
+            .catch(() => '');
+        text.split('<!-- page: ').slice(1).forEach(addFile);
+        if (pages.size === 0)
+            await new Promise((done) => { setTimeout(done, AGAIN_MS); });
+    }
+}
+
+/** An unknown name leads to the index. @param {string} name */
+export function sourceOf(name) {
+    return /** @type {Source} */ (pages.get(name) ?? pages.get(INDEX));
+}
+
+/** @param {string} place - "NAME" or "NAME#ANCHOR". */
+function routeOf(place) {
+    return `#/manual/${place.replace('#', '?at=')}`;
+}
+
+/**
+ * The pages for developers are not here, so their links stay words.
+ * @param {string} target - Of a link or a picture in `source`.
+ * @param {Source} source
+ */
+export function hrefOf(target, source) {
+    if (/^https?:/.test(target))
+        return target;
+    const { pathname, hash } = new URL(target, `file://${source.path}`);
+    if (/^\/docs\/pictures\/.*\.(png|svg)$/.test(pathname))
+        return pathname.slice(pathname.lastIndexOf('/') + 1);
+    const name = nameOf(pathname);
+    return pages.get(name)?.path === pathname ? routeOf(name + hash) : null;
+}
+
+/** Today's address of a heading that a release had. @param {string} name @param {string} anchor */
+export function movedHref(name, anchor) {
+    const place = moves.get(`${name}#${anchor}`) ?? moves.get(`${name}#*`)?.replace('*', anchor);
+    return place === undefined ? null : routeOf(place);
+}
+
+/** The sections of the index, with those of their pages that are built in. */
+export function groupsOfIndex() {
+    const index = sourceOf(INDEX);
+    return index.text.split('\n## ').slice(1).map((section) => ({
+        title: section.slice(0, section.indexOf('\n')),
+        links: [...section.matchAll(/^- \[(.+?)\]\((.+?)\)/gm)].flatMap(([, words, target]) => {
+            const href = hrefOf(target, index);
+            return href === null ? [] : [{ words, href }];
+        }),
+    })).filter(({ links }) => links.length > 0);
+}

@@ -1,0 +1,62 @@
+// The operator's manual, which is part of the program: it fits the running release, and needs
+// neither the internet nor a terminal. "#/manual/NAME?at=ANCHOR" shows a heading of a page.
+import { make } from '../widgets/dom.js';
+import { INDEX, groupsOfIndex, hrefOf, loadPages, movedHref, sourceOf } from '../manual/pages.js';
+import { makeMarkdown } from '../manual/markdown.js';
+
+const SIDEBAR_FROM_PX = 860; // as in style.css
+
+/** Above the text, all groups are folded. @param {string} name @param {boolean} isSidebar */
+function makeContents(name, isSidebar) {
+    const shown = `#/manual/${name}`;
+    const makeLink = (/** @type {{ words: string, href: string }} */ { words, href }) =>
+        make('a', { href, ...(href === shown ? { 'aria-current': 'page' } : {}) }, words);
+    return make('nav', { class: 'manual-contents', 'aria-label': 'Pages of the manual' },
+        makeLink({ words: 'All pages', href: `#/manual/${INDEX}` }),
+        ...groupsOfIndex().map(({ title, links }) => make('details',
+            isSidebar && links.some(({ href }) => href === shown) ? { open: '' } : {},
+            make('summary', {}, title), ...links.map(makeLink))));
+}
+
+/** @param {HTMLElement} article @param {string} name @param {string} anchor */
+async function showHeading(article, name, anchor) {
+    const heading = article.querySelector(`[data-anchor="${CSS.escape(anchor)}"]`);
+    const moved = heading === null ? movedHref(name, anchor) : null;
+    if (moved !== null && location.hash.startsWith(`#/manual/${name}?`))
+        location.replace(moved);
+    // A picture that arrives later would push the heading down.
+    await Promise.allSettled([...article.querySelectorAll('img')].map((each) => each.decode()));
+    heading?.scrollIntoView();
+}
+
+/** @type {Page} */
+export const manual = {
+    section: '#/manual',
+    isAlwaysThere: true,
+    title: () => 'Manual',
+    documents: () => ({}),
+
+    make(root, context) {
+        const name = context.parameter || INDEX;
+        const article = make('article', { class: 'card manual' });
+        /** @type {string | null} */
+        let shownAnchor = null;
+        const showAnchor = () => {
+            const anchor = context.places.get('at');
+            if (article.offsetParent === null || anchor === shownAnchor)
+                return;
+            shownAnchor = anchor;
+            if (anchor !== null)
+                showHeading(article, name, anchor);
+        };
+        loadPages().then(() => {
+            const source = sourceOf(name);
+            const isSidebar = (root.parentElement?.clientWidth ?? 0) >= SIDEBAR_FROM_PX;
+            article.append(...makeMarkdown(source.text, (target) => hrefOf(target, source)));
+            root.append(make('div', { class: 'manual-frame' }, makeContents(name, isSidebar), article));
+            requestAnimationFrame(showAnchor);
+        });
+        // The page is visible only after the frame has filled it.
+        return () => queueMicrotask(showAnchor);
+    },
+};

@@ -1,0 +1,182 @@
+// The overview, for the owner of a miner: is it working, what will it earn and when, and was it paid?
+// The verdict and the first card answer all three on the first screen of a phone.
+import { activityPathOf, makeBest, makeFleet, makeRate } from '../cards/activity.js';
+import { verdictOf } from '../frame/banners.js';
+import { makeChecklist } from '../cards/checklist.js';
+import { fillConnect, makeConnect } from '../connect/card.js';
+import { make } from '../widgets/dom.js';
+import { ADDRESSES_PATH, earningFigures, earningWords, newcomerWords, pathOf, paymentsPathOf,
+         stateOf } from '../figures/earnings.js';
+import { losesWork, makeEfficiency } from '../cards/efficiency.js';
+import { factoryWarning } from '../connect/factory_users.js';
+import { makeHealth } from '../cards/health.js';
+import { fillNotified, makeNotified } from '../cards/notified.js';
+import { oddsFigures, oddsWords } from '../figures/odds.js';
+import { fillFigures, fillVerdict, makeCard, makeFigures, makeLookup, makeVerdict, minerLink,
+         onlyAddress, ownerAddress, paymentsLink, setLead, setTitle, troubleOf } from '../widgets/parts.js';
+import { makePool, poolDocuments } from '../cards/pool_life.js';
+import { messageWords, setMessage } from '../widgets/remedies.js';
+
+const NOTIFIED = 'notified?limit=3';
+
+/** The verdict, whose count of workers is a link. @param {Shown} documents @returns {Sentence} */
+function headlineOf({ status }) {
+    const { tone, text } = verdictOf(status);
+    const [words] = /(\d+ of )?\d+ workers?/.exec(text) ?? [];
+    return { tone, text: messageWords(text), link: words ? { words, href: '#/miners' } : undefined };
+}
+
+/** @param {Known} documents @returns {string | null} The owner's address, if it has mined here. */
+function minedAddress({ own }) {
+    return own?.is_known_here ? own.address : null;
+}
+
+/**
+ * The documents of the remembered address, or of the only one, or else of the whole node. A
+ * remembered address may be invalid, so its other documents wait for the first one.
+ * @param {Known} documents
+ * @returns {Paths}
+ */
+function ownDocuments(documents) {
+    const address = ownerAddress(documents);
+    if (address === null)
+        return !documents.addresses ? {} : { activity: activityPathOf(null), ...poolDocuments(null) };
+    const { own } = documents;
+    return { own: pathOf(address), ...(!own ? {} : {
+        ownPayments: paymentsPathOf(address), ...poolDocuments(address),
+        activity: activityPathOf(own.is_known_here ? address : null) }) };
+}
+
+// On Bitcoin, a factory's address is a valid user, so the node serves that miner.
+function makeFactoryNote() {
+    const card = makeVerdict('factory');
+    /** @param {Shown} documents */
+    const show = ({ addresses }) => {
+        const address = addresses?.addresses.find((each) =>
+            each.connections > 0 && factoryWarning(each.address ?? '') !== '')?.address ?? '';
+        card.hidden = address === '';
+        fillVerdict(card, card.hidden ? { tone: 'idle', text: '' } : {
+            tone: 'warn', text: `A miner works for ${address.slice(0, 12)}…. ${factoryWarning(address)}`,
+            link: { words: 'A miner', href: `#/miners?address=${address}` } });
+    };
+    return { card, show };
+}
+
+function makeMining() {
+    const [rate, fleet, best] = [makeRate(), makeFleet(), makeBest()];
+    /** @param {Shown} documents @param {number} now */
+    const show = (documents, now) => {
+        const { activity = null, addresses, status } = documents;
+        const address = minedAddress(documents);
+        rate.show(addresses?.total ? activity : null, now,
+                  address === null ? 'Hashrate of this node' : 'Your hashrate');
+        if (activity === null) {
+            fleet.card.hidden = best.card.hidden = true;
+            return;
+        }
+        fleet.show(activity, address);
+        best.show(activity, status, now);
+    };
+    return { rate, fleet: fleet.card, best: best.card, show };
+}
+
+/**
+ * Until the page knows the owner's miner, it describes those of the node, or else a small device.
+ * @param {Api['Status']} status
+ * @returns {{ shown: Figure[], footnote: string }}
+ */
+function generalEarnings(status) {
+    const { stratum, job, checklist, income } = status;
+    const rate = (stratum.sessions_authorized > 0 && stratum.hashrate_10m) || income.hashrate;
+    return (job === null ? !stratum.is_paused || checklist?.length > 0 : job.is_alone) ?
+        { shown: oddsFigures(status, rate), footnote: oddsWords(status, rate) } :
+        { shown: [], footnote: newcomerWords(status) };
+}
+
+function makeOwn() {
+    const { card, body } = makeCard('own', 'Your earnings');
+    const [verdict, figures, lookup] = [makeVerdict(), makeFigures('Your earnings'), makeLookup()];
+    const words = make('p', { class: 'after', id: 'odds' });
+    const link = make('a', {}, 'Payments and tax file');
+    const details = make('a', {}, 'Details');
+    const more = make('p', { class: 'after links' }, link, details);
+    card.className = 'of-money';
+    body.append(figures, verdict, lookup, words, more);
+    /** @param {Shown} documents @param {number} now */
+    const show = (documents, now) => {
+        const { own: miner = null, ownPayments: payments = null, status } = documents;
+        const isKnown = miner !== null &&
+            (miner.is_known_here || miner.credited.last_share_at !== null || Boolean(payments?.total));
+        const { shown, footnote } = !isKnown ? generalEarnings(status) : {
+            shown: earningFigures(miner, { status, payments }, now),
+            footnote: `${earningWords(miner, status)} ${miner.aux?.advice ?? ''}`.trim() };
+        setTitle({ card }, isKnown || status.stratum.sessions_authorized > 0 ? 'Your earnings' :
+            'What a small miner earns');
+        fillFigures(figures, shown);
+        setMessage(words, footnote);
+        figures.hidden = shown.length === 0;
+        more.hidden = !isKnown;
+        // Before the first miner, the card "Connect your miner" asks for the address.
+        lookup.hidden = isKnown || documents.addresses?.total === 0;
+        card.hidden = figures.hidden && lookup.hidden && words.textContent === '';
+        // The headline is about the only address already.
+        verdict.hidden = miner === null || miner.address === onlyAddress(documents);
+        if (miner === null)
+            return;
+        const { tone, text, advice = '', link: workers } = stateOf(miner, now);
+        // The miners of a node with a problem do not count as working.
+        fillVerdict(verdict, { tone: tone === 'ok' && troubleOf(documents) !== null ? 'warn' : tone,
+                               text: status.stratum.is_paused ? text : text + advice, link: workers });
+        link.setAttribute('href', paymentsLink(miner.address ?? ''));
+        details.setAttribute('href', minerLink(miner.address) ?? '#/miners');
+    };
+    return { card, show };
+}
+
+function makeHistory() {
+    const parts = makeCard('notified', 'Latest notifications');
+    const { card, body } = parts;
+    const list = makeNotified();
+    body.append(list, make('p', { class: 'after' }, make('a', { href: '#/history' }, 'History')));
+    /** @param {Shown} documents @param {number} now */
+    const show = ({ notified, addresses }, now) => {
+        // Their amounts are sums, unlike those under "Your earnings".
+        setLead(parts, (addresses?.total ?? 0) > 1 ? 'For all addresses of this node.' : '');
+        card.hidden = !notified?.entries.length;
+        fillNotified(list, notified?.entries ?? [], now);
+    };
+    return { card, show };
+}
+
+/** @type {Page} */
+export const overview = {
+    title: () => 'Overview',
+    documents: (parameter, known) => ({
+        ...ownDocuments(known), addresses: ADDRESSES_PATH, miners: 'miners?limit=1',
+        workers: 'workers?state=mining&limit=1', notified: NOTIFIED }),
+
+    make(root, context) {
+        const verdict = makeVerdict('verdict');
+        const [factory, connect] = [makeFactoryNote(), makeConnect()];
+        const [own, pool, health, history] = [makeOwn(), makePool(), makeHealth(), makeHistory()];
+        const [checklist, mining, efficiency] = [makeChecklist(), makeMining(), makeEfficiency()];
+        const { rate } = mining;
+        const summary = make('div', { class: 'card sea', id: 'summary' },
+                             rate.main, own.card, rate.others, rate.chart);
+        root.append(verdict, factory.card, checklist.card, summary, connect.card, mining.fleet,
+                    pool.card, mining.best, history.card, efficiency.card, health.card);
+        return (documents) => {
+            const now = context.now();
+            fillVerdict(verdict, headlineOf(documents));
+            const { stratum } = documents.status;
+            fillConnect(connect, stratum, !stratum.is_paused && stratum.sessions_authorized === 0);
+            for (const { show } of [factory, checklist, mining, efficiency, own, pool, health, history])
+                show(documents, now);
+            summary.hidden = rate.main.hidden && own.card.hidden;
+            // A move takes the focus away, so a card that is in its place is left alone.
+            const next = losesWork(documents.status) ? mining.fleet : health.card;
+            if (efficiency.card.nextElementSibling !== next)
+                next.before(efficiency.card);
+        };
+    },
+};

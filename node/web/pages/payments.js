@@ -1,0 +1,504 @@
+// The Payments tab: the next payout of one address, its past payments with sums by period, the file
+// for tax records, and statements that divide a sum among its workers. Without an address in the
+// page address it is about the owner's, or asks for one.
+import { choicePathOf, makeAddressChoice } from '../cards/address_choice.js';
+import { make, partOf, rebuild, setText, setTone } from '../widgets/dom.js';
+import { ADDRESSES_PATH, isUnusualGap, pathOf as minerPathOf } from '../figures/earnings.js';
+import { makeField, makeOutcome, save } from '../widgets/forms.js';
+import { makeNextPayout } from '../cards/next_payout.js';
+import { fillPager, makePager, pathAt } from '../widgets/pager.js';
+import { blockLink, fateOf, makeCard, makeChoice, makeFold, markChoice, minerLink, ownerAddress,
+         paidCell, paymentsLink, setLead, setTitle, showProblem } from '../widgets/parts.js';
+import { setMessage } from '../widgets/remedies.js';
+import { fillPlace, makeTablePlace } from '../widgets/table.js';
+import { ago, AUX_MONEY, count, counted, difficulty, earlierMoney, OWN_MONEY, percent, sentence }
+    from '../figures/units.js';
+import { twoDigits, zone, zoneWords } from '../data/zone.js';
+
+const BASE = 'api/v1/';
+const ROWS_SHOWN = 12;
+const WORKERS_SHOWN = 25;
+const PERIODS = [['month', 'Months'], ['year', 'Years'], ['day', 'Days']];
+
+/** @typedef {{ money: import('../figures/units.js').Money }} Paid */
+/** @typedef {{ address: string, places: URLSearchParams }} Chosen - What the page shows now. */
+
+/**
+ * @param {string} address
+ * @param {string} what - "payments", "payments/file", "statement" or "statement.csv".
+ * @param {Record<string, string | null | undefined>} query - Empty values are left out.
+ * @returns {string} The path of a document.
+ */
+function pathOf(address, what, query) {
+    const given = Object.entries(query).flatMap(([name, value]) => (value ? [[name, value]] : []));
+    return `addresses/${encodeURIComponent(address)}/${what}?${new URLSearchParams(given)}`;
+}
+
+const FORMATS = [['comma', 'Spreadsheet: 0.5, separated by commas'],
+                 ['decimal-comma', 'Spreadsheet: 0,5, separated by semicolons'],
+                 ['semicolon', 'Spreadsheet: 0.5, separated by semicolons'],
+                 ['koinly', 'Koinly'],
+                 ['cointracking', 'CoinTracking']];
+/** @type {Record<string, (() => string) | undefined>} */
+const IMPORT_HINTS = {
+    koinly: () => 'Import the file into a wallet of its own in Koinly. Its times are in UTC. ' +
+        'Koinly has its own prices; yours need a currency, as in 90 EUR.',
+    cointracking: () => 'Use the CSV Import of CoinTracking. Your account there must have the ' +
+        `time zone of the file, ${zone()}, and the currency of any prices that you enter.`,
+};
+const SEMICOLON_REGIONS = ['CH', 'LI'];
+
+/** @returns {string} The CSV format that spreadsheets of this country expect. */
+function usualFormat() {
+    const decimal = new Intl.NumberFormat().formatToParts(0.5)
+        .find(({ type }) => type === 'decimal')?.value;
+    const { region } = new Intl.Locale(navigator.language);
+    return decimal === ',' ? 'decimal-comma' :
+        SEMICOLON_REGIONS.includes(region ?? '') ? 'semicolon' : 'comma';
+}
+
+/**
+ * @param {string} path - Of a document.
+ * @param {HTMLElement} outcome - Shows the problem, if there is one.
+ * @returns {Promise<Response | null>} Null after a problem.
+ */
+async function request(path, outcome) {
+    const answer = await fetch(BASE + path).catch(() => null);
+    const { detail = '' } = answer === null ? { detail: 'the node does not respond' } :
+        answer.ok ? {} : await answer.json().catch(() => ({ detail: `HTTP ${answer.status}` }));
+    setTone(outcome, 'bad');
+    setMessage(outcome, detail === '' ? '' : sentence(detail));
+    return detail === '' ? answer : null;
+}
+
+/**
+ * Saves a document as a file.
+ * @param {string} path
+ * @param {string} name - Of the file.
+ * @param {HTMLElement} outcome - Shows the problem, if there is one.
+ */
+async function download(path, name, outcome) {
+    const answer = await request(path, outcome);
+    if (answer !== null)
+        save(await answer.blob(), name);
+}
+
+/**
+ * @param {Date} date
+ * @returns {string} As "2026-12-31".
+ */
+function day(date) {
+    return `${date.getFullYear()}-${twoDigits(date.getMonth() + 1)}-${twoDigits(date.getDate())}`;
+}
+
+/**
+ * @param {Date} first - The suggested first day.
+ * @returns {Field[]}
+ */
+function dateFields(first) {
+    return [{ name: 'since', label: 'From', type: 'date', value: day(first), optional: true },
+            { name: 'until', label: 'To', type: 'date', value: day(new Date()), optional: true }];
+}
+
+/**
+ * A form whose buttons each do something with its values.
+ * @param {Field[]} fields
+ * @param {Record<string, (values: Values, outcome: HTMLElement) => void>} deeds - By
+ *     the label of the button.
+ * @returns {HTMLFormElement}
+ */
+function makeQuery(fields, deeds) {
+    const outcome = makeOutcome();
+    const buttons = Object.keys(deeds).map((label, i) => make('button', {
+        class: i === 0 ? 'button' : 'action', value: label }, label));
+    const form = make('form', { class: 'form', autocomplete: 'off' }, ...fields.map(makeField),
+                      ...buttons, outcome);
+    form.addEventListener('submit', (event) => {
+        event.preventDefault();
+        const button = buttons.find((each) => each === event.submitter) ?? buttons[0];
+        deeds[button.value](Object.fromEntries(new FormData(form)), outcome);
+    });
+    return form;
+}
+
+/** @type {Column<Api['Payments']['sums'][number] & Paid & { index: number }>[]} */
+const sumColumns = [
+    { label: 'Period', kind: 'text', cell: ({ period }) => ({ main: period }) },
+    { label: 'Payments', kind: 'number', isMinor: true, cell: ({ payments: number }) => ({
+        main: count(number) }) },
+    { label: 'Amount', kind: 'number', cell: (sum) => paidCell(sum.money, sum) },
+];
+
+/** @param {Pick<Api['Payments'], 'is_aux' | 'is_earlier_coin' | 'coin_name' | 'coin'>} payee */
+function moneyOf(payee) {
+    return payee.is_earlier_coin ? earlierMoney(payee) : payee.is_aux ? AUX_MONEY : OWN_MONEY;
+}
+
+/**
+ * @param {Pick<Api['Payments'], 'is_aux' | 'is_earlier_coin' | 'chain'>} payee
+ * @returns {Record<string, string>} The parameter that selects its coin.
+ */
+function coinOf({ is_aux: isAux, is_earlier_coin: isEarlier, chain }) {
+    return isEarlier ? { chain } : { coin: isAux ? 'aux' : 'own' };
+}
+
+/**
+ * @param {URLSearchParams} places
+ * @returns {Record<string, string>} That parameter of the page, if it has one.
+ */
+function chosenCoin(places) {
+    return Object.fromEntries([...places].filter(([name]) => ['coin', 'chain'].includes(name)));
+}
+
+/**
+ * The sums of an address and of its miner's addresses on the other chain, the latest period first.
+ * @param {Api['Payments']} payments
+ */
+function sumRows(payments) {
+    return [payments, ...payments.related]
+        .flatMap((payee, index) => payee.sums.map((sum) => ({
+            ...sum, index, money: moneyOf(payee) })))
+        .sort((a, b) => b.period.localeCompare(a.period));
+}
+
+/** @type {Column<Api['Payments']['related'][number]>[]} */
+const relatedColumns = [
+    { label: 'Address', kind: 'wide', cell: ({ address, script, ...paid }) => ({
+        mainId: address ?? script, href: address === null ? undefined :
+            `${paymentsLink(address)}?${new URLSearchParams(coinOf(paid))}` }) },
+    { label: 'Payments', kind: 'number', cell: ({ total }) => ({
+        main: total === null ? 'see its page' : count(total) }) },
+];
+
+/** @type {Column<Api['Payments']['payments'][number] & Paid & Now & { isEarlier: boolean }>[]} */
+const paymentColumns = [
+    { label: 'Block', kind: 'text', cell: ({ height, id, isEarlier, found_at: at, now }) => ({
+        main: count(height), href: isEarlier ? undefined : blockLink(id), note: ago(at, now),
+        noteTime: at }) },
+    { label: 'State', kind: 'text', isMinor: true, cell: (payment) => (payment.isEarlier ?
+        { main: 'recorded', note: 'in an earlier pool' } : fateOf({ fate: null, ...payment })) },
+    { label: 'Amount', kind: 'number', cell: (payment) => paidCell(payment.money, payment) },
+];
+
+/** @param {HTMLElement} place @param {string[]} texts */
+function showNotes(place, texts) {
+    rebuild(place, texts, () => texts.map((text) => make('p', { class: 'exactness' }, text)));
+}
+
+/**
+ * Saves the file of payments, and shows its notes: that of a tax program has no rows for them.
+ * @param {Chosen} chosen
+ * @param {Values} values
+ * @param {HTMLElement} outcome
+ * @param {HTMLElement} notes
+ */
+async function downloadPayments({ address, places }, values, outcome, notes) {
+    showNotes(notes, []);
+    const answer = await request(pathOf(address, 'payments/file', {
+        ...values, zone: zone(), ...chosenCoin(places) }), outcome);
+    if (answer === null)
+        return;
+    /** @type {Api['PaymentsFile']} */
+    const file = await answer.json();
+    const program = values.format in IMPORT_HINTS ? ` ${values.format}` : '';
+    save(new Blob([file.text], { type: 'text/csv' }),
+         `payments ${values.since} ${values.until}${program}.csv`);
+    showNotes(notes, file.notes.map(({ text }) => `Note on this file: ${text}`));
+}
+
+/** @param {Chosen} chosen */
+function makeFileCard(chosen) {
+    const card = makeFold('payments-file', 'Tax file',
+                          'Each confirmed payment, for a spreadsheet, Koinly or CoinTracking.');
+    const hint = make('p', { class: 'after', hidden: '' });
+    const notes = make('div', { role: 'status' });
+    const form = makeQuery([
+        ...dateFields(new Date(new Date().getFullYear(), 0, 1)),
+        { name: 'price', label: 'Price of one coin (optional)', optional: true },
+        { name: 'aux_price', label: 'Price of the second coin (optional)', optional: true },
+        { name: 'format', label: 'Format', options: FORMATS, value: usualFormat() },
+    ], { 'Download CSV': (values, outcome) => downloadPayments(chosen, values, outcome, notes) });
+    form.addEventListener('change', () => {
+        setText(hint, IMPORT_HINTS[String(new FormData(form).get('format'))]?.() ?? '');
+        hint.hidden = hint.textContent === '';
+    });
+    card.body.append(form, hint, notes, make('p', { class: 'after' },
+        'For a price per month, write: 2026-01 610.00 2026-02 580.00'));
+    return card;
+}
+
+/**
+ * Names the coin of each price. Only the file of a payout address has a second one.
+ * @param {Card} card
+ * @param {Api['Payments']} payments
+ */
+function labelPrices({ body }, payments) {
+    const hasBoth = !payments.is_aux && payments.related.length > 0;
+    const label = (/** @type {string} */ name, /** @type {Paid['money']} */ money) =>
+        setText(partOf(fieldOf(body, name), 'label'), `Price of ${money.name()} (optional)`);
+    fieldOf(body, 'aux_price').hidden = !hasBoth;
+    label('price', moneyOf(payments));
+    label('aux_price', hasBoth ? moneyOf(payments.related[0]) : AUX_MONEY);
+}
+
+/** @type {Record<string, string>} */
+const METHODS = {
+    proportional: 'Each worker gets its part of all work in the period.',
+    pplns: 'Each worker gets its part of the period’s last N shares.',
+    fixed: 'Each worker gets a fixed price per share. The site keeps the rest.',
+};
+
+/** @type {Column<Api['Statement']['workers'][number]>[]} */
+const workerColumns = [
+    { label: 'Worker', kind: 'text', cell: ({ name }) => ({ main: name || 'unnamed' }) },
+    { label: 'Shares', kind: 'number', cell: ({ shares }) => ({ main: difficulty(shares) }) },
+    { label: 'Part', kind: 'number', cell: ({ part }) => ({ main: percent(part), bar: part }) },
+    { label: 'Amount', kind: 'number', cell: ({ amount }) => ({ main: amount }) },
+];
+
+/** @type {Field[]} */
+const statementFields = [
+    { name: 'sum', label: 'Sum to divide' },
+    { name: 'decimals', label: 'Currency', options: [['8', 'coins, 8 decimals'],
+                                                     ['2', 'other, 2 decimals']] },
+    { name: 'by', label: 'Rows', options: [['worker', 'workers'],
+                                           ['group', 'groups: ana-1 and ana-2 are ana']] },
+    { name: 'method', label: 'Method', options: [['proportional', 'by work'],
+                                                 ['pplns', 'last N shares (PPLNS)'],
+                                                 ['fixed', 'fixed price per share']] },
+    { name: 'last', label: 'N, for PPLNS', type: 'number', optional: true },
+    { name: 'price', label: 'Price of a million shares', optional: true },
+];
+
+/** @param {HTMLElement} form @param {string} name @returns {HTMLElement} Input and label. */
+function fieldOf(form, name) {
+    return /** @type {HTMLElement} */ (partOf(form, `[name="${name}"]`).parentElement);
+}
+
+/** @param {Chosen} chosen */
+function makeStatementCard(chosen) {
+    const card = makeFold('statement', 'Divide a sum among workers',
+                          'For hosting sites. Counts difficulty-1 shares per UTC day.');
+    const explanation = make('p', { class: 'after' });
+    const covered = make('p', { class: 'after', role: 'status' });
+    const result = make('div', {});
+    const place = makeTablePlace(result, 'Parts of the workers', workerColumns);
+    const rest = make('p', { class: 'after' });
+    const path = (/** @type {string} */ what, /** @type {Values} */ values) =>
+        pathOf(chosen.address, what, values);
+    const form = makeQuery([
+        ...dateFields(new Date(new Date().getFullYear(), new Date().getMonth(), 1)),
+        ...statementFields,
+    ], {
+        'Show': async (values, outcome) => {
+            const answer = await request(path('statement', values), outcome);
+            if (answer === null)
+                return;
+            const { workers, rest: left, sum, scope, is_incomplete: isIncomplete } =
+                await answer.json();
+            covered.replaceChildren(isIncomplete ? make('strong', {}, `Warning: ${scope}`) : scope);
+            fillPlace(place, workers, { key: ({ name }) => name, shownMax: WORKERS_SHOWN,
+                empty: 'No worker of this address has mined here in this time.' });
+            setText(rest, `Sum: ${sum}. Not divided: ${left}.`);
+        },
+        'Download CSV': (values, outcome) => download(
+            path('statement.csv', { ...values, format: usualFormat() }),
+            `statement ${values.since} ${values.until}.csv`, outcome),
+    });
+    const showMethod = () => {
+        const method = String(new FormData(form).get('method'));
+        setText(explanation, METHODS[method]);
+        fieldOf(form, 'last').hidden = method !== 'pplns';
+        fieldOf(form, 'price').hidden = method !== 'fixed';
+    };
+    form.addEventListener('change', showMethod);
+    showMethod();
+    card.body.append(form, explanation, covered, result, rest);
+    return card;
+}
+
+/** @param {string} address @param {URLSearchParams} places @param {string} by */
+function hrefOf(address, places, by) {
+    const query = new URLSearchParams({ by, ...chosenCoin(places) });
+    return `${paymentsLink(address)}?${query}`;
+}
+
+/** @param {string} address @param {URLSearchParams} places */
+function listPathOf(address, places) {
+    return pathAt(pathOf(address, 'payments', {
+        by: places.get('by') ?? 'month', ...chosenCoin(places), zone: zone(), limit: '10' }),
+                  places, 'page');
+}
+
+/**
+ * @param {Known['payments']} payments - Of the page's address.
+ * @param {URLSearchParams} places
+ * @returns {Paths} The payments to the first address of its miner on the auxiliary chain.
+ */
+function auxDocuments(payments, places) {
+    const paid = payments?.related.find(({ is_aux: isAux, total }) => isAux && total);
+    return !paid?.address ? {} : { auxPayments: pathAt(
+        pathOf(paid.address, 'payments', { ...coinOf(paid), limit: '10' }), places, 'aux_page') };
+}
+
+/**
+ * @param {string} id - Of the card.
+ * @param {string} name - Of the list in the page address.
+ * @param {Context} context
+ */
+function makeList(id, name, context) {
+    const card = makeCard(id, '');
+    const place = makeTablePlace(card.body, 'Payments by block', paymentColumns);
+    const pager = makePager(card.body, name, `Pages of ${id.replace('-', ' ')}`);
+    /** @param {Known['payments']} list */
+    const show = (list) => {
+        card.card.hidden = !list?.total;
+        if (list === null)
+            return;
+        const [money, now] = [moneyOf(list), context.now()];
+        setTitle(card, `Payments in ${money.chain()}`);
+        const isEarlier = list.is_earlier_coin;
+        fillPlace(place, list.payments.map((each) => ({ ...each, money, now, isEarlier })), {
+            key: (each) => each.id, empty: '' });
+        fillPager(pager, context.places, list.next);
+    };
+    return { card: card.card, show };
+}
+
+/** @param {Context} context */
+function makeUnconfirmed(context) {
+    const card = makeCard('unconfirmed', 'Unconfirmed payments',
+                          'Each is confirmed or disappears once your full node works.');
+    // The state has the cause, so phones show it, too.
+    const place = makeTablePlace(card.body, 'Unconfirmed payments by block',
+                                 paymentColumns.map((column) => ({ ...column, isMinor: false })));
+    /** @param {Known['payments']} payments */
+    const show = (payments) => {
+        const rows = (payments?.unconfirmed ?? []).map((each) => ({
+            ...each, money: each.is_aux ? AUX_MONEY : OWN_MONEY, now: context.now(), isEarlier: false }));
+        card.card.hidden = rows.length === 0;
+        fillPlace(place, rows.sort((a, b) => b.found_at - a.found_at), {
+            key: (each) => `${each.id} ${each.amount_sats}`, shownMax: ROWS_SHOWN, empty: '' });
+    };
+    return { card: card.card, show };
+}
+
+/** @param {Api['Payments']} payments @returns {number} In both coins. */
+function totalOf({ total, related }) {
+    return related.reduce((sum, each) => sum + (each.total ?? 0), total);
+}
+
+/** @param {Api['Payments']} payments @returns {boolean} Only such an address has workers. */
+function isPayoutAddress({ is_aux: isAux, is_earlier_coin: isEarlier }) {
+    return !isAux && !isEarlier;
+}
+
+/**
+ * Every new node lacks the time before its start. That matters once an address has earned something.
+ * @param {Api['Payments']} last
+ * @param {Api['Address'] | null} miner
+ */
+function showsGaps(last, miner) {
+    const hasEarned = totalOf(last) + last.unconfirmed.length > 0 || !isPayoutAddress(last) ||
+        (miner !== null && miner.credited.last_share_at !== null);
+    return last.gaps.some((gap) => hasEarned || isUnusualGap(gap));
+}
+
+/** @param {Context} context */
+function makeSums(context) {
+    const card = makeCard('sums', 'Past payments');
+    const [notes, choice] = [make('div', {}), makeChoice('Period', PERIODS)];
+    const place = makeTablePlace(card.body, 'Payments by period', sumColumns);
+    const gaps = make('div');
+    const fold = make('details', {}, make('summary', {}, 'The records have a gap'), gaps);
+    card.body.prepend(choice);
+    card.body.append(notes, fold);
+    /** @param {Api['Payments']} last @param {Api['Address'] | null} miner */
+    const show = (last, miner) => {
+        const { places, parameter } = context;
+        const total = totalOf(last);
+        markChoice(choice, places.get('by') ?? 'month', (by) => hrefOf(parameter, places, by));
+        showNotes(notes, [...last.notes.map(({ text }) => text), zoneWords()].filter(Boolean));
+        showNotes(gaps, last.gaps.map(({ text }) => text));
+        fold.hidden = !showsGaps(last, miner);
+        choice.hidden = total === 0;
+        setLead(card, total === 0 ? '' : `${counted(total, 'payment')}, dated in ${last.zone}` +
+            (moneyOf(last).worth(1) === '' ? '.' : ' and valued at the price that is set now.'));
+        fillPlace(place, sumRows(last), {
+            key: ({ period, index }) => `${period} ${index}`, shownMax: ROWS_SHOWN,
+            empty: last.unconfirmed.length > 0 ? 'No payment is confirmed yet.' :
+                'None from this pool yet. Its blocks pay straight to your wallet.' });
+    };
+    return { ...card, show };
+}
+
+/** @param {ReturnType<typeof makeFileCard>} file @param {Api['Payments']} last */
+function showFile(file, last) {
+    const isEmpty = totalOf(last) === 0;
+    labelPrices(file, last);
+    file.body.hidden = isEmpty;
+    setText(file.note, isEmpty ? 'empty so far' : 'CSV');
+}
+
+/** @param {string} parameter @param {Known} documents @returns {string} Empty without one. */
+function addressOf(parameter, documents) {
+    return parameter || (ownerAddress(documents) ?? '');
+}
+
+/** @type {Page} */
+export const payments = {
+    section: '#/payments',
+    title: () => 'Payments',
+    documents(parameter, known, places) {
+        const address = addressOf(parameter, known);
+        const { payments: last = null, miner = null } = known;
+        // The next payout stays while another page of the payments is on its way.
+        const hasMiner = last === null ? miner !== null : isPayoutAddress(last);
+        return { addresses: ADDRESSES_PATH, choices: choicePathOf(places), ...(address === '' ? {} : {
+            payments: listPathOf(address, places), ...auxDocuments(last, places),
+            ...(hasMiner ? { miner: minerPathOf(address) } : {}) }) };
+    },
+
+    make(root, context) {
+        const chosen = { address: '', places: context.places };
+        const whole = make('p', { class: 'whole-id' });
+        const [next, sums, choice] = [makeNextPayout(), makeSums(context), makeAddressChoice(context)];
+        const list = makeList('payments', 'page', context);
+        const auxList = makeList('aux-payments', 'aux_page', context);
+        const unconfirmed = makeUnconfirmed(context);
+        const related = makeFold('related', '', 'Miners have named these together with this address.');
+        const relatedPlace = makeTablePlace(related.body, 'Addresses for the other coin',
+                                            relatedColumns);
+        const [file, statement] = [makeFileCard(chosen), makeStatementCard(chosen)];
+        root.append(whole, next.card, sums.card, unconfirmed.card, file.card, list.card,
+                    auxList.card, related.card, statement.card, choice.card);
+        return (documents) => {
+            const { payments: last = null, auxPayments = null, miner = null } = documents;
+            const address = addressOf(context.parameter, documents);
+            const problem = context.problem(listPathOf(address, context.places));
+            const isValid = address !== '' && problem === null;
+            Object.assign(chosen, { address, places: context.places });
+            whole.hidden = sums.card.hidden = address === '';
+            rebuild(whole, [address, miner === null], () => [
+                miner === null ? address : make('a', { href: minerLink(address) }, address)]);
+            showProblem(sums, problem);
+            next.show(documents, context.now());
+            choice.show(documents.choices, isValid ? address : null);
+            if (isValid && last === null)
+                return; // the next page is on its way
+            sums.body.hidden = file.card.hidden = last === null;
+            related.card.hidden = !last?.related.length;
+            statement.card.hidden = last === null || !isPayoutAddress(last);
+            unconfirmed.show(last);
+            list.show(last);
+            auxList.show(auxPayments);
+            if (last === null)
+                return;
+            sums.show(last, miner);
+            showFile(file, last);
+            if (last.related.length > 0)
+                setTitle(related, `${moneyOf(last.related[0]).chain()} addresses`);
+            fillPlace(relatedPlace, last.related, { key: ({ script }) => script, empty: '' });
+        };
+    },
+};

@@ -1,0 +1,219 @@
+// The pool: its hashrate, how often it finds blocks, the payouts of its next block, and its public
+// nodes.
+import { fillChart, makeChart } from '../charts/time_series.js';
+import { make } from '../widgets/dom.js';
+import { waitWords } from '../figures/odds.js';
+import { fillFigures, makeCard, makeChoice, makeFigures, markChoice, minerLink, nameOf,
+         namesByAddress, payeeCell, setLead, setTitle } from '../widgets/parts.js';
+import { makePublicNodes } from '../cards/public_nodes.js';
+import { smoothed } from '../charts/smoothing.js';
+import { fillPlace, makeTablePlace } from '../widgets/table.js';
+import { AUX_MONEY, counted, epochWords, hashrate, OWN_MONEY, percent, sentence }
+    from '../figures/units.js';
+
+const PAYEES_SHOWN = 10;
+
+/** @typedef {import('../figures/units.js').Money} Money */
+/** @typedef {NonNullable<Api['Payouts']['aux']>} Payouts - Of one coin. */
+/**
+ * A payee of the next block; sats: null if it is not paid yet.
+ * @typedef {{ script: string, address: string | null, part: number, sats: string | null,
+ *     note: string, later?: number, beside?: Api['Beside'][] }} PayoutRow
+ */
+
+/**
+ * @param {Money} money - Of the coin.
+ * @param {{ expected_s: number | null, value_sats: string, is_solo: boolean, outputs: number }} job
+ * @param {Api['Status']} status
+ * @returns {Figure[]}
+ */
+function blockFigures(money, job, status) {
+    const { value_sats: sats, is_solo: isSolo, outputs } = job;
+    const wait = waitWords(status, job.expected_s);
+    return [
+        ...(wait === '' ? [] :
+            [{ label: `Finds a ${money.chain()} block every`, value: wait, note: 'on average' }]),
+        { label: `The next ${money.chain()} block pays`, value: money.roughly(Number(sats)),
+          worth: money.worth(sats),
+          note: isSolo ? 'all to its finder' : `to ${counted(outputs, 'address', 'addresses')}` },
+    ];
+}
+
+/** @param {Api['Status']} status @returns {Figure[]} */
+function figuresOf(status) {
+    const { job, income: { pool_hashrate: rate } } = status;
+    const aux = job?.aux ?? null;
+    const isBehind = aux === null || aux.height === null || aux.is_stale;
+    return [{ label: 'Pool hashrate', value: rate > 0 ? hashrate(rate) : 'not measured yet',
+              note: job?.is_alone ? 'without this node, which mines solo' : 'all nodes together' },
+            ...(job === null ? [] : blockFigures(OWN_MONEY, job, status)),
+            ...(isBehind ? [] : blockFigures(AUX_MONEY, aux, status))];
+}
+
+// The pool's hashrate; the page address stores the time span: "#/pool?span=week".
+
+const SPANS = [['hour', 'Hour'], ['day', 'Day'], ['week', 'Week'], ['window', 'PPLNS window']];
+
+/** @param {URLSearchParams} places */
+function spanOf(places) {
+    const chosen = places.get('span');
+    return SPANS.find(([name]) => name === chosen)?.[0] ?? 'hour';
+}
+
+/**
+ * @param {{ chart: import('../charts/time_series.js').Chart, spans: HTMLElement }} parts
+ * @param {Shown} documents
+ * @param {URLSearchParams} places
+ * @param {number} now
+ */
+function showHashrate({ chart, spans }, { hashrates }, places, now) {
+    markChoice(spans, spanOf(places), (name) => `#/pool?span=${name}`);
+    if (hashrates === null)
+        return;
+    const { ends_at: end, step_s: step } = hashrates;
+    const values = smoothed(hashrates.hashrates.map((value) => ({
+        seconds: step, hashes: value * step, shares: hashrates.step_links })));
+    fillChart(chart, values.map((value, i, { length }) => ({
+        at: end - (length - 1 - i) * step, seconds: step, value })), Math.floor(now / step) * step);
+}
+
+/**
+ * @param {Money} money - Of the coin.
+ * @returns {Column<PayoutRow & { name: string, owner: string | null }>[]} The columns of the payouts
+ *     of its next block.
+ */
+function payoutColumnsOf(money) {
+    return [
+        { label: 'Paid to', kind: 'wide', cell: (row) => ({
+            ...payeeCell(row, row.name), href: minerLink(row.owner) }) },
+        { label: 'Part of the work', kind: 'number', isMinor: true, cell: (row) => ({
+            main: percent(row.part), bar: row.part,
+            note: row.later === undefined ? '' : `with the newest work: ${percent(row.later)}` }) },
+        { label: 'Payout', kind: 'number', cell: ({ sats, note }) => ({
+            main: sats === null ? 'not yet' : sats === '0' ? 'not this time' : money.amount(sats),
+            note }) },
+    ];
+}
+
+/**
+ * Every payee in the payout window or with a drawn payout, and its amount in the next block.
+ * @param {Api['NextBlock']} next
+ * @param {Api['Window']} upcoming
+ * @param {Money} money
+ * @returns {PayoutRow[]}
+ */
+function nextBlockRows({ outputs, window }, upcoming, money) {
+    const paid = new Map(outputs.map((output) => [output.script, output.amount_sats]));
+    const later = new Map(upcoming.payees.map((payee) => [payee.script, payee.part]));
+    /** @type {PayoutRow[]} */
+    const rows = window.payees.map((payee) => {
+        const sats = paid.get(payee.script) ?? '0';
+        const usual = money.roughly(Number(payee.expected_sats));
+        return { ...payee, sats, later: later.get(payee.script) ?? 0,
+                 note: money.roughly(Number(sats)) === usual ? '' : `${usual} on average` };
+    });
+    const known = new Set(window.payees.map((payee) => payee.script));
+    const others = outputs.filter((output) => !known.has(output.script));
+    return rows.concat(others.map((output) => ({ ...output, sats: output.amount_sats, note: '' })));
+}
+
+/** @param {Payouts} payouts @param {Money} money @returns {PayoutRow[]} */
+function soloRows({ upcoming }, money) {
+    return upcoming.payees.map((payee) => ({
+        ...payee, sats: null, note: `later about ${money.roughly(Number(payee.expected_sats))}` }));
+}
+
+/** @param {Payouts} payouts @param {Api['Status']} status */
+function payoutLead({ next_block: next, upcoming }, status) {
+    if (next === null)
+        return 'This node does not mine for the pool yet.';
+    if (status.job === null)
+        return 'This node does not mine for the pool now. Its last plan:';
+    if (next.is_solo && upcoming.payees.length === 0)
+        return sentence(next.explanation);
+    return `${sentence(next.explanation)} ${next.is_solo ? 'Work recorded so far:' :
+        `New work counts after ${epochWords()}.`}`;
+}
+
+/**
+ * @param {Known['addresses']} addresses - Its first page has the largest miners.
+ * @param {string | null} address - The address of a payee.
+ * @returns {number | undefined} The number of its workers here, if known.
+ */
+function workersOf(addresses, address) {
+    const miner = addresses?.addresses.find((each) => each.address === address);
+    return miner && miner.workers_count - miner.workers_away;
+}
+
+/**
+ * Payees of the auxiliary chain have no page: their rows lead to the payout address beside them.
+ * @param {PayoutRow} row
+ * @returns {string | null}
+ */
+function besideOf({ beside }) {
+    return beside?.[0]?.address ?? null;
+}
+
+/**
+ * @param {HTMLElement} root
+ * @param {string} id
+ * @param {Money} money - Of the coin.
+ * @returns {(payouts: Payouts | null | undefined, documents: Shown) => void}
+ */
+function makePayouts(root, id, money) {
+    const card = makeCard(id, '');
+    const place = makeTablePlace(card.body, 'Payouts of the pool’s next block',
+                                 payoutColumnsOf(money));
+    root.append(card.card);
+    return (payouts, { miners, addresses, status }) => {
+        card.card.hidden = !payouts;
+        if (!payouts)
+            return;
+        const names = namesByAddress(miners?.miners ?? []);
+        const withName = (/** @type {PayoutRow} */ row) => {
+            const owner = money === AUX_MONEY ? besideOf(row) : row.address;
+            return { ...row, owner,
+                     name: nameOf(names, { address: owner }, workersOf(addresses, owner)) };
+        };
+        const { next_block: next, upcoming } = payouts;
+        const isPaying = next !== null && !next.is_solo;
+        const rows = isPaying ? nextBlockRows(next, upcoming, money) : soloRows(payouts, money);
+        card.card.hidden = money === AUX_MONEY && rows.length === 0; // it would repeat the first
+        setTitle(card, `Payouts of the pool’s next ${money.chain()} block`);
+        setLead(card, payoutLead(payouts, status));
+        fillPlace(place, rows.map(withName), {
+            key: (row) => row.script, shownMax: PAYEES_SHOWN, empty: 'No work recorded yet.',
+            total: (isPaying ? next.window : upcoming).payees_count });
+    };
+}
+
+/** @type {Page} */
+export const pool = {
+    section: '#/pool',
+    title: () => 'Pool',
+    documents: (parameter, known, places) => ({
+        miners: 'miners', addresses: 'addresses?limit=25', payouts: 'payouts',
+        hashrates: `hashrate?span=${spanOf(places)}`, publicNodes: 'public-nodes' }),
+
+    make(root, context) {
+        const figures = makeFigures('At a glance', 'of-three');
+        const card = makeCard('hashrate', 'Pool hashrate', 'Estimated from recorded shares.');
+        const spans = makeChoice('Time span', SPANS);
+        const plot = make('div', {});
+        card.body.append(spans, plot);
+        const chart = makeChart(plot, { label: 'Pool hashrate', unit: hashrate,
+                                        empty: 'The pool has recorded no work yet.' });
+        root.append(figures);
+        const showOwn = makePayouts(root, 'payouts', OWN_MONEY);
+        const showAux = makePayouts(root, 'aux-payouts', AUX_MONEY);
+        const publicNodes = makePublicNodes();
+        root.append(card.card, publicNodes.card);
+        return (documents) => {
+            publicNodes.show(documents.publicNodes);
+            fillFigures(figures, figuresOf(documents.status));
+            showOwn(documents.payouts, documents);
+            showAux(documents.payouts?.aux, documents);
+            showHashrate({ chart, spans }, documents, context.places, context.now());
+        };
+    },
+};

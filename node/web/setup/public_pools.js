@@ -1,0 +1,44 @@
+// The public pools that the first start offers for a device, and the one that it recommends.
+import { algorithmOf } from '../connect/devices.js';
+import { average, hashrate } from '../figures/units.js';
+
+/** @typedef {import('./state.js').Start} Start */
+/** @typedef {import('../settings/form.js').Option} Option */
+
+/** @type {Record<string, { name: string, small: number }>} small: H/s of one miner for the home. */
+const ALGORITHMS = { sha256d: { name: 'SHA-256', small: 1e12 }, scrypt: { name: 'scrypt', small: 1e9 } };
+
+/** The odds are those of a miner alone: the pool may be empty. @param {Start} start @param {string} name */
+function optionOf(start, name) {
+    const { title, algorithm, block_work: work } = start.public.coins[name];
+    const { name: algorithmName, small } = ALGORITHMS[algorithm];
+    const aux = start.public.aux[name];
+    if (title === null)
+        return { value: `pool ${name}`, words: name, badge: 'Test' };
+    return { value: `pool ${name}`, words: aux ? `${title} and ${aux.aux_coin}` : title,
+             note: (algorithmOf(start.device) === undefined ? `For ${algorithmName}. ` : '') +
+                 `Alone, ${hashrate(small).replace(/\.0+/, '')} finds a block in about ${average(work / small)}.` +
+                 (start.found?.some(({ chain, is_accepted: isAccepted }) => isAccepted && chain === name) ?
+                     ' You have its full node.' : '') };
+}
+
+/**
+ * The first is the coin whose blocks take the least work, and so pay most often.
+ * @param {Start} start
+ * @param {boolean} hasTests - With all test chains; else with those whose full node was found.
+ * @returns {Option[]}
+ */
+export function publicOptions(start, hasTests) {
+    const { chains, coins } = start.public;
+    const algorithm = algorithmOf(start.device);
+    const isOffered = (/** @type {string} */ name) => name !== start.daemon?.chain &&
+        (algorithm ?? coins[name].algorithm) === coins[name].algorithm;
+    const real = Object.keys(ALGORITHMS).flatMap((each) => chains
+        .filter((name) => coins[name].title !== null && coins[name].algorithm === each)
+        .sort((a, b) => coins[a].block_work - coins[b].block_work));
+    const tests = chains.filter((name) => coins[name].title === null &&
+        (hasTests || start.found?.some(({ chain }) => chain === name)));
+    const best = real.find((name) => coins[name].algorithm === algorithm);
+    return [...real, ...tests].filter(isOffered).map((name) =>
+        ({ ...optionOf(start, name), ...(name === best ? { badge: 'Recommended' } : {}) }));
+}

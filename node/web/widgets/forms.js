@@ -1,0 +1,154 @@
+// Forms and buttons that change the node: they ask for confirmation, send the request and show its
+// result.
+import { make, setTone } from './dom.js';
+import { send } from '../data/documents.js';
+import { setMessage } from './remedies.js';
+import { sentence } from '../figures/units.js';
+
+const REVOKE_MS = 60000;
+let fieldsMade = 0; // for unique ids, by which labels refer to fields
+
+/** @param {Field} field */
+export function makeField(field) {
+    const id = `field-${++fieldsMade}`;
+    const { name, label, type = 'text', options, optional = false, autocomplete = 'off' } = field;
+    const attributes = { id, name, ...(optional ? {} : { required: '' }) };
+    const plain = { ...attributes, autocomplete, spellcheck: 'false', autocapitalize: 'none' };
+    const input = type === 'lines' ? make('textarea', { ...plain, rows: '3' }) :
+        options === undefined ? make('input', { ...plain, type }) :
+        make('select', attributes, ...options.map((each) =>
+            (Array.isArray(each) ? make('option', { value: each[0] }, each[1]) :
+                make('option', {}, each))));
+    if (field.value !== undefined)
+        input.value = String(field.value);
+    return make('p', { class: 'field' }, make('label', { for: id }, label), input);
+}
+
+/** @param {HTMLFormElement} form @param {Field[]} fields */
+function valuesOf(form, fields) {
+    /** @type {Values} */
+    const values = {};
+    for (const { name, type, optional } of fields) {
+        const { value } = /** @type {HTMLInputElement} */ (form.elements.namedItem(name));
+        if (value !== '' || !optional)
+            values[name] = type === 'number' ? Number(value) : value;
+    }
+    return values;
+}
+
+// The result of an action; screen readers announce it once.
+export function makeOutcome() {
+    return make('p', { class: 'outcome', role: 'status' });
+}
+
+/**
+ * @param {HTMLElement} outcome
+ * @param {{ document?: any, problem?: Problem }} answer
+ * @param {Done} done
+ */
+function showOutcome(outcome, { document, problem }, done) {
+    setTone(outcome, problem ? 'bad' : 'ok');
+    setMessage(outcome, problem ? sentence(problem.detail) :
+        typeof done === 'function' ? done(document) : done);
+}
+
+/** @param {FormOptions} options */
+export function makeForm(options) {
+    const { fields, label, method = 'POST', path, csrf, done } = options;
+    const body = options.body ?? ((/** @type {Values} */ values) => values);
+    const outcome = makeOutcome();
+    const button = make('button', { class: 'button' }, label);
+    const form = make('form', { class: 'form', autocomplete: 'off' }, ...fields.map(makeField),
+                      button, outcome);
+    form.addEventListener('submit', async (event) => {
+        event.preventDefault();
+        const values = valuesOf(form, fields);
+        button.disabled = true;
+        const answer = await send(method, path(values), body(values), csrf());
+        button.disabled = false;
+        showOutcome(outcome, answer, done);
+        if (answer.problem)
+            return;
+        form.reset();
+        options.onDone?.(answer.document);
+    });
+    return form;
+}
+
+/**
+ * A button for one action, confirmed first if there is a question.
+ * @param {DeedOptions} options
+ */
+export function makeDeed(options) {
+    const { label, question, method = 'POST', path, body, csrf, done, onDone } = options;
+    const outcome = makeOutcome();
+    const button = make('button', { class: 'action', type: 'button' }, label);
+    button.addEventListener('click', async () => {
+        if (question !== undefined && !await isMeant(question, label))
+            return;
+        button.disabled = true;
+        const answer = await send(method, path, body, csrf());
+        button.disabled = false;
+        showOutcome(outcome, answer, done);
+        if (!answer.problem)
+            onDone?.(answer.document);
+    });
+    return make('div', { class: 'deed' }, button, outcome);
+}
+
+/** @param {Blob} content @param {string} name - Of the file. */
+export function save(content, name) {
+    const url = URL.createObjectURL(content);
+    make('a', { href: url, download: name }).click();
+    setTimeout(() => URL.revokeObjectURL(url), REVOKE_MS);
+}
+
+/**
+ * Asks in a dialog; true if the user chose `label`.
+ * @param {string} question
+ * @param {string} label
+ * @returns {Promise<boolean>}
+ */
+export function isMeant(question, label) {
+    const yes = make('button', { class: 'button', value: 'yes' }, label);
+    const no = make('button', { class: 'action', value: 'no', autofocus: '' }, 'Cancel');
+    const dialog = make('dialog', { class: 'question', 'aria-label': label },
+        make('form', { method: 'dialog' }, make('p', {}, question),
+             make('p', { class: 'buttons' }, no, yes)));
+    document.body.append(dialog);
+    dialog.showModal();
+    return new Promise((resolve) => {
+        dialog.addEventListener('close', () => {
+            dialog.remove();
+            resolve(dialog.returnValue === 'yes');
+        });
+    });
+}
+
+/** @param {Event} event - A click. @returns {HTMLElement | null} The button with an action. */
+export function buttonOf({ target }) {
+    return target instanceof Element ? target.closest('button[data-action]') : null;
+}
+
+/**
+ * Handles the buttons in tables.
+ * @param {HTMLElement} root
+ * @param {HTMLElement} outcome - Shows the result.
+ * @param {() => string} csrf
+ * @param {Record<string, Deed>} deeds - By the name of the action.
+ */
+export function followActions(root, outcome, csrf, deeds) {
+    root.addEventListener('click', async (event) => {
+        const button = buttonOf(event);
+        const deed = deeds[button?.dataset.action ?? ''];
+        if (button === null || deed === undefined)
+            return;
+        const { about = '' } = button.dataset;
+        if (!await isMeant(deed.question(about), button.textContent))
+            return;
+        const answer = await send(deed.method ?? 'POST', deed.path(about), deed.body?.(about),
+                                  csrf());
+        showOutcome(outcome, answer, deed.done);
+        deed.onDone();
+    });
+}
