@@ -4,8 +4,10 @@
 #include "node/base/log.h"
 #include "node/base/memory.h"
 #include "node/coin/pow/target.h"
-#include "stratum/engine.h"
+#include "stratum/devices_internal.h"
+#include "stratum/feeds_internal.h"
 #include "stratum/job_time.h"
+#include "stratum/jobs_internal.h"
 #include "stratum/v2/v2_session.h"
 
 #define LATE_JOB_MS         100 // delay for miners that ignore a job sent together with an answer

@@ -3,7 +3,9 @@
 // lose least by it.
 #include <math.h>
 #include "node/base/memory.h"
-#include "stratum/engine.h"
+#include "stratum/admission_internal.h"
+#include "stratum/feeds_internal.h"
+#include "stratum/jobs_internal.h"
 
 // Miners are asked for this factor fewer shares, in up to RATE_STEPS steps.
 #define RATE_STEP  8.0

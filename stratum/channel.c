@@ -2,7 +2,8 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/coin/pow/sha256.h"
-#include "stratum/engine.h"
+#include "stratum/feeds_internal.h"
+#include "stratum/jobs_internal.h"
 #include "stratum/v2/v2_session.h"
 
 #define RATE_REPORT_MS   600000

@@ -8,7 +8,9 @@
 #include "node/base/error.h"
 #include "node/base/log.h"
 #include "node/coin/address.h"
-#include "stratum/engine.h"
+#include "stratum/admission_internal.h"
+#include "stratum/devices_internal.h"
+#include "stratum/feeds_internal.h"
 
 #define V2_COINBASE_MAX 65000  // its messages have 16-bit lengths
 #define REPEAT_MS       600000 // of a log line

@@ -3,6 +3,9 @@
 #include <stdlib.h>
 #include "node/base/env.h"
 #include "node/base/memory.h"
+#include "stratum/connections_internal.h"
+#include "stratum/feeds_internal.h"
+#include "stratum/submit.h"
 
 void engine_enter(struct stratum *stratum, struct now now)
 {

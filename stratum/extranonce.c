@@ -1,6 +1,7 @@
 // Divides the extranonce of a feed's work between the engine and each miner (see struct
 // extranonce_parts), so that the miner gets a size that it can use and a search space of its own.
-#include "stratum/engine.h"
+#include "stratum/feeds_internal.h"
+#include "stratum/jobs_internal.h"
 
 // Marketplaces for hashrate divide their bytes among many devices, and need up to so many. Their
 // user agents are not all known.

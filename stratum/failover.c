@@ -2,7 +2,9 @@
 // pool, so that the miner continues at its backup pool. See enum miner_failover.
 #include <stdlib.h>
 #include "node/base/memory.h"
-#include "stratum/engine.h"
+#include "stratum/admission_internal.h"
+#include "stratum/devices_internal.h"
+#include "stratum/feeds_internal.h"
 
 #define CLOSE_MS     500 // some firmware reconnects without a pause
 #define WITHHOLD_MS  500 // for requests that were sent together to arrive

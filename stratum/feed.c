@@ -13,7 +13,8 @@
 // - Jobs keep their feed in memory, but a closed feed reports no share to its former owner.
 #include <stdlib.h>
 #include "node/base/memory.h"
-#include "stratum/engine.h"
+#include "stratum/feeds_internal.h"
+#include "stratum/jobs_internal.h"
 
 #define NOT_DIVERTED_MS 600000
 

@@ -1,6 +1,7 @@
 #include "stratum/gather.h"
 
 #include "node/base/memory.h"
+#include "stratum/feeds_internal.h"
 #include "stratum/submit.h"
 
 // Reading and answering a single share costs more than checking it. After a rest, one read and one

@@ -14,7 +14,7 @@
 //
 // A guest is IDLE until its first accepted share, and WORKING from then on. Idle guests give way
 // first, the oldest first; then the one whose last share is the oldest.
-#include "stratum/engine.h"
+#include "stratum/admission_internal.h"
 
 // A guest that has been idle for so long also gives way to a new guest.
 #define FIRST_SHARE_MS 120000

@@ -3,7 +3,9 @@
 #include <math.h>
 #include <string.h>
 #include "node/base/error.h"
-#include "stratum/engine.h"
+#include "stratum/devices_internal.h"
+#include "stratum/feeds_internal.h"
+#include "stratum/jobs_internal.h"
 #include "stratum/v2/v2_session.h"
 
 #define REFUSED_MS 120000 // Then the pool is asked again.

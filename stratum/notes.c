@@ -3,7 +3,7 @@
 // a live upgrade, which keeps no notes.
 #include <string.h>
 #include "node/coin/pow/sha256.h"
-#include "stratum/engine.h"
+#include "stratum/feeds_internal.h"
 
 static uint64_t key_of(const struct session *session, enum note_kind kind)
 {

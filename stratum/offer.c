@@ -3,7 +3,8 @@
 // the newer work instead.
 #include <stdlib.h>
 #include "node/base/memory.h"
-#include "stratum/engine.h"
+#include "stratum/feeds_internal.h"
+#include "stratum/jobs_internal.h"
 
 bool offer_is_owed(const struct channel *channel)
 {

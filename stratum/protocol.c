@@ -4,7 +4,8 @@
 #include <stdio.h>
 #include <string.h>
 #include "node/base/log.h"
-#include "stratum/engine.h"
+#include "stratum/connections_internal.h"
+#include "stratum/devices_internal.h"
 
 struct protocol {
     const char *client;

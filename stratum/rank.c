@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
-#include "stratum/engine.h"
+#include "stratum/jobs_internal.h"
 
 #define DIGIT_BITS   8
 #define DIGITS       (1u << DIGIT_BITS)

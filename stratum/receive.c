@@ -5,8 +5,9 @@
 #include <string.h>
 #include "node/base/log.h"
 #include "node/base/memory.h"
-#include "stratum/engine.h"
+#include "stratum/connections_internal.h"
 #include "stratum/submit.h"
+#include "stratum/v1_internal.h"
 #include "stratum/v2/v2_detect.h"
 #include "stratum/v2/v2_session.h"
 

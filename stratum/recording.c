@@ -7,6 +7,7 @@
 #include "node/base/url.h"
 #include "stratum/login/login.h"
 #include "stratum/login/option_text.h"
+#include "stratum/v1_internal.h"
 #include "stratum/v2/v2_message.h"
 
 #define EARLY_ENTRIES_MAX 16

@@ -1,7 +1,8 @@
 // Texts and documents for users, API and metrics.
 #include <math.h>
 #include "node/base/memory.h"
-#include "stratum/engine.h"
+#include "stratum/devices_internal.h"
+#include "stratum/feeds_internal.h"
 
 #define SHARES_FOR_A_RATE 16
 

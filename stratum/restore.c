@@ -1,6 +1,10 @@
 // Reads what save.c has written.
 #include <stdlib.h>
 #include "node/base/memory.h"
+#include "stratum/admission_internal.h"
+#include "stratum/connections_internal.h"
+#include "stratum/feeds_internal.h"
+#include "stratum/jobs_internal.h"
 #include "stratum/save.h"
 #include "stratum/save_fields.h"
 #include "stratum/v2/v2_session.h"

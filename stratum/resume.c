@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
-#include "stratum/engine.h"
+#include "stratum/connections_internal.h"
 
 #define PARKED_MAX 1024
 

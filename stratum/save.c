@@ -1,6 +1,7 @@
-#include "stratum/save.h"
 #include <stdlib.h>
 #include "node/base/memory.h"
+#include "stratum/feeds_internal.h"
+#include "stratum/save.h"
 #include "stratum/save_fields.h"
 #include "stratum/submit.h"
 

@@ -3,6 +3,8 @@
 #include <math.h>
 #include <string.h>
 #include "node/base/memory.h"
+#include "stratum/feeds_internal.h"
+#include "stratum/jobs_internal.h"
 #include "stratum/v2/v2_session.h"
 
 void saved_outline_fields(struct codec *codec, struct saved_outline *outline)

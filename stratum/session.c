@@ -3,7 +3,11 @@
 #include "node/base/hex.h"
 #include "node/base/log.h"
 #include "node/base/memory.h"
-#include "stratum/engine.h"
+#include "stratum/admission_internal.h"
+#include "stratum/connections_internal.h"
+#include "stratum/jobs_internal.h"
+#include "stratum/submit.h"
+#include "stratum/v1_internal.h"
 #include "stratum/v2/v2_session.h"
 
 #define SLOTS_FIRST 64

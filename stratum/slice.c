@@ -1,7 +1,7 @@
 // Divides a miner's time into slices that alternate: for solo by choice, and for the split with
 // another pool. The slices follow from the clock and the session's id, so they need no state and
 // continue after a live upgrade.
-#include "stratum/engine.h"
+#include "stratum/feeds_internal.h"
 
 // Least length of the shorter one of the two slices. A device receives new jobs more often than
 // that anyway.

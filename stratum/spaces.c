@@ -7,7 +7,8 @@
 //   so before its next job. Until then a feed may accept a miner that has to leave again.
 #include <stdlib.h>
 #include "node/base/memory.h"
-#include "stratum/engine.h"
+#include "stratum/feeds_internal.h"
+#include "stratum/jobs_internal.h"
 
 #define SECTION_SHIFT 26
 #define SECTIONS      (1u << (32 - SECTION_SHIFT))

@@ -15,7 +15,9 @@
 // - A miner's `feed` is its assigned one or the node's own.
 // - split_choose runs whenever one of these conditions may have changed, at the latest before the
 //   next job. So no job of the other pool ends a miner's connection during a split.
-#include "stratum/engine.h"
+#include "stratum/devices_internal.h"
+#include "stratum/feeds_internal.h"
+#include "stratum/jobs_internal.h"
 
 // A miner may still subscribe to changes of its extranonce in this time.
 #define RECONNECT_WAIT_MS 3000

@@ -5,7 +5,10 @@
 #include <string.h>
 #include "node/base/memory.h"
 #include "node/coin/pow/target.h"
-#include "stratum/engine.h"
+#include "stratum/admission_internal.h"
+#include "stratum/connections_internal.h"
+#include "stratum/feeds_internal.h"
+#include "stratum/jobs_internal.h"
 #include "stratum/submit.h"
 #include "stratum/v2/v2_session.h"
 

@@ -8,7 +8,11 @@
 #include "node/coin/coinbase.h"
 #include "node/coin/pow/sha256.h"
 #include "node/coin/pow/target.h"
+#include "stratum/admission_internal.h"
+#include "stratum/connections_internal.h"
+#include "stratum/feeds_internal.h"
 #include "stratum/job_time.h"
+#include "stratum/jobs_internal.h"
 
 #define TIME_AHEAD_MAX       7200 // seconds; the consensus limit
 #define SPOILED_SHIFT        16   // a hash that misses by this many bits is that of another header

@@ -4,6 +4,12 @@
 
 #include "stratum/engine.h"
 
+struct answer {
+    struct request_id id;
+    uint64_t mark;     // The event submit_arrived returned this value.
+    double difficulty; // The share is credited with this difficulty.
+};
+
 struct submit {
     struct sent_job sent; // a copy; its job is NULL if unknown, and held from submit_share on
     struct job_solution solution;
@@ -18,6 +24,9 @@ struct submit {
 void submit_share(struct channel *channel, struct submit *submit);
 // Keeps a copy of the share for submit_hashed. False if the engine does not gather shares now.
 bool gather_add(struct channel *channel, const struct submit *submit);
+// Checks the shares that wait. Call it before anything that must follow them: another message, an
+// answer, or the end of a session. Any session may be closed afterwards.
+void gather_check(struct stratum *stratum);
 // Checks and answers a share whose header and hash are known. The caller holds its job.
 void submit_hashed(struct channel *channel, struct submit *submit, const struct hash256 *hash);
 // Answers a submit that cannot be a share.
@@ -29,5 +38,11 @@ void hashing_free(struct stratum *stratum);
 // True if the session may have one more pending hash. Its next line is not read before that.
 bool hashing_has_room(const struct session *session);
 void hashing_answer(struct stratum *stratum, uint64_t token, const struct hash256 *hash);
+// Call it after reading has paused or continued, and when the session closes.
+void hashing_update_waiting(struct session *session);
+
+// Sends all answers up to this sequence number and those that have waited for the maximum time.
+void answers_release(struct stratum *stratum, uint64_t sequence);
+struct mono_time answers_deadline(const struct stratum *stratum);
 
 #endif

@@ -4,7 +4,7 @@
 #include <string.h>
 #include "node/base/backoff.h"
 #include "node/base/memory.h"
-#include "stratum/engine.h"
+#include "stratum/admission_internal.h"
 
 #define TEST_MS        900000 // firmware at its backup pool tries again within this time
 #define VERDICT_MAX_MS (INT64_C(16) * WATCH_VERDICT_MS)

@@ -7,9 +7,14 @@
 #include "node/base/log.h"
 #include "node/coin/pow/sha256.h"
 #include "node/coin/pow/target.h"
-#include "stratum/engine.h"
+#include "stratum/admission_internal.h"
+#include "stratum/connections_internal.h"
+#include "stratum/devices_internal.h"
+#include "stratum/feeds_internal.h"
+#include "stratum/jobs_internal.h"
 #include "stratum/login/login.h"
 #include "stratum/submit.h"
+#include "stratum/v1_internal.h"
 
 // Answers.
 //

@@ -8,6 +8,8 @@
 //   last miners waiting for ever.
 #include <stdlib.h>
 #include "node/base/memory.h"
+#include "stratum/feeds_internal.h"
+#include "stratum/jobs_internal.h"
 #include "stratum/v2/v2_session.h"
 
 static const struct {

@@ -2,7 +2,8 @@
 
 #include <math.h>
 #include "node/base/backoff.h"
-#include "stratum/engine.h"
+#include "stratum/devices_internal.h"
+#include "stratum/feeds_internal.h"
 
 #define COINBASE_SURE  500  // only devices in the table fail on a coinbase as small as this
 #define USUAL_RATE     0.25 // shares per second; at a lower wanted rate, turns are longer

@@ -6,6 +6,9 @@
 #include "node/base/log.h"
 #include "node/base/memory.h"
 #include "node/coin/address_typed.h"
+#include "stratum/admission_internal.h"
+#include "stratum/devices_internal.h"
+#include "stratum/jobs_internal.h"
 #include "stratum/login/login.h"
 #include "stratum/login/option_text.h"
 

@@ -5,6 +5,8 @@
 #include "node/base/log.h"
 #include "node/base/memory.h"
 #include "node/coin/pow/target.h"
+#include "stratum/devices_internal.h"
+#include "stratum/jobs_internal.h"
 #include "stratum/login/login.h"
 #include "stratum/v2/v2_session.h"
 

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
+#include "stratum/jobs_internal.h"
 #include "stratum/v2/v2_session.h"
 
 #define GROUP_STANDARD 0x80000001

@@ -5,6 +5,7 @@
 #include "node/coin/pow/target.h"
 #include "stratum/gather.h"
 #include "stratum/job_time.h"
+#include "stratum/jobs_internal.h"
 #include "stratum/login/login.h"
 #include "stratum/submit.h"
 #include "stratum/v2/v2_session.h"

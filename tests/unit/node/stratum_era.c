@@ -1,5 +1,5 @@
+#include "stratum/feeds_internal.h"
 #include "tests/unit/node/stratum_era.h"
-#include "stratum/engine.h"
 
 uint64_t stratum_era(const struct stratum *stratum)
 {

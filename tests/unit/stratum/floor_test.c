@@ -6,7 +6,7 @@
 #include <string.h>
 #include <cmocka.h>
 #include "node/coin/pow/target.h"
-#include "stratum/engine.h"
+#include "stratum/feeds_internal.h"
 #include "tests/unit/stratum/rig_feed.h"
 
 #define MINUTE  INT64_C(60000)

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <cmocka.h>
-#include "stratum/engine.h"
+#include "stratum/feeds_internal.h"
 #include "stratum/gather.h"
 #include "tests/unit/stratum/rig_v2.h"
 

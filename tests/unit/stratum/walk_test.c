@@ -3,7 +3,8 @@
 #include <stdarg.h>
 #include <stddef.h>
 #include <cmocka.h>
-#include "stratum/engine.h"
+#include "stratum/feeds_internal.h"
+#include "stratum/jobs_internal.h"
 #include "tests/unit/stratum/rig_feed.h"
 
 #define PROXIES  5
