@@ -34,7 +34,8 @@ static void prefetch(struct channel *const *channels, size_t count, size_t i)
 void balance_begin(struct stratum *stratum)
 {
     struct balance *balance = &stratum->balance;
-    if (stratum->walks[WALK_COUNT_RATES].is_running || stratum->walks[WALK_SET_RATES].is_running)
+    if (stratum->walks[WALK_COUNT_RATES].state != WALK_IDLE ||
+        stratum->walks[WALK_SET_RATES].state != WALK_IDLE)
         return;
     *balance = (struct balance){.round = balance->round + 1, .is_limited = balance->is_limited};
     walk_begin(stratum, WALK_COUNT_RATES);

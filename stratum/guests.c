@@ -48,7 +48,7 @@ void guests_remove(struct session *session)
 
 void guests_note_share(struct session *session)
 {
-    if (!session->peer.is_guest || session->is_closed)
+    if (!session->peer.is_guest || session->state == SESSION_CLOSED)
         return;
     guests_remove(session);
     session->is_working_guest = true;

@@ -91,7 +91,7 @@ void offer_work(struct stratum *stratum, struct stratum_feed *feed, bool is_clea
         walk_begin(stratum, WALK_OFFER);
     else
         walk_feed(stratum, WALK_OFFER, feed->miners, WALK_LOOK);
-    stratum->offers.seeks_clean |= is_clean && stratum->walks[WALK_OFFER].is_running;
+    stratum->offers.seeks_clean |= is_clean && stratum->walks[WALK_OFFER].state != WALK_IDLE;
     // All connections to another pool can get a new block in the same turn.
     if (feed != stratum->own && !walk_has_time(stratum, jobs_per_turn(stratum), WALK_MOVE))
         return;

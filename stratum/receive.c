@@ -87,7 +87,7 @@ static void finish_partial(struct session *session, const char *bytes, size_t si
 {
     if (size > 0) {
         keep_partial(session, bytes, size);
-        if (session->is_closed)
+        if (session->state == SESSION_CLOSED)
             return;
     }
     char *line = session->partial;
@@ -102,7 +102,7 @@ static void finish_partial(struct session *session, const char *bytes, size_t si
 static size_t read_lines(struct session *session, const char *bytes, size_t size)
 {
     size_t at = 0;
-    while (at < size && !session->is_closed && hashing_has_room(session)) {
+    while (at < size && session->state != SESSION_CLOSED && hashing_has_room(session)) {
         const char *newline = memchr(bytes + at, '\n', size - at);
         if (newline == NULL) {
             keep_partial(session, bytes + at, size - at);
@@ -146,11 +146,11 @@ void receive_unread(struct session *session)
     struct unread_bytes *unread = session->unread;
     unread->at += read_some(session, unread->bytes + unread->at, unread->size - unread->at);
     hashing_update_waiting(session);
-    if (session->is_closed || unread->at < unread->size)
+    if (session->state == SESSION_CLOSED || unread->at < unread->size)
         return;
     free(unread);
     session->unread = NULL;
-    if (session->is_orphan)
+    if (session->state == SESSION_ENDING)
         session_close(session, session->close_reason);
     else
         stratum->events.reading_paused(stratum->events.context, session->id, false);
@@ -188,10 +188,10 @@ void receive_bytes(struct session *session, const char *bytes, size_t size)
 {
     if (session->protocol == SESSION_GREETED)
         session_close(session, STRATUM_CLOSE_JUNK);
-    if (session->is_closed ||
+    if (session->state == SESSION_CLOSED ||
         (session->protocol == SESSION_UNKNOWN && !is_text(session, bytes, size)))
         return;
     size_t read = read_some(session, bytes, size);
-    if (read < size && !session->is_closed)
+    if (read < size && session->state != SESSION_CLOSED)
         pause_reading(session, bytes + read, size - read);
 }

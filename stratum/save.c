@@ -127,8 +127,8 @@ static void save_session(struct stratum_save *saving, struct session *session, c
 static bool is_passed_on(const struct stratum_save *saving, const struct session *session)
 {
     return session->protocol != SESSION_GREETED && session->unread == NULL &&
-           session->hashes_pending == 0 && session->withheld == NULL && !session->is_orphan &&
-           !session_is_expelled(session) &&
+           session->hashes_pending == 0 && session->withheld == NULL &&
+           session->state == SESSION_OPEN && !session_is_expelled(session) &&
            saving->saver->is_passed_on(saving->saver->context, session->id);
 }
 

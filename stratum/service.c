@@ -51,7 +51,7 @@ size_t service_close_some(struct stratum *stratum, struct channel *const *channe
     size_t visited = 0;
     for (size_t closed = 0; closed < STRATUM_CLOSES_PER_TURN && visited < count;) {
         struct session *session = channels[visited++]->session;
-        if (session->is_closed || session->is_orphan || session->id >= closing->id_end)
+        if (session->state != SESSION_OPEN || session->id >= closing->id_end)
             continue;
         closed += session->channels_count > 0 ? session->channels_count : 1;
         if (closing->reason == STRATUM_CLOSE_DRAINED && session->is_subscribed)
@@ -66,7 +66,8 @@ static void close_all(struct stratum *stratum, enum stratum_close reason)
     struct service *service = &stratum->service;
     // A drained node pauses again at each new link or template. The miners that a drain has not
     // reached yet must still get client.reconnect.
-    if (stratum->walks[WALK_CLOSE].is_running && service->closing.reason == STRATUM_CLOSE_DRAINED)
+    if (stratum->walks[WALK_CLOSE].state != WALK_IDLE &&
+        service->closing.reason == STRATUM_CLOSE_DRAINED)
         reason = STRATUM_CLOSE_DRAINED;
     service->closing =
         (struct closing){.id_end = stratum->next_serial << SESSION_SLOT_BITS, .reason = reason};

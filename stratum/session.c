@@ -110,17 +110,17 @@ void session_close(struct session *session, enum stratum_close reason)
 {
     struct stratum *stratum = session->engine;
     gather_check(stratum);
-    if (session->is_closed)
+    if (session->state == SESSION_CLOSED)
         return;
     if (stratum->out_session == session && reason == STRATUM_CLOSE_DISCONNECTED) {
         buffer_reset(&stratum->out); // the session has closed
         stratum->out_session = NULL;
     } else if (stratum->out_session == session) {
         session_flush(stratum);
-        if (session->is_closed)
+        if (session->state == SESSION_CLOSED)
             return;
     }
-    session->is_closed = true;
+    session->state = SESSION_CLOSED;
     session->close_reason = reason;
     recording_note_close(session);
     stratum->totals.closes[reason]++;
@@ -157,21 +157,21 @@ static bool has_time_to_close(const struct session *session)
 void session_end(struct session *session, enum stratum_close reason)
 {
     bool is_lost = reason == STRATUM_CLOSE_DISCONNECTED;
-    if (session->is_closed || session->is_orphan)
+    if (session->state != SESSION_OPEN)
         return;
     bool has_time = has_time_to_close(session) || (is_lost && session->channels_count <= 1);
     if (has_time && !(is_lost && session->unread != NULL)) {
         session_close(session, reason);
         return;
     }
-    session->is_orphan = true;
+    session->state = SESSION_ENDING;
     session->close_reason = reason;
     session_reschedule(session);
 }
 
 bool session_is_expelled(const struct session *session)
 {
-    return session->engine->walks[WALK_BAN].is_running &&
+    return session->engine->walks[WALK_BAN].state != WALK_IDLE &&
            ban_is_expelled(session_entrance(session)->bans, &session->peer.ip, session->id);
 }
 
@@ -191,14 +191,14 @@ static void close_in_part(struct session *session)
     struct stratum *stratum = session->engine;
     if (has_time_to_close(session))
         session_close(session, session->close_reason);
-    for (; !session->is_closed && stratum->channels_ended < STRATUM_MINERS_PER_TURN;
+    for (; session->state != SESSION_CLOSED && stratum->channels_ended < STRATUM_MINERS_PER_TURN;
          stratum->channels_ended++)
         channel_end(session->channels[0], session->close_reason);
 }
 
 static bool waits_to_close(const struct session *session)
 {
-    return session->is_orphan && session->unread == NULL;
+    return session->state == SESSION_ENDING && session->unread == NULL;
 }
 
 // Sends the written bytes. Sets the buffer aside first, because the transport can call back and
@@ -210,7 +210,7 @@ static void send_out(struct stratum *stratum)
     stratum->out_session = NULL;
     stratum->out = stratum->out_spare;
     buffer_init(&stratum->out_spare, sending.size_max);
-    if (!session->is_closed && !sending.failed && sending.size > 0) {
+    if (session->state != SESSION_CLOSED && !sending.failed && sending.size > 0) {
         if (stratum->recording != NULL)
             recording_note_output(session, &sending);
         size_t queued =
@@ -225,7 +225,7 @@ static void send_out(struct stratum *stratum)
         stratum->out_spare = sending;
     else
         buffer_clear(&sending);
-    if (session->is_closed)
+    if (session->state == SESSION_CLOSED)
         return;
     if (is_failed)
         session_close(session, STRATUM_CLOSE_MEMORY);
@@ -244,13 +244,13 @@ void session_flush(struct stratum *stratum)
 struct buffer *session_out(struct session *session)
 {
     struct stratum *stratum = session->engine;
-    if (session->is_closed || session->is_orphan)
+    if (session->state != SESSION_OPEN)
         return &stratum->nowhere;
     if (session->withheld != NULL)
         return &session->withheld->answers;
     if (stratum->out_session != session) {
         session_flush(stratum);
-        if (session->is_closed)
+        if (session->state == SESSION_CLOSED)
             return &stratum->nowhere;
         stratum->out_session = session;
     }
@@ -277,7 +277,7 @@ void session_drained(struct session *session)
     uint64_t jobs_end = session->engine->totals.jobs_sent + STRATUM_JOBS_PER_TURN;
     wake_channel(&session->channel, jobs_end);
     // Backwards, because a channel without a job is removed.
-    for (size_t i = session->channels_count; i-- > 0 && !session->is_closed;) {
+    for (size_t i = session->channels_count; i-- > 0 && session->state != SESSION_CLOSED;) {
         if (i < session->channels_count)
             wake_channel(session->channels[i], jobs_end);
     }
@@ -323,7 +323,7 @@ bool session_take_token(struct session *session)
     if (take_token(session))
         return true;
     gather_check(session->engine); // Credited shares return their tokens.
-    if (session->is_closed)
+    if (session->state == SESSION_CLOSED)
         return false;
     if (take_token(session))
         return true;
@@ -377,7 +377,7 @@ static struct mono_time next_deadline(const struct session *session)
 
 void session_reschedule(struct session *session)
 {
-    if (session->is_closed)
+    if (session->state == SESSION_CLOSED)
         return;
     struct mono_time at = next_deadline(session);
     if (at.ms < session->node.at.ms)
@@ -402,7 +402,7 @@ static bool close_if_overdue(struct session *session)
                now >= mono_after(session->line_at, config->idle_ms).ms) {
         session_close(session, STRATUM_CLOSE_IDLE);
     }
-    return session->is_closed;
+    return session->state == SESSION_CLOSED;
 }
 
 void session_tick(struct session *session)
@@ -414,7 +414,7 @@ void session_tick(struct session *session)
     }
     if (session->withheld != NULL && stratum->now.mono.ms >= session->withheld->until.ms)
         failover_release(session);
-    if (session->is_closed || close_if_overdue(session))
+    if (session->state == SESSION_CLOSED || close_if_overdue(session))
         return;
     schedule_set(&stratum->schedule, &session->node, next_deadline(session));
 }

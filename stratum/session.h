@@ -20,6 +20,12 @@
 // reused.
 #define SESSION_SLOT_BITS 24
 
+enum session_state {
+    SESSION_OPEN,
+    SESSION_ENDING, // It waits for its turn to close. Received lines are processed, not answered.
+    SESSION_CLOSED,
+};
+
 enum session_protocol {
     SESSION_UNKNOWN, // The first bytes have not arrived yet.
     SESSION_V1,
@@ -53,9 +59,8 @@ struct session {
     bool has_line; // A first valid line has arrived.
     bool is_subscribed;
     bool takes_extranonce; // The miner accepts mining.set_extranonce.
-    bool is_closed;
+    uint8_t state;         // This is an enum session_state, kept in one byte.
     bool is_failing_over;  // The miner was refused and is closed soon. See failover_begin.
-    bool is_orphan;        // it waits for its turn to close; received lines are still processed
     bool is_working_guest; // This guest has an accepted share, so it is in the list `working`.
     uint8_t junk_lines;
     enum stratum_close close_reason;

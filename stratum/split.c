@@ -182,7 +182,7 @@ size_t split_choose_some(struct stratum *stratum, struct channel *const *channel
 
 void split_catch_up(struct channel *channel)
 {
-    if (channel->session->engine->walks[WALK_CHOOSE].is_running)
+    if (channel->session->engine->walks[WALK_CHOOSE].state != WALK_IDLE)
         choose_again(channel);
 }
 

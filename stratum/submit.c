@@ -64,7 +64,7 @@ static bool grow(struct answer_queue *answers)
 static void report_answered(const struct session *session, uint64_t mark)
 {
     const struct stratum_events *events = &session->engine->events;
-    if (!session->is_closed && !session->is_orphan)
+    if (session->state == SESSION_OPEN)
         events->submit_answered(events->context, mark);
 }
 
@@ -633,8 +633,8 @@ void hashing_update_waiting(struct session *session)
         return;
     if (unread->is_waiting)
         TAILQ_REMOVE(list, unread, waiting);
-    unread->is_waiting =
-        !session->is_closed && unread->at < unread->size && session->hashes_pending == 0;
+    unread->is_waiting = session->state != SESSION_CLOSED && unread->at < unread->size &&
+                         session->hashes_pending == 0;
     if (unread->is_waiting)
         TAILQ_INSERT_TAIL(list, unread, waiting);
 }
@@ -663,7 +663,7 @@ static void let_in(struct stratum *stratum, struct session *session, uint32_t co
             break;
         receive_unread(next);
     }
-    if (session != NULL && session->unread != NULL && !session->is_closed)
+    if (session != NULL && session->unread != NULL && session->state != SESSION_CLOSED)
         receive_unread(session);
 }
 

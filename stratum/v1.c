@@ -610,7 +610,7 @@ void v1_receive(struct session *session, const struct line *line)
     method_handler *handler = method_find(&line->method);
     if (handler != method_submit)
         gather_check(session->engine);
-    if (session->is_closed)
+    if (session->state == SESSION_CLOSED)
         return;
     // Any further answer would count as a success. A share under way can still be a block.
     if (session->is_failing_over && handler != method_submit)

@@ -65,33 +65,33 @@ void walk_list(const struct stratum *stratum, struct stratum_walk *walk, struct 
 
 static void take_step(struct stratum *stratum, enum walk_task task)
 {
-    struct task_walk *state = &stratum->walks[task];
-    struct stratum_walk walk = state->walk;
+    struct task_walk *current = &stratum->walks[task];
+    struct stratum_walk walk = current->walk;
     struct walk_step step;
     if (walk.last.number == 0) // This walk has passed no miner yet.
-        state->is_due_again = false;
+        current->state = WALK_RUNNING;
     walk_list(stratum, &walk, &step);
     size_t visited = tasks[task].visit(stratum, step.channels, step.count);
     if (visited < step.count)
         walk = stratum_walk_behind(step.channels[visited - 1]->id);
-    state->walk = walk;
+    current->walk = walk;
     if (!walk.is_done)
         return;
-    *state = (struct task_walk){.is_running = state->is_due_again};
-    if (!state->is_running && tasks[task].end != NULL)
+    *current =
+        (struct task_walk){.state = current->state == WALK_DUE_AGAIN ? WALK_RUNNING : WALK_IDLE};
+    if (current->state == WALK_IDLE && tasks[task].end != NULL)
         tasks[task].end(stratum);
 }
 
-static void schedule_walk(struct task_walk *state)
+static void schedule_walk(struct task_walk *current)
 {
-    state->is_due_again = state->is_running;
-    state->is_running = true;
+    current->state = current->state == WALK_IDLE ? WALK_RUNNING : WALK_DUE_AGAIN;
 }
 
 void walk_begin(struct stratum *stratum, enum walk_task task)
 {
     schedule_walk(&stratum->walks[task]);
-    if (!stratum->walks[task].is_due_again)
+    if (stratum->walks[task].state == WALK_RUNNING)
         take_step(stratum, task);
 }
 
@@ -125,7 +125,7 @@ void walk_continue(struct stratum *stratum)
 {
     stratum->effort_spent = 0;
     for (enum walk_task task = 0; task < WALK_TASKS_COUNT; task++) {
-        if (stratum->walks[task].is_running)
+        if (stratum->walks[task].state != WALK_IDLE)
             take_step(stratum, task);
     }
 }
@@ -134,6 +134,6 @@ bool walk_is_due(const struct stratum *stratum)
 {
     bool is_due = false;
     for (enum walk_task task = 0; task < WALK_TASKS_COUNT; task++)
-        is_due |= stratum->walks[task].is_running;
+        is_due |= stratum->walks[task].state != WALK_IDLE;
     return is_due;
 }

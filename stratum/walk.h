@@ -19,10 +19,12 @@ enum walk_task {
     WALK_TASKS_COUNT
 };
 
+// WALK_DUE_AGAIN is a running walk that another will follow, for the miners that it has passed.
+enum walk_state { WALK_IDLE, WALK_RUNNING, WALK_DUE_AGAIN };
+
 struct task_walk {
     struct stratum_walk walk;
-    bool is_running;
-    bool is_due_again; // for the miners that it has passed
+    enum walk_state state;
 };
 
 struct walk_step {

@@ -266,7 +266,7 @@ void v2_channel_close(struct session *session, const struct v2_message *message)
     struct channel *channel = v2_channel_find(session, number);
     if (channel != NULL && !channel->is_closed)
         remove_channel(channel, STRATUM_CLOSE_DISCONNECTED);
-    while (!session->is_closed && (channel = find_member(session, number)) != NULL)
+    while (session->state != SESSION_CLOSED && (channel = find_member(session, number)) != NULL)
         remove_channel(channel, STRATUM_CLOSE_DISCONNECTED);
 }
 

@@ -372,7 +372,7 @@ void v2_share_submit(struct session *session, const struct v2_message *message)
     struct user_name other;
     if (channel == NULL) {
         gather_check(session->engine); // Earlier shares are answered first.
-        if (!session->is_closed)
+        if (session->state != SESSION_CLOSED)
             write_share_error(session, share->channel_id, share->sequence_number,
                               "invalid-channel-id");
         return;

@@ -185,7 +185,7 @@ static void receive_frame(struct session *session, const struct v2_frame *frame)
     v2_handler *handler = result == V2_MESSAGE_OK ? find_handler(message.type) : NULL;
     if (handler != v2_share_submit)
         gather_check(session->engine);
-    if (handler != NULL && !session->is_closed)
+    if (handler != NULL && session->state != SESSION_CLOSED)
         handler(session, &message);
     // A proxy stays connected while its miners are off, and some end if they lose the connection.
     if (session->v2->is_set_up && session->channels_count == 0)
@@ -196,7 +196,7 @@ size_t v2_session_receive(struct session *session, const uint8_t *bytes, size_t 
 {
     struct reader input = reader_init(bytes, size);
     struct v2_frame frame;
-    while (!session->is_closed && hashing_has_room(session)) {
+    while (session->state != SESSION_CLOSED && hashing_has_room(session)) {
         enum v2_frame_result result = v2_frame_read(&session->v2->reader, &input, &frame);
         if (result == V2_FRAME_INCOMPLETE) { // for a limited time
             const struct v2_frame_reader *reader = &session->v2->reader;
