@@ -1,8 +1,5 @@
 // Chooses the jobs of a channel: difficulty, commitment, time of sending.
 #include <math.h>
-#include <string.h>
-#include "node/base/log.h"
-#include "node/base/memory.h"
 #include "node/coin/pow/target.h"
 #include "stratum/devices_internal.h"
 #include "stratum/feeds_internal.h"

@@ -47,7 +47,7 @@ struct v2_channel {
     struct channel *next_acknowledged;
     uint32_t last_share; // This is their highest sequence number.
     uint32_t shares;
-    double difficulty; // This is their sum, plus the fraction that the last message left over.
+    double difficulty; // This sums their difficulties and the fraction not yet acknowledged.
 };
 
 // The order of the members keeps cache misses low.

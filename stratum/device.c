@@ -3,7 +3,6 @@
 // they are refused, and receive the reason and a remedy that the firmware offers. They are accepted
 // while the coinbase is small enough.
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include "node/base/error.h"
 #include "node/base/log.h"

@@ -1,7 +1,5 @@
 #include "stratum/v2/v2_session.h"
 
-#include <stdlib.h>
-#include "node/base/env.h"
 #include "node/base/memory.h"
 #include "stratum/connections_internal.h"
 #include "stratum/feeds_internal.h"

@@ -36,7 +36,7 @@ struct channel_ranking {
     struct ranked {
         struct channel_id channel;
         uint32_t key;
-    } * items;
+    } *items;
     size_t count;
     size_t first_count;
 };

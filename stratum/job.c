@@ -1,8 +1,6 @@
 #include "stratum/job.h"
 
-#include <assert.h>
 #include <sodium.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/hex.h"

@@ -8,7 +8,6 @@
 #include "stratum/connections_internal.h"
 #include "stratum/submit.h"
 #include "stratum/v1_internal.h"
-#include "stratum/v2/v2_detect.h"
 #include "stratum/v2/v2_session.h"
 
 #define JUNK_LINES_MAX 3

@@ -3,7 +3,6 @@
 #include "stratum/feeds_internal.h"
 #include "stratum/save.h"
 #include "stratum/save_fields.h"
-#include "stratum/submit.h"
 
 struct stratum_save {
     const struct stratum *stratum;

@@ -3,7 +3,6 @@
 #ifndef SHOAL_STRATUM_SCHEDULE_H
 #define SHOAL_STRATUM_SCHEDULE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/time.h"

@@ -2,8 +2,6 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include "node/base/hex.h"
-#include "node/base/log.h"
 #include "node/base/memory.h"
 #include "node/coin/coinbase.h"
 #include "node/coin/pow/sha256.h"

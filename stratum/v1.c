@@ -1,7 +1,5 @@
 // Stratum V1: its methods and answers, and the messages to miners.
 #include <math.h>
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include "node/base/hex.h"
 #include "node/base/log.h"

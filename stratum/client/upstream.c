@@ -33,7 +33,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/bytes.h"
-#include "node/base/error.h"
 #include "node/base/hex.h"
 #include "node/base/json.h"
 #include "node/base/memory.h"

@@ -5,7 +5,6 @@
 #include <strings.h>
 #include "node/base/log.h"
 #include "node/base/memory.h"
-#include "node/coin/address_typed.h"
 #include "stratum/admission_internal.h"
 #include "stratum/devices_internal.h"
 #include "stratum/jobs_internal.h"

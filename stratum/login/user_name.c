@@ -5,7 +5,6 @@
 #include "node/base/bytes.h"
 #include "node/base/hex.h"
 #include "node/base/memory.h"
-#include "node/base/plain_text.h"
 #include "node/coin/address_typed.h"
 #include "node/coin/pow/sha256.h"
 

@@ -1,8 +1,6 @@
 // Channels of Stratum V2: opening, changes, closing.
-#include <math.h>
 #include <stdlib.h>
 #include <string.h>
-#include "node/base/log.h"
 #include "node/base/memory.h"
 #include "node/coin/pow/target.h"
 #include "stratum/devices_internal.h"

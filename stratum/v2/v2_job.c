@@ -1,9 +1,7 @@
 // Jobs and shares of Stratum V2, and the other messages that the engine starts.
 #include <float.h>
 #include <math.h>
-#include <string.h>
 #include "node/coin/pow/target.h"
-#include "stratum/gather.h"
 #include "stratum/job_time.h"
 #include "stratum/jobs_internal.h"
 #include "stratum/login/login.h"

@@ -2,7 +2,6 @@
 
 #include <assert.h>
 #include <sodium.h>
-#include "node/base/bytes.h"
 #include "node/coin/pow/sha256.h"
 
 #define SEALED_KEY_SIZE         (sizeof(struct ellswift) + V2_NOISE_MAC_SIZE)

@@ -1,6 +1,5 @@
 #include "stratum/v2/v2_url.h"
 
-#include <stdio.h>
 #include "node/base/url.h"
 #include "node/coin/base58.h"
 
