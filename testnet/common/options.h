@@ -54,7 +54,7 @@ enum options_result options_parse(const struct option_set *set, int argc, char *
                                   void *out, struct error *error);
 // Writes the text of --help.
 void options_write_help(const struct option_set *set, struct buffer *out);
-// Prints the help or the error after another result than OPTIONS_OK. Returns the exit status.
+// Prints the help or the error for any result but OPTIONS_OK. Returns the exit status.
 int options_end(const struct option_set *set, enum options_result result, const char *error);
 
 #endif

@@ -39,14 +39,14 @@ struct block {
 bool block_decode(struct block *block, enum block_kind kind, const uint8_t *bytes, size_t size);
 void block_clear(struct block *block);
 
-// Transaction i in an order with the coinbase first and parents before children. Only the blocks of
-// Bitcoin Cash may have another one.
+// Returns transaction i in connection order: the coinbase first, parents before children. Only
+// Bitcoin Cash blocks may list their transactions in a different order.
 const struct tx_view *block_tx_to_connect(const struct block *block, size_t i);
 uint64_t block_weight(const struct block *block);
 // Checks the proof of work against the bits in the header.
 enum block_verdict block_check_work(const struct block *block, struct pow_memory *memory);
 // Checks merkle root, a single coinbase at the start, size or weight, sigops, and each transaction
-// on its own. The size limit of Bitcoin Cash is the chain's.
+// on its own. The size limit of Bitcoin Cash is checked by the chain instead.
 enum block_verdict block_check(const struct block *block);
 // BIP 141: checks the commitment; without one, and without segwit, no witness is allowed.
 enum block_verdict block_check_witness(const struct block *block);

@@ -13,18 +13,18 @@
 #define CASH_BITS               0x207fffffu // of every block on regtest
 #define CASH_SIZE_LIMIT         32000000    // the least that the adaptive limit can be
 #define CASH_TEMPLATE_SIZE_MAX  16000000    // the default of blockmaxsize
-#define CASH_COINBASE_ROOM      1000        // that a template leaves for header and coinbase
+#define CASH_COINBASE_ROOM      1000 // bytes that a template reserves for header and coinbase
 #define CASH_BYTES_PER_SIGCHECK 141
 #define CASH_TX_SIZE_MAX        1000000
 // The children of a block with at least this median time are fast. Regtest has the same time.
 #define CASH_ACTIVATION_TIME 1810382400
 #define CASH_FAST_TICKS      60 // of a fast block
 
-// The order of transactions in a block: their ids as numbers. Returns what memcmp does.
+// Compares two txids as numbers, which gives their order in a block. Returns a sign like memcmp.
 int cash_compare_ids(const struct hash256 *a, const struct hash256 *b);
 // Checks size and version of a transaction, and that a coinbase creates no tokens.
 enum block_verdict cash_check_tx(const struct tx_view *tx);
-// Checks the transactions of a block, and that those behind the coinbase are sorted.
+// Checks the transactions of a block, and that those after the coinbase are sorted.
 enum block_verdict cash_check_txs(const struct tx_view *txs, size_t count);
 // The indexes of the sorted transactions of a block, parents before children. The caller frees
 // them.

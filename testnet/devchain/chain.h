@@ -28,7 +28,7 @@ struct block_entry {
     struct u256 chainwork; // from genesis up to and including this block
     bool is_active;        // in the best chain
     bool is_invalid;       // this block or an ancestor cannot be connected
-    bool is_parked;        // when it arrived: see cash_is_parked
+    bool is_parked;        // parked on arrival; see cash_is_parked
     bool was_connected;
     bool has_child;
 };
@@ -37,7 +37,7 @@ struct block_entry {
 enum bip54_state {
     BIP54_OFF,
     BIP54_STARTED, // miners signal for it
-    BIP54_ACTIVE,  // the limits of times and the rules of the coinbase are checked
+    BIP54_ACTIVE,  // the timestamp limits and the coinbase rules are enforced
 };
 
 struct chain_options {
@@ -49,7 +49,7 @@ struct chain_options {
     const uint8_t *genesis_header;
     int64_t genesis_height;   // above 0 for a real chain whose earlier blocks are left out
     uint64_t size_limit;      // of a slow block of Bitcoin Cash; 0: CASH_SIZE_LIMIT
-    uint32_t activation_time; // of its fast blocks; 0: the daemon lacks their rules
+    uint32_t activation_time; // Unix time that activates fast blocks; 0: not supported
     enum bip54_state bip54;
     // Stores a valid block before it is connected; false on failure. NULL: blocks are not stored.
     bool (*store)(void *context, const uint8_t *bytes, size_t size);
@@ -85,9 +85,9 @@ bool chain_is_aux(const struct chain *chain);
 // What the coinbase of a child of this block can pay in addition to the fees, in satoshi.
 uint64_t chain_reward(const struct chain *chain, const struct block_entry *parent);
 enum bip54_state chain_bip54(const struct chain *chain);
-// Requires these bits of all further blocks, as another rule for the target would.
+// Requires these bits in all further blocks, to simulate a different difficulty rule.
 void chain_set_bits(struct chain *chain, uint32_t bits);
-// The same from this height on, in each branch. A block still counts with the work of genesis.
+// Requires these bits from this height on, in each branch. The work per block stays unchanged.
 void chain_set_retarget(struct chain *chain, int64_t height, uint32_t bits);
 // The bits of a child of this block, and of the tip.
 uint32_t chain_child_bits(const struct chain *chain, const struct block_entry *parent);
@@ -109,10 +109,10 @@ uint64_t chain_size(const struct chain *chain);
 int64_t chain_median_time(const struct block_entry *entry);
 // The earliest valid time of a child of this block.
 int64_t chain_time_min(const struct chain *chain, const struct block_entry *parent);
-// The ticks that a child of this block adds, which are its target time, and the sum with them.
+// The ticks (target time) of a child of this block, and the chain's total including that child.
 int64_t chain_child_spacing(const struct block_entry *parent);
 int64_t chain_child_ticks(const struct block_entry *parent);
-// The part of an amount for each slow block that a child of this block gets.
+// Scales an amount per slow block to the target time of a child of this block.
 uint64_t chain_child_part(const struct block_entry *parent, uint64_t amount);
 // True if the lock time allows the transaction in a child of this block.
 bool chain_is_final(const struct block_entry *parent, const struct tx_view *tx);

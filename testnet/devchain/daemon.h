@@ -35,7 +35,7 @@ struct daemon_options {
     const struct earlier_block *earlier_blocks; // for getblockhash below genesis_height
     enum bip54_state bip54;
     uint32_t version;       // in getnetworkinfo; 0: that of devchain, or of Bitcoin Cash Node
-    const char *subversion; // the same, with NULL
+    const char *subversion; // in getnetworkinfo; NULL: the default
     double spacing;         // target time between blocks, for the rate of transactions
     uint64_t transactions;  // target number per block
     const char *directory;  // where blocks are stored; NULL: in memory
@@ -44,15 +44,15 @@ struct daemon_options {
 // Real daemons hold their main lock while they create a template or check a proposal, and answer
 // no other call until then.
 struct main_lock {
-    int64_t template_ms, proposal_ms; // how long these take
+    int64_t template_ms, proposal_ms; // how long each of these calls holds the lock
     bool is_held;
     struct mono_time holder; // arrival of the request that holds it
     struct mono_time until;
 };
 
-// For tests that link the daemon: how it treats proposals in place of checking them.
+// For tests that link the daemon: scripted answers that replace the check of block proposals.
 struct proposal_script {
-    unsigned count;    // of the next proposals that get this answer:
+    unsigned count;    // number of further proposals that get the scripted answer
     const char *text;  // the result, or the message of the error
     int code;          // of an RPC error; 0: none
     bool is_held;      // no proposal is answered
@@ -70,13 +70,13 @@ struct daemon {
     // For tests that link the daemon: getblock refuses blocks below this height, and counts calls.
     int64_t pruned_below;
     uint64_t getblock_count;
-    // For the same tests: slow calls, and the height of headers whose blocks it lacks.
+    // Also for tests: slow calls, and a header height ahead of the daemon's blocks.
     struct main_lock lock;
     int64_t headers_height;
     const char *warning; // in getblockchaininfo and getnetworkinfo; NULL: none
     bool is_blocks_only; // only getnetworkinfo shows it
     struct proposal_script proposal_script;
-    uint64_t proposals_count; // that were answered
+    uint64_t proposals_count; // proposals answered so far
     struct now started;
     struct mono_time generated_until; // transactions up to this time have been created
     bool is_stopping;
@@ -98,7 +98,7 @@ void daemon_tick(struct daemon *daemon, struct mono_time now);
 bool daemon_generate(struct daemon *daemon, const struct mine_options *mine, struct wall_time now,
                      struct hash256 *id);
 // Replaces the last `count` blocks (count <= height) by mining a branch of count + 1 blocks without
-// transactions, or as many more as it takes to leave the parked state. False as above.
+// transactions, or more if that branch would be parked. Fails like daemon_generate.
 bool daemon_reorganise(struct daemon *daemon, uint64_t count, uint64_t hashes_max,
                        struct wall_time now);
 // Average number of hashes to find a block.

@@ -23,8 +23,8 @@ void generator_find_funds(struct generator *generator, const struct chain *chain
 // are at the end of long unconfirmed chains.
 size_t generator_add(struct generator *generator, const struct chain *chain,
                      struct mempool *mempool, size_t count);
-// The same with transactions of `size` bytes, or up to two fewer, of which each spends an output of
-// the one before. Only Bitcoin Cash accepts such a chain at any length.
+// Like generator_add, but each transaction has `size` bytes (or up to two fewer) and spends an
+// output of the previous one. Only Bitcoin Cash accepts such a chain at any length.
 size_t generator_fill(struct generator *generator, const struct chain *chain,
                       struct mempool *mempool, size_t count, size_t size);
 

@@ -1,5 +1,5 @@
-// Runs a daemon on a loop: its RPC over node/io/http/http_server, with a password and long polls,
-// and its traffic.
+// Runs a daemon on an event loop: serves its RPC through node/io/http/http_server, with a password
+// and long polls, and generates its transactions.
 #ifndef SHOAL_TESTNET_DEVCHAIN_HTTP_H
 #define SHOAL_TESTNET_DEVCHAIN_HTTP_H
 

@@ -18,7 +18,7 @@ struct rpc_request {
 
 enum rpc_outcome {
     RPC_ANSWER,
-    RPC_HOLD,    // call again with the same request, after each other one and at intervals
+    RPC_HOLD,    // retry this request after every other request, and periodically
     RPC_SILENCE, // deliberate fault: keep the connection open and never answer
 };
 

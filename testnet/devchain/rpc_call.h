@@ -59,18 +59,18 @@ void rpc_fail(struct rpc_call *call, enum rpc_code code, const char *format, ...
     __attribute__((format(printf, 3, 4)));
 // Parameter i by position or, in an object, by name; absent if missing or null.
 struct json_value rpc_param(const struct rpc_call *call, size_t i, const char *name);
-// False, and the call has failed, if it is absent or not a block hash.
+// Fails the call and returns false if the parameter is absent or not a block hash.
 bool rpc_param_hash(struct rpc_call *call, size_t i, const char *name, struct hash256 *hash);
 struct rpc_range {
     int64_t min;
     int64_t max;
 };
-// Leaves *value unchanged if absent. False, and the call has failed, if it is not an integer in the
-// range.
+// Leaves *value unchanged if the parameter is absent. Fails the call and returns false if it is not
+// an integer in the range.
 bool rpc_param_integer(struct rpc_call *call, size_t i, const char *name, struct rpc_range range,
                        int64_t *value);
-// Decodes a hex string into memory that the caller frees. NULL, and the call has failed with `code`
-// and `what`, if it is not one.
+// Decodes a hex string into memory that the caller frees. Fails the call and returns NULL if the
+// parameter is not a hex string.
 uint8_t *rpc_param_hex(struct rpc_call *call, size_t i, const char *name, size_t *size);
 
 // Writes a hash in display order.

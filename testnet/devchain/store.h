@@ -16,7 +16,7 @@
 struct block_file;
 
 struct store_report {
-    uint64_t blocks;   // read
+    uint64_t blocks;   // blocks read
     uint64_t cut_size; // bytes of an incomplete record that were removed
 };
 

@@ -15,8 +15,8 @@ struct client_task {
     struct scan_work work;
     uint32_t first;
     uint64_t count;
-    size_t channel; // of its connection
-    // Of the channel; the task is valid until a clean job or a new connection changes it
+    size_t channel; // index of the channel within its connection
+    // The channel's epoch. A clean job or a new connection changes it, which outdates the task.
     uint64_t epoch;
     char job_id[JOB_ID_MAX + 1];
     uint8_t extranonce2[JOB_EXTRANONCE2_MAX];
@@ -60,7 +60,7 @@ struct device_channel {
 
 // Ends all work; counts submissions that will get no answer.
 void channel_reset(struct device_channel *channel, struct stats *stats);
-// Takes over the job, and whatever was set for the next one.
+// Takes ownership of the job, and applies the pending extranonce and target.
 void channel_set_job(struct device_channel *channel, struct device_job *job);
 void channel_set_version_mask(struct device_channel *channel, uint32_t mask);
 bool channel_has_job(const struct device_channel *channel);

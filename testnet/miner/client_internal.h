@@ -14,7 +14,7 @@ struct client_protocol {
     void (*end)(struct miner_client *client);
     // Handles and consumes all complete messages in the input. False: close the connection.
     bool (*receive)(struct miner_client *client, int64_t now_us);
-    // Continues a login whose current step has taken so long.
+    // Continues a login whose current step has been waiting for `waited_s` seconds.
     void (*wait)(struct miner_client *client, int64_t waited_s, int64_t now_us);
     // Sends a submission; `number` counts those of the channel from 1 on.
     void (*submit)(struct miner_client *client, const struct client_task *task, uint64_t number,
@@ -28,7 +28,7 @@ struct miner_client {
     const struct client_config *config;
     const struct miner_settings *settings;
     const struct client_protocol *protocol; // of the current or last connection
-    const struct pool_address *pool;        // the same
+    const struct pool_address *pool;        // pool of the current or last connection
     size_t number;
     enum client_state state;
     char error[CLIENT_TEXT_MAX];
@@ -56,7 +56,7 @@ bool client_redirect(struct miner_client *client, const char *host, uint64_t pau
 // The user of a channel; returns `out`.
 const char *client_user(const struct miner_client *client, size_t channel,
                         char out[SETTINGS_USER_SIZE]);
-// Takes over the job and starts it, unless the miner is to ignore jobs of its length.
+// Takes ownership of the job and starts it, unless it exceeds the setting coinbase1_max.
 void client_set_job(struct miner_client *client, size_t channel, struct device_job *job);
 
 #endif

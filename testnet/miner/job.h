@@ -18,7 +18,7 @@
 #define JOB_EXTRANONCE2_MAX 16
 
 struct device_job {
-    char id[JOB_ID_MAX + 1]; // empty: no job. Of Stratum V2: a decimal number
+    char id[JOB_ID_MAX + 1]; // empty: no job. A decimal number in Stratum V2
     struct hash256 prev;
     uint8_t *coinbase1;
     size_t coinbase1_size;

@@ -21,7 +21,7 @@ struct miner {
     struct miner_client **clients; // one per connection
     size_t *working;               // indexes of the clients with work, in any order
     size_t working_count;
-    size_t *positions;   // in `working`, of each client that is there
+    size_t *positions;   // for each client with work, its index in `working`
     size_t next_working; // the next one to get a thread
     struct limiter limiter;
     struct stats stats;

@@ -33,13 +33,13 @@ struct pools {
 };
 
 // Adds "host:port" or "[v6]:port", optionally with "stratum+tcp://" for Stratum V1, or with
-// "stratum2+tcp://" and the pool's key at the end for V2. `is_v2`: the version without either.
+// "stratum2+tcp://" and the pool's key at the end for V2. `is_v2` applies if there is no scheme.
 // Returns NULL, or a message that names the fault in the text.
 const char *pools_add(struct pools *pools, const char *url, bool is_v2);
 // The pool to connect to now; POOLS_NONE if all must wait after a failure.
 size_t pools_pick(const struct pools *pools, int64_t now_ms);
 // A preferred pool to change to from `current`; POOLS_NONE to stay. Marks it as probed if it has no
-// connection yet. `lot` is random: of the following connections, one in eight changes at each call.
+// connection yet. `lot` is random: after the probe, each call moves with a chance of one in eight.
 size_t pools_return(struct pools *pools, size_t current, int64_t now_ms, uint32_t lot);
 // The pool has sent work.
 void pools_succeed(struct pools *pools, size_t i);

@@ -18,7 +18,7 @@
 
 struct miner_settings {
     struct option_list urls;
-    struct pools pools;       // of the URLs
+    struct pools pools;       // parsed from `urls`
     struct option_list users; // device i uses user i modulo their number
     const char *password;
     const char *doge; // address of the auxiliary chain; NULL: none
@@ -30,7 +30,7 @@ struct miner_settings {
     uint64_t connections;
     bool is_v2;        // the pools without a scheme use Stratum V2
     uint64_t channels; // on each connection of Stratum V2
-    bool is_extended;  // these are extended channels
+    bool is_extended;  // open extended channels instead of standard ones
     uint64_t hashrate; // total of all threads; 0: unlimited
     uint64_t shares;   // stop after this number of accepted shares; 0: never
     uint64_t blocks;   // stop after sending this number of blocks; 0: never
@@ -39,10 +39,10 @@ struct miner_settings {
     bool is_json;
     bool has_fixed_version;
     uint32_t version_mask;     // 0 with a fixed version
-    bool ignores_version_mask; // of mining.set_version_mask; set by tests
-    bool keeps_counter;        // of the extranonce, from job to job; set by tests
+    bool ignores_version_mask; // ignore mining.set_version_mask; set by tests
+    bool keeps_counter;        // do not restart the extranonce with each job; set by tests
     bool wants_extranonce;
-    uint16_t extranonce_min; // that a channel asks for; 0: two bytes. Set by tests
+    uint16_t extranonce_min; // extranonce bytes that a channel requests; 0: two. Set by tests
     double suggest_difficulty;
 };
 

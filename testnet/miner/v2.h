@@ -11,21 +11,21 @@
 
 struct miner_client;
 
-// The pool's numbers of a channel, and its jobs for the next block.
+// The ids that the pool gave a channel, and the channel's jobs for the next block.
 struct v2_device_channel {
     bool is_open;
     uint32_t id;
     uint32_t group_id;
-    struct hash256 prev; // and bits: of jobs for the current block
+    struct hash256 prev; // `prev` and `bits` apply to jobs for the current block
     uint32_t bits;
-    uint32_t min_time;                                 // of their shares
+    uint32_t min_time;                                 // earliest time for shares of those jobs
     struct device_job future_jobs[V2_FUTURE_JOBS_MAX]; // oldest first
     size_t future_jobs_count;
 };
 
 struct v2 {
     bool has_keys;         // the handshake is complete
-    struct wall_time wall; // of the beginning
+    struct wall_time wall; // when the connection began
     bool has_key;
     struct v2_key key; // for the next handshake
     struct v2_frame_cipher cipher;

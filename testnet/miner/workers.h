@@ -11,7 +11,7 @@ struct workers *workers_start(struct miner *miner);
 // Sets miner->is_stopping and joins the threads.
 void workers_stop(struct workers *workers);
 
-// The client has work for the threads, or has none any more. Call with the lock held.
+// Call these with the lock held when a client gains or loses work for the threads.
 void workers_add_client(struct miner *miner, size_t client);
 void workers_remove_client(struct miner *miner, size_t client);
 
