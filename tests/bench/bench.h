@@ -14,7 +14,7 @@ enum { BENCH_ROUNDS_MAX = 1000 };
 // One program's run. `rounds`: how often each side of a contest takes its turn.
 struct bench {
     size_t rounds;
-    size_t missed; // rows that missed their bar
+    size_t missed; // rows that missed their goal
     void *context; // see struct supervised
 };
 
@@ -26,13 +26,13 @@ struct bench_side {
     bool (*run)(void *context);
 };
 
-// Two ways to do the same. A bar of 0 is none.
+// Compares two implementations of one operation. A goal of 0 is not checked.
 struct bench_contest {
     const char *what;
     struct bench_side ours;
     struct bench_side baseline;
-    double most_ns;     // bar: an operation of ours takes at most this
-    double least_speed; // bar: ours is at least this many times as fast as the baseline
+    double most_ns;     // goal: our operation takes at most this long
+    double least_speed; // goal: ours is at least this many times as fast as the baseline
 };
 
 // One result, in whatever unit it has. Smaller is better.
@@ -42,31 +42,31 @@ struct bench_row {
     double ours;
     const char *baseline_name; // NULL: there is no baseline
     double baseline;
-    double most;        // bar on `ours`, 0: none
-    double least_speed; // bar on baseline / ours, 0: none
+    double most;        // goal: upper limit for `ours`; 0: none
+    double least_speed; // goal: lower limit for baseline / ours; 0: none
 };
 
-// Reads the only argument that every bench program takes, [ROUNDS]; false, having said what is
-// wrong on stderr, if it is none from 1 to BENCH_ROUNDS_MAX.
+// Reads the only argument that every bench program takes, [ROUNDS]. Prints an error to stderr and
+// returns false unless it is a number from 1 to BENCH_ROUNDS_MAX.
 bool bench_init(struct bench *bench, size_t rounds_default, int argc, char **argv);
 
 // Monotonic time in nanoseconds, from an arbitrary start.
 double bench_now_ns(void);
-// CPU time of this thread in nanoseconds: for work of milliseconds, which other processes
-// interrupt.
+// CPU time of this thread in nanoseconds. Use it for work that takes milliseconds, long enough for
+// other processes to interrupt it.
 double bench_cpu_ns(void);
 
 // The median of `count` values, at least one; sorts them.
 double bench_median(double *values, size_t count);
 
-// Runs both sides in turns, each turn about 2 ms, and prints the medians per operation. A side that
-// this machine cannot run is said so in a note instead of a row.
+// Runs both sides in turns, each turn about 2 ms, and prints the medians per operation. Prints a
+// note instead of a row if this machine cannot run a side.
 void bench_contest_run(struct bench *bench, const struct bench_contest *contest, void *context);
 
-// Prints a row that the caller measured, and counts it if it misses its bar.
+// Prints a row that the caller measured, and counts it if it misses its goal.
 void bench_row_print(struct bench *bench, const struct bench_row *row);
 
-// The exit status of the program: 0, or 1 if a row missed its bar.
+// The exit status of the program: 0, or 1 if a row missed its goal.
 int bench_finish(const struct bench *bench);
 
 #endif

@@ -1,5 +1,5 @@
 // The pool of benchmarks that drive the engines directly: what `shoal pool new` writes, on the easy
-// coin of share_maker.h. Blocks end its window, as in any pool with a small part of its coin.
+// coin of share_maker.h. As in any small pool, window_blocks limits the payout window.
 #ifndef SHOAL_TESTS_BENCH_DEFAULT_POOL_H
 #define SHOAL_TESTS_BENCH_DEFAULT_POOL_H
 

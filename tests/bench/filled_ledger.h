@@ -6,14 +6,14 @@
 
 #include <stdint.h>
 
-// The node checks its blocks at the daemon, so each day takes one of the coin's blocks. A grown
-// pool has one for five links.
+// The node checks the pool's blocks against the daemon, so each day of payments needs one block of
+// the coin. A grown pool has one such block for every five links.
 #define FILLED_LINKS_A_DAY 5
 
 struct filled_spec {
     uint32_t days;      // the last one is yesterday
     uint32_t addresses; // maker_script and maker_aux_script of 0 and above; at least 400
-    const char *store;  // its name in the folder of the grown pool
+    const char *store;  // name of the store in the folder of the grown pool
 };
 
 void filled_ledger_make(const struct filled_spec *spec, const char *grown);

@@ -1,4 +1,4 @@
-// Mines a pool with a past into a folder, for benchmarks of real nodes: real proof of work at easy
+// Mines a pool's history into a folder, for benchmarks of real nodes: real proof of work at easy
 // targets, shares of real size, pruning and standings as in a node, and a devchain as its coin.
 //
 // The folder then has `pool` (the pool file), `coin` (for devchain --data) and `chain` (the store).
@@ -19,17 +19,17 @@ struct grown_spec {
     bool is_litecoin; // scrypt, blocks of 150 s and merged mining; else like Bitcoin
     uint32_t version;
     uint32_t grains; // grains_per_link
-    uint32_t window; // window_blocks; blocks end the window, as in any small pool
+    uint32_t window; // window_blocks, which limits the payout window as in any small pool
     uint32_t addresses;
     uint32_t links; // the newest is two minutes old
-    // Links in a commit; 0: as many as fit. A node commits each, which scatters the file's pages.
+    // Links per commit; 0: as many as fit. A real node uses 1, which scatters the file's pages.
     uint32_t commit_links;
-    // Also leaves `chain-N`, the store as it was at link N.
+    // For each N listed, also writes `chain-N`: the store as it was at link N.
     uint32_t copies[GROWN_COPIES_MAX];
 };
 
 void grown_pool_make(const struct grown_spec *spec, const char *folder);
-// Sets the path of the folder `name` in `pools`, and makes that pool unless it is there.
+// Writes the path of the folder `name` in `pools` to `path`. Creates the pool if it is missing.
 void grown_pool_find(const struct grown_spec *spec, const char *pools, const char *name,
                      char path[PROCESS_PATH_SIZE]);
 // Reads the pool file of such a folder.

@@ -15,7 +15,7 @@ struct job_waits {
 
 // Returns once the miner has its first job.
 struct job_watch *job_watch_start(uint16_t stratum_port, uint16_t daemon_port, const char *user);
-// Also frees it.
+// Stops and frees the watch.
 struct job_waits job_watch_stop(struct job_watch *watch);
 
 #endif

@@ -5,8 +5,8 @@
 
 #include "tests/bench/bench.h"
 
-// Prints the median wall time. If the variable SHOAL_BASELINE names a program, that one serves in
-// turns with this build, and this build must be at least as fast.
+// Prints the median wall time. If the variable SHOAL_BASELINE names a program, it alternates with
+// this build as the serving node, and this build must be at least as fast.
 void life_busy_measure(struct bench *bench, const char *grown, const char *folder);
 
 #endif

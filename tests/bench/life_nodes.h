@@ -25,7 +25,7 @@ struct life_scene {
 
 // Starts the coin daemon and the serving node, with copies of their data in the new `folder`.
 void life_open(struct life_scene *scene, const char *grown, const char *folder);
-// Only the coin daemon.
+// Like life_open, but starts only the coin daemon.
 void life_prepare(struct life_scene *scene, const char *grown, const char *folder);
 // As life_open, with another program as the serving node; NULL: that of this build.
 void life_open_with(struct life_scene *scene, const char *grown, const char *folder,
@@ -41,7 +41,7 @@ uint64_t life_mine(struct life_scene *scene, int seconds);
 // Stops all processes and removes the folder.
 void life_close(struct life_scene *scene);
 
-// The longest turn counts from now on.
+// Restarts the measurement of the longest event loop turn.
 void life_forget_turns(struct life_node *node);
 double life_longest_turn_ms(const struct life_node *node);
 // Size of its store's files.

@@ -8,7 +8,7 @@
 
 #include <stdint.h>
 
-// From this link on, a page of the headers' index is saved. A start reads all headers before that.
+// A page of the header index is saved by this link. Without one, a starting node reads all headers.
 #define YEARS_LINKS_MIN 21000
 
 // Changes the store with this name in the folder of the grown pool.

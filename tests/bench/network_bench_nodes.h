@@ -1,6 +1,6 @@
-// The nodes of network_bench: processes `shoal node` on one coin daemon, the first of them the seed
-// of the others, and what they say of themselves. Every wait is bounded; a node that does not do
-// its part ends the program.
+// Starts and queries the nodes of network_bench: `shoal node` processes that share one coin daemon.
+// The first node is the seed of the others. Every wait is bounded, and the program ends if a node
+// fails.
 #ifndef SHOAL_TESTS_BENCH_NETWORK_BENCH_NODES_H
 #define SHOAL_TESTS_BENCH_NETWORK_BENCH_NODES_H
 
@@ -19,7 +19,7 @@ struct node_process {
     char data[PROCESS_PATH_SIZE];
     uint16_t stratum_port;
     uint16_t peer_port;
-    int heard; // what it says, if it was started so; -1
+    int heard; // descriptor for reading the node's log; -1 unless started with is_heard
 };
 
 struct node_set {
@@ -29,16 +29,16 @@ struct node_set {
     pid_t daemon_pid;
     struct node_process nodes[NODES_MAX];
     size_t count;
-    char seed[256]; // of the first one, for the others
+    char seed[256]; // the first node as a seed for the others
 };
 
-// The coin daemon, with these further arguments (NULL at their end; at most eight).
+// Starts the coin daemon with up to eight further arguments; the list ends with NULL.
 void nodes_start_daemon(struct node_set *set, const char *const *more);
-// Another node; is_heard: its log, all of it, is to be read from `heard`, else it goes to a file.
+// Starts a node. Its log goes to a file or, if is_heard, to `heard`, which the caller must drain.
 struct node_process *nodes_add(struct node_set *set, bool is_heard);
-// Where a node that is not there yet will have its share-chain.
+// The path of the share-chain store of a node that has not been added yet.
 void nodes_store_path(const struct node_set *set, size_t number, char path[PROCESS_PATH_SIZE]);
-// Kills all, the daemon last.
+// Kills all nodes, then the daemon.
 void nodes_stop(struct node_set *set);
 
 // The document that `shoal NAME --json` shows.
@@ -46,14 +46,14 @@ struct node_answer {
     char *text;
     struct json *json; // views into the text
 };
-// False if the node does not answer; else nodes_answer_clear is owed.
+// False if the node does not answer. Otherwise the caller must call nodes_answer_clear.
 bool nodes_ask(const struct node_process *node, const char *document, struct node_answer *answer);
 void nodes_answer_clear(struct node_answer *answer);
 // The number at group.name, or at name if group is NULL; ends the program if there is none.
 uint64_t nodes_number(const struct json *json, const char *group, const char *name);
 // Waits until the first node can be a seed.
 void nodes_await_seed(struct node_set *set, int wait_ms);
-// Waits until each has open links with `least` others.
+// Waits until each node is connected to at least `least` others.
 void nodes_await_links(const struct node_set *set, size_t least, int wait_ms);
 
 #endif

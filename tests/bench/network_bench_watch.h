@@ -1,6 +1,6 @@
-// How long shares take: one miner at the first node sends them at an even pace, and the log of each
-// node, read as it is written, says when the share is there. All times are of one clock, this
-// process's; what it adds by being woken is in the echo, measured in turns with the shares.
+// Measures share propagation. One miner submits shares to the first node at an even pace, and each
+// node's log, read live, shows their arrival. All times use this process's clock. Round trips to an
+// echo server, between the shares, measure the wake-up delay that this process adds.
 #ifndef SHOAL_TESTS_BENCH_NETWORK_BENCH_WATCH_H
 #define SHOAL_TESTS_BENCH_NETWORK_BENCH_WATCH_H
 
@@ -14,7 +14,7 @@
 struct watched_share {
     struct hash256 id;
     double sent_ns;
-    double at_ns[NODES_MAX]; // 0: not there
+    double at_ns[NODES_MAX]; // arrival at each node; 0: not arrived
 };
 
 // The log of one node.
@@ -30,10 +30,10 @@ struct watch {
     pid_t echo_pid;
     struct scanner *scanner;
     uint64_t nonce;
-    char job_id[JOB_ID_MAX + 1]; // whose nonces were looked at
-    uint64_t sent;               // shares, ever
+    char job_id[JOB_ID_MAX + 1]; // the job whose nonces are being searched
+    uint64_t sent;               // shares sent in all runs
     struct watch_log logs[NODES_MAX];
-    // Of the last run:
+    // Results of the last run:
     struct watched_share *shares;
     size_t shares_count;
     size_t shares_max;
@@ -45,12 +45,12 @@ struct watch {
 // most shares_max shares.
 void watch_open(struct watch *watch, struct node_set *set, size_t shares_max);
 void watch_close(struct watch *watch);
-// Sends so many shares, `rate` a second; every rate-th of them is a link, the others are grains.
+// Sends `count` shares, `rate` a second. One in `rate` is a link, the others are grains.
 void watch_run(struct watch *watch, size_t count, size_t rate);
 // Waits until each share of the last run is at each of these nodes; ends the program if one is
 // lost.
 void watch_await_all(struct watch *watch, size_t first, size_t nodes);
-// Reads what comes for so long.
+// Keeps reading input for `ms` milliseconds.
 void watch_idle(struct watch *watch, int ms);
 
 #endif

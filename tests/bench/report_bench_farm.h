@@ -1,5 +1,5 @@
 // The part of report_bench about one payout address with thousands of workers: what a share, a
-// connection and a page cost with 20 000 of them beside 2 000.
+// connection and a page cost with 20 000 workers compared with 2 000.
 #ifndef SHOAL_TESTS_BENCH_REPORT_BENCH_FARM_H
 #define SHOAL_TESTS_BENCH_REPORT_BENCH_FARM_H
 

@@ -30,7 +30,7 @@ struct site_load *site_load_new(struct scene *scene, size_t miners, size_t devic
 void site_load_free(struct site_load *load);
 const struct site_counts *site_load_counts(const struct site_load *load);
 
-// From now on all miners connect; those that wait for a job fill half of the kernel's queue.
+// Starts connecting all miners. Connections without a job fill at most half the kernel's queue.
 void site_load_connect(struct site_load *load);
 // Closes all connections at once.
 void site_load_disconnect(struct site_load *load);

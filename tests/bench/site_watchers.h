@@ -1,5 +1,5 @@
 // The processes that watch the node of site_bench: an open dashboard, Prometheus, and the ntfy
-// server of the owners. An answer of the node that is no success ends the process that asked.
+// server of the owners. A process ends if the node answers its request with an error.
 #ifndef SHOAL_TESTS_BENCH_SITE_WATCHERS_H
 #define SHOAL_TESTS_BENCH_SITE_WATCHERS_H
 
@@ -11,8 +11,8 @@ _Noreturn void site_watch_dashboard(uint16_t port);
 // Scrapes /metrics and /metrics/workers every 15 seconds.
 _Noreturn void site_watch_metrics(uint16_t port);
 
-// Starts a server that accepts each message. Returns the count of those which report all workers of
-// an owner as absent. The miners that have filled the window leave too, and must not count.
+// Starts an ntfy server that accepts each message. Returns a counter of the messages that report
+// all workers of an owner as absent. It excludes the miners that only filled the payout window.
 const volatile uint64_t *site_start_ntfy(uint16_t port, int *pid);
 
 #endif

@@ -1,5 +1,5 @@
-// The set-up of stratum_bench: an engine whose miners need no luck, shared by the benches of both
-// versions of Stratum.
+// The set-up of stratum_bench, for both versions of Stratum: an engine whose miners need not search
+// for valid nonces.
 #ifndef SHOAL_TESTS_BENCH_STRATUM_BENCH_H
 #define SHOAL_TESTS_BENCH_STRATUM_BENCH_H
 
@@ -22,8 +22,8 @@ struct bench_engine {
     uint64_t sessions[ENGINE_MINERS];
     size_t answers;
     size_t accepted;
-    bool is_listening;   // reads the messages of the engine
-    struct v2_miner *v2; // reads what is sent to it; NULL: none
+    bool is_listening;   // the bench reads the engine's messages
+    struct v2_miner *v2; // the Stratum V2 miner that receives messages; NULL: none
 
     struct stratum_work work;
     uint8_t prefix[4096];

@@ -6,9 +6,9 @@
 #include "tests/bench/bench.h"
 #include "tests/bench/node_bench_scene.h"
 
-#define SUBMIT_WAIT_ROUNDS_MAX 6 // a session may send so many lines at once and no more
+#define SUBMIT_WAIT_ROUNDS_MAX 6 // the most lines that a session may send in a burst
 
-// In ms, of each round.
+// Percentiles of each round, in ms.
 struct submit_waits {
     double p50[SUBMIT_WAIT_ROUNDS_MAX];
     double p99[SUBMIT_WAIT_ROUNDS_MAX];

@@ -1,5 +1,5 @@
-// Runs a bench that starts processes and writes files so that, whatever becomes of it, none of them
-// is left behind: in a child with a temporary folder, for a bounded time.
+// Runs a bench in a child process, with a temporary folder and a time limit. However the bench
+// ends, it leaves no processes or files behind.
 #ifndef SHOAL_TESTS_BENCH_SUPERVISE_H
 #define SHOAL_TESTS_BENCH_SUPERVISE_H
 
@@ -14,8 +14,8 @@ struct supervised {
     void *context; // becomes bench->context
 };
 
-// All that main does. Returns the exit status of `run`; 2 for a wrong command line, or if it was
-// stopped by a signal or after seconds_max.
+// Serves as the body of main. Returns the exit status of `run`, or 2 after a wrong command line, a
+// signal or seconds_max.
 int supervise(const struct supervised *what, int argc, char **argv);
 
 #endif
