@@ -16,8 +16,8 @@ double chain_converge_ms(struct full_net *net, struct full_node *with, size_t wa
 size_t chain_count_states(const struct full_net *net, const struct full_node *with);
 // True if both nodes have the links of a's newest window, with equal credits and weights.
 bool chain_has_same_window(const struct full_node *a, const struct full_node *b);
-// Percentage of the shares made since, by nodes on this side of a partition, that the best chain of
-// node 0 credits or contains as links.
+// Percentage of shares that the best chain of node 0 credits or contains as links. Counts the
+// shares from net->made[first] on that were mined on this side of a partition.
 double chain_credited(const struct full_net *net, size_t first, unsigned side);
 
 #endif

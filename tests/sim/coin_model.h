@@ -11,7 +11,7 @@
 
 #define COIN_PERIOD        2016
 #define COIN_ANCHOR_HEIGHT (415 * COIN_PERIOD)
-#define COIN_HISTORY       COIN_PERIOD // blocks before a run, which begins 1,344 before a halving
+#define COIN_HISTORY       COIN_PERIOD // blocks before a run; a run begins 1,344 before a halving
 #define COIN_MEDIAN_DEPTH  5 // times always rise, so the median time is that of this ancestor
 
 struct coin_model {
@@ -39,7 +39,7 @@ void coin_model_set_hashrate(struct coin_model *coin, double hashrate);
 void coin_model_add_block(struct coin_model *coin);
 // The header at the end of the first `count` blocks; the anchor for 0.
 const uint8_t *coin_model_header(const struct coin_model *coin, size_t count);
-// Of the last block.
+// Height and level of the last block.
 int64_t coin_model_height(const struct coin_model *coin);
 struct level coin_model_level(const struct coin_model *coin);
 

@@ -68,15 +68,15 @@ void dht_node_lie(struct dht_node *node);
 // Adds and starts `per_second` nodes a second until there are `count`, and waits until they have
 // joined.
 void dht_net_fill(struct dht_net *net, size_t count, unsigned per_second);
-// Stops this many of the honest nodes at once, except the first ones.
+// Stops `permille` / 1000 of the honest nodes at once, but not the first nodes.
 void dht_net_kill(struct dht_net *net, unsigned permille);
 // A random node that is up and honest.
 struct dht_node *dht_net_pick(struct dht_net *net);
-// The nearest such node to a key.
+// The running honest node nearest to a key.
 const struct dht_node *dht_net_nearest(const struct dht_net *net, const struct hash256 *key);
 
-// How full a node's table is. Full buckets: those with 16 nodes or all that exist, of the buckets
-// for which nodes exist. Places: those taken, of the places for which nodes exist.
+// How full a node's routing table is. Counts only buckets and places that existing nodes could
+// fill. A bucket is full if it has 16 nodes, or all nodes that belong in it.
 struct dht_fullness {
     size_t buckets;
     size_t buckets_full;

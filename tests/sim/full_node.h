@@ -17,7 +17,7 @@
 #include "tests/support/share_maker.h"
 
 #define FULL_MADE_MAX      16384
-#define FULL_HASHRATE      1e12 // that the pool file expects
+#define FULL_HASHRATE      1e12 // the hashrate that the pool file expects
 #define FULL_COIN_HASHRATE 1e21
 #define FULL_PRUNED_BLOCKS 2900 // after so many blocks, the first links of a pool are pruned
 #define FULL_SCRIPTS       50   // payout scripts of a miner
@@ -40,19 +40,19 @@ struct miner_job {
 
 struct miner {
     double hashrate;                       // per second
-    uint32_t script_first;                 // of its FULL_SCRIPTS
-    bool has_one_payee;                    // it uses only the first of them
+    uint32_t script_first;                 // number of the first of its FULL_SCRIPTS payout scripts
+    bool has_one_payee;                    // it uses only its first script
     bool has_aux_script;                   // in a pool with an auxiliary chain
     bool finds_all_grains;                 // whatever the grain_shift of the net
-    struct miner_job jobs[MINER_JOBS_MAX]; // the one in work, then those on their way
+    struct miner_job jobs[MINER_JOBS_MAX]; // the current job, then those not yet begun
     size_t jobs_count;
     struct surge surge;
     int64_t renew_us;   // when the node makes the next job
     int64_t share_us;   // when the devices find the next share
-    struct u256 target; // that this share meets
+    struct u256 target; // the target that the next share meets
     int64_t due_us;     // of the next event
     uint64_t found;     // valid shares
-    // Hashes that the devices have proven by chance, and the weight of the valid shares among them.
+    // The work of all shares that the devices have found, and the weight of the valid ones.
     double work_done, work_kept;
 };
 
@@ -77,8 +77,8 @@ struct full_node {
     struct stalled_daemon *stalled; // NULL: its daemon gets blocks (node_daemon.h)
     bool is_alone_in_skip;      // it is not synced while time is skipped, and receives no shares
     bool lacks_daemon;          // it gets headers only from peers, and has no miner
-    size_t headers_count;       // that its daemon has given to the chain
-    struct hash256 topic_block; // that its network has
+    size_t headers_count;       // headers that its daemon has given to the chain
+    struct hash256 topic_block; // the block last passed to network_set_topic_block
     // Makes the node hostile by changing its table; NULL: honest.
     void (*twist)(struct full_node *node, struct network_chain *table);
     struct network_chain honest; // the original table, for `twist`
@@ -101,7 +101,7 @@ struct full_net {
     struct made *made; // the first FULL_MADE_MAX outside full_net_skip
     size_t made_count;
     bool is_skipping;
-    uint32_t tidy_links; // between two full_node_tidy meanwhile, each of which visits all links
+    uint32_t tidy_links; // links between calls of full_node_tidy in a skip; each visits all links
     bool counts_income;
     uint8_t grain_shift; // of all miners; grains take most of the time of a long history
     // Sees each share that becomes valid in a node, and returns whether to relay it. May be NULL.
@@ -109,7 +109,7 @@ struct full_net {
     // Passes a share to another node while time is skipped. NULL: each arrives at once.
     void (*deliver)(void *context, struct full_node *finder, struct full_node *receiver,
                     const struct made_share *made);
-    void *watch_context; // of both
+    void *watch_context; // passed to watch_share and deliver
 };
 
 // Differences from a new pool on Bitcoin. 0: none.
@@ -117,7 +117,7 @@ struct full_options {
     // The name of a built-in pool, for its parameters, policy, block spacing and kind of proof of
     // work. Genesis, anchor and the other rules of the coin stay those of coin_model.h.
     const char *built_in;
-    uint8_t version; // 1 and 2 come with the number of grains of their time
+    uint8_t version; // versions 1 and 2 also get their original number of grains per link
     bool has_120_grains;
     uint32_t link_spacing; // the half-life grows with it
     uint32_t genesis_after_s;
@@ -141,7 +141,7 @@ struct full_node *full_net_add(struct full_net *net, const struct host_options *
 void full_node_open(struct full_node *node);
 // Starts the network, and opens the chain if needed.
 void full_node_start(struct full_node *node);
-// Keeps its store and the saved state of the network.
+// Stops the node, but keeps its store and the saved state of the network.
 void full_node_stop(struct full_node *node);
 // Gives a node the new blocks of its daemon.
 void full_node_follow_daemon(void *context);
@@ -155,11 +155,11 @@ void full_node_tidy(struct full_node *node);
 // Lets time pass cheaply. The network engines are stopped meanwhile, and miners add their shares
 // directly to the open chains of their partition.
 void full_net_skip(struct full_net *net, int64_t ms);
-// The same until the coin has this number of further blocks.
+// Like full_net_skip, until the coin has this number of further blocks.
 void full_net_skip_blocks(struct full_net *net, size_t blocks);
 
 bool full_node_is_synced(const struct full_node *node);
-// The same, but true while time is skipped, unless the node `is_alone_in_skip`.
+// Like full_node_is_synced, but true while time is skipped, unless `is_alone_in_skip` is set.
 bool full_node_is_current(const struct full_node *node);
 struct network_stats full_node_stats(const struct full_node *node);
 // Bytes in the store, without the coin's headers.

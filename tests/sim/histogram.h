@@ -16,7 +16,7 @@ struct histogram {
 
 void histogram_init(struct histogram *histogram);
 void histogram_add(struct histogram *histogram, uint64_t value);
-// An upper bound for `permille` of the values; 0 without values.
+// An upper bound for `percent` percent of the values; 0 without values.
 uint64_t histogram_percentile(const struct histogram *histogram, double percent);
 double histogram_mean(const struct histogram *histogram);
 

@@ -1,5 +1,5 @@
-// The real node/mining/daemons/chain_lag.h, for a daemon on a coin without forks or blocks of the
-// pool. It is apart from node_daemon.c because the node and the simulation both have an `event`.
+// Wraps node/mining/daemons/chain_lag.h for a daemon on a coin without forks or pool blocks. It is
+// separate from node_daemon.c because the node and the simulation both define `event`.
 #ifndef SHOAL_TESTS_SIM_LAG_MODEL_H
 #define SHOAL_TESTS_SIM_LAG_MODEL_H
 
@@ -13,7 +13,7 @@ struct chain_lag *lag_model_new(void);
 // Judges a daemon whose best block is `tip`, at this height.
 enum daemon_offer lag_model_judge(struct chain_lag *lag, struct sharechain *chain,
                                   const struct hash256 *tip, int64_t height, struct now now);
-// As in node/mining/mining.c: the node asks its peers for headers.
+// True if the node should ask its peers for headers, as in node/mining/mining.c.
 bool lag_model_wants_headers(const struct chain_lag *lag, struct now now);
 
 #endif

@@ -21,7 +21,7 @@ struct mainline_net {
     struct endpoint bootstrap[MAINLINE_NET_BOOTSTRAP];
 };
 
-// Adds and starts `count` hosts. mainline_model_aim tells their liars the keys.
+// Adds and starts `count` hosts. Use mainline_model_aim to set the keys that the liars attack.
 void mainline_net_init(struct mainline_net *net, struct sim *sim, size_t count);
 void mainline_net_clear(struct mainline_net *net);
 

@@ -24,12 +24,12 @@ struct mesh {
     struct mesh_node **nodes;
     size_t count;
     size_t capacity;
-    size_t first_measured; // share
+    size_t first_measured; // index of the first measured share
     struct histogram times;
     size_t arrivals;
     size_t expected;
-    unsigned holes_permille; // of the nodes added by mesh_fill: they accept shares and relay none
-    unsigned nat_permille;   // behind NATs of all kinds; then no node is given its public address
+    unsigned holes_permille; // nodes added by mesh_fill that accept shares and relay none
+    unsigned nat_permille; // nodes behind any kind of NAT; if set, none is given its public address
 };
 
 struct mesh *mesh_new(const struct scenario_run *run);

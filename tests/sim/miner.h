@@ -7,7 +7,7 @@
 
 #include "tests/sim/full_node.h"
 
-// The first of its scripts on each chain.
+// The miner's first payout script on each chain.
 struct payee miner_payee(const struct full_node *node);
 void miner_set_hashrate(struct full_node *node, double hashrate);
 // The node has a new block, or a new best link. Both may be called from a callback of the
@@ -20,7 +20,7 @@ void miner_drop_jobs(struct full_node *node);
 struct mint *miner_mint(struct full_node *node);
 // Finds a share at once, whatever the hashrate. False if it is not valid, or there is no mint.
 bool miner_find(struct full_node *node, enum maker_want want);
-// A share of this mint, without a nonce; and the same, finished.
+// miner_fill prepares a share of this mint without a nonce; miner_solve finishes it.
 void miner_fill(struct full_node *node, const struct mint *mint, struct share *share);
 void miner_solve(const struct mint *mint, enum maker_want want, struct share *share,
                  struct made_share *made);

@@ -1,5 +1,5 @@
-// The daemon of a full node, while it gets no blocks. The node judges it (lag_model.h)
-// by the headers that it gets from its peers.
+// Simulates a stalled coin daemon for a full node. The node detects the stall (lag_model.h) from
+// the headers that its peers send.
 #ifndef SHOAL_TESTS_SIM_NODE_DAEMON_H
 #define SHOAL_TESTS_SIM_NODE_DAEMON_H
 

@@ -12,13 +12,13 @@ struct watch_record {
 };
 
 struct node_watch {
-    struct random random; // of its own, so that a watch without a rest does not change the run
+    struct random random; // separate, so that a watch changes the run only if the node rests
     struct env env;
     struct credit_watch engine;
-    struct watch_record record; // all that a stop of the node leaves of the engine
+    struct watch_record record; // the engine's state that survives a stop of the node
     unsigned strikes, rests;
     int64_t first_strike_us;
-    size_t lost_most; // samples that were lost at one time, without a strike
+    size_t lost_most; // the most samples that were lost at one time without a strike
 };
 
 // Gives the node a watch, which full_net_free frees.
@@ -29,7 +29,7 @@ void node_watch_add(struct full_node *node, const struct hash256 *share);
 void node_watch_follow(struct full_node *node);
 bool node_watch_is_resting(const struct full_node *node);
 
-// Of all nodes: the most strikes and lost samples of one, and the sum of their rests.
+// Over all nodes: the highest number of strikes, the total of rests, and the highest lost_most.
 struct watch_totals {
     unsigned strikes_most, rests;
     size_t lost_most;

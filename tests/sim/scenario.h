@@ -34,10 +34,10 @@ struct scenario {
 extern const struct scenario scenarios[];
 extern const size_t scenarios_count;
 
-// Whether a list with commas has this name. The list may be NULL.
+// True if the comma-separated list contains this name. The list may be NULL.
 bool scenario_is_listed(const char *name, const char *names);
 // Creates a simulation with the seed and trace of this run, and the usual faults of a network: per
-// thousand datagrams, 2 are lost, 5 late and 1 duplicated.
+// thousand datagrams, 2 are lost, 5 delayed and 1 duplicated.
 struct sim *scenario_sim(const struct scenario_run *run);
 // Adds the counters of the simulation to the report and frees it.
 void scenario_sim_done(const struct scenario_run *run, struct sim *sim);

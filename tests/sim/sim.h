@@ -1,5 +1,5 @@
-// A simulated network with a virtual clock, for engines without I/O: regions, up-links with queues,
-// lost, late and duplicated datagrams, ordered streams, NAT, partitions, crashes and wrong clocks.
+// A simulated network with a virtual clock, for engines without I/O: regions, queued up-links,
+// lost, delayed and duplicated datagrams, ordered streams, NAT, partitions, crashes, wrong clocks.
 //
 // A run depends on its seed only; a trace hash covers every delivery. The simulation does not
 // interpret the bytes.
@@ -142,8 +142,7 @@ struct now sim_now(const struct host *host);
 // Handles all events up to this time.
 void sim_run_until(struct sim *sim, int64_t at_us);
 void sim_run_ms(struct sim *sim, int64_t ms);
-// The same until the condition, checked every 10 ms, no longer holds. True if this happened in
-// time.
+// Runs for at most `ms` while `is_waiting`, checked every 10 ms, is true. False on time-out.
 bool sim_run_while(struct sim *sim, int64_t ms, bool (*is_waiting)(void *context), void *context);
 // Calls `run` once at this time. For a host: only if it has not been stopped or restarted by then.
 void sim_at(struct sim *sim, int64_t at_us, void (*run)(void *context), void *context);
@@ -151,7 +150,7 @@ void host_at(struct host *host, int64_t at_us, void (*run)(void *context), void 
 
 // Starts an engine on the host; context is borrowed until host_stop.
 void host_start(struct host *host, const struct engine *engine, void *context);
-enum host_stop { HOST_CRASHES, HOST_VANISHES }; // streams of its peers end, or stay unanswered
+enum host_stop { HOST_CRASHES, HOST_VANISHES }; // peers see their streams close, or go silent
 void host_stop(struct host *host, enum host_stop how);
 // Call after using the engine from outside the simulation: reads its next deadline.
 void host_wake(struct host *host);

@@ -19,7 +19,7 @@ struct swarm_node {
     struct host *host;
     struct identity identity;
     const struct network_chain *chain; // set before swarm_node_start
-    void *owner;                       // of the scenario
+    void *owner;                       // for the scenario's use
     struct network *network;           // NULL: down
     struct buffer saved;               // last saved state
     int64_t started_us;
@@ -70,7 +70,7 @@ void swarm_node_start(struct swarm_node *node);
 void swarm_node_stop(struct swarm_node *node, enum host_stop how);
 // A random node that is up and honest.
 struct swarm_node *swarm_pick(struct swarm *swarm);
-// Number of such nodes with at least this many peers.
+// Number of running honest nodes with at least this many peers.
 size_t swarm_count(const struct swarm *swarm, size_t peers);
 
 #endif

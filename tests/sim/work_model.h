@@ -1,7 +1,7 @@
 // Replaces the hash of block headers, by the linker's --wrap, so that targets of the real Bitcoin
 // take about two hashes. The top byte of the nonce names a number of bits by which the hash is
-// shifted right. Nodes check this hash with their own code; the time to find it is the miner's
-// business (miner.h). The same hash stands in for scrypt.
+// shifted right. Nodes check this hash with their own code; miner.h models the time to find it. The
+// same hash stands in for scrypt.
 #ifndef SHOAL_TESTS_SIM_WORK_MODEL_H
 #define SHOAL_TESTS_SIM_WORK_MODEL_H
 

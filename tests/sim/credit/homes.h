@@ -1,7 +1,7 @@
-// A built-in pool of honest homes, whose miners have habits and whose machines fail. Each strike of
-// a credit watch is compared with the node's true loss.
+// A built-in pool of honest home miners, which run on schedules and whose machines fail. Each
+// strike of a credit watch is compared with the node's true loss.
 //
-// The network runs from a minute before each change of a fault until the nodes have settled. At
+// The network runs from a minute before a fault begins or ends until the nodes have settled. At
 // other times, shares pass directly. Only miners with a small part of the pool find all grains.
 #ifndef SHOAL_TESTS_SIM_CREDIT_HOMES_H
 #define SHOAL_TESTS_SIM_CREDIT_HOMES_H
@@ -19,11 +19,11 @@ struct habit {
 
 struct home_node {
     struct full_node *node;
-    unsigned home; // the nodes of one home have one address, one line and one daemon
+    unsigned home; // the nodes of one home share an address, an internet connection and a daemon
     struct habit habit;
     struct true_loss loss;
     int64_t behind_ms; // when it last found its daemon behind
-    // As at the last look, before a strike deleted the samples.
+    // State at the last check, saved because a strike deletes the samples.
     bool was_behind;
     unsigned strikes, count;
     struct level oldest_sample;
@@ -31,7 +31,7 @@ struct home_node {
 
 enum home_fault_kind {
     HOME_FAULT_STALL, // the home's daemon gets no blocks
-    HOME_FAULT_LINE,  // its line is out, which also stalls the daemon; its miners keep their node
+    HOME_FAULT_LINE,  // the internet is down, which also stalls the daemon; miners keep their node
     HOME_FAULT_OFF,   // all its machines are off
     HOME_FAULT_KINDS_COUNT
 };
@@ -42,7 +42,7 @@ struct home_fault {
     int64_t from_ms, until_ms;
 };
 
-// All its times are those of the simulation.
+// All times are simulation times.
 struct homes {
     const struct scenario_run *run;
     struct full_net *net;
@@ -52,17 +52,17 @@ struct homes {
     size_t faults_count, faults_capacity;
     int64_t start_ms, judged_ms;
     unsigned warnings, rests;
-    unsigned unfair_rests; // with a true loss that the watch allows
+    unsigned unfair_rests; // rests that began although the true loss was within the limit
     unsigned unsettled;    // changes after which the nodes did not agree in time
 };
 
 struct homes *homes_new(const struct scenario_run *run, const struct trio_coin *coin);
 void homes_free(struct homes *homes);
-// Adds a node, before the first run. The nodes of a home follow each other; homes count from 0.
+// Adds a node before the first run. Add the nodes of a home consecutively; homes count from 0.
 void homes_add_node(struct homes *homes, unsigned home, struct habit habit);
 void homes_add_fault(struct homes *homes, struct home_fault fault);
 int64_t homes_now_ms(const struct homes *homes);
-// At the end, all true losses are judged.
+// Runs the simulation, then judges the true losses.
 void homes_run_until(struct homes *homes, int64_t until_ms);
 // Adds the rows that all stories have: the invariant, and the agreement of the nodes.
 void homes_report(const struct homes *homes);

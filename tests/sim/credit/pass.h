@@ -5,7 +5,7 @@
 #include "tests/sim/full_node.h"
 
 void pass_share(const struct full_node *from, struct full_node *to, const struct hash256 *id);
-// The same for a share that was just found, which is cheaper.
+// A cheaper pass_share for a share that was just found.
 void pass_new_share(const struct full_node *from, struct full_node *to,
                     const struct made_share *made);
 

@@ -1,9 +1,9 @@
 // A built-in pool of three nodes, cheap enough to run for months: a small miner with a sixtieth of
-// the honest hashrate, a large one with the rest, and a stranger. For the scenarios of the credit
-// watch.
+// the honest hashrate, a large one with the remainder, and a stranger that may misbehave. For the
+// scenarios of the credit watch.
 //
-// The network runs only in meetings. Between them, shares pass directly (stranger.c). The small
-// miner finds all its grains; the others find only links, unless a scenario changes that.
+// The network runs only in meetings (trio_meet). Between them, shares pass directly (stranger.c).
+// The small miner finds all its grains; by default the others find only links.
 #ifndef SHOAL_TESTS_SIM_CREDIT_TRIO_H
 #define SHOAL_TESTS_SIM_CREDIT_TRIO_H
 
@@ -25,9 +25,9 @@ struct trio_coin {
 // What the stranger does between meetings.
 enum conduct {
     CONDUCT_FAIR,
-    CONDUCT_APART,   // it is not connected
-    CONDUCT_DEAF,    // it ignores all shares of others
-    CONDUCT_LATE,    // it accepts them once they are too late for auxiliary credit
+    CONDUCT_APART, // it is not connected
+    CONDUCT_DEAF,  // it ignores all shares of others
+    CONDUCT_LATE,  // it accepts shares of others only when they can no longer earn auxiliary credit
     CONDUCT_SELFISH, // it mines a private branch, and shows it just before it would lose its lead
     CONDUCT_HOARD,   // it keeps its grains, and sends them at once to fill the next bodies
 };
@@ -48,16 +48,15 @@ struct trio {
     struct full_net *net;
     struct full_node *small, *large, *stranger;
     int64_t slot_ms, window_ms; // on average
-    unsigned failed_meetings;   // after which the nodes had different chains
+    unsigned failed_meetings;   // meetings after which the nodes had different chains
     enum conduct conduct;
     struct held_shares to_stranger, from_stranger;
 };
 
 // trio.c
-// The coin that --pool or --fast-blocks names. Otherwise seeds take them in turn.
+// The coin that --pool or --fast-blocks names. Otherwise the seed selects one in rotation.
 const struct trio_coin *trio_coin_of(const struct scenario_run *run);
-// The built-in pool of a coin, without nodes. Miners find only links, unless they are told
-// otherwise.
+// The built-in pool of a coin, without nodes. By default, miners find only links.
 struct full_net *trio_coin_net(const struct scenario_run *run, const struct trio_coin *coin);
 // Adds a node with an open chain, whose miner has one address on each chain. options may be NULL.
 struct full_node *trio_add_node(struct full_net *net, const struct host_options *options,
@@ -74,7 +73,7 @@ double trio_draw(struct trio *trio, double least, double most);
 void trio_connect(struct trio *trio);
 // Waits until the running nodes have one chain, and stops the network.
 void trio_disconnect(struct trio *trio);
-// Both, with this time between them.
+// Calls trio_connect, runs for `ms`, and calls trio_disconnect.
 void trio_meet(struct trio *trio, int64_t ms);
 
 // stranger.c

@@ -9,11 +9,11 @@
 #include "tests/sim/search/plan.h"
 #include "tests/sim/wire_tap.h"
 
-#define ALTER_FIELDS         16 // of a share
-#define ALTER_REFERENCES     2  // the first fields name other objects
+#define ALTER_FIELDS         16 // number of share fields that can be altered
+#define ALTER_REFERENCES     2  // this many fields at the start refer to other objects
 #define ALTER_BODY_ROOT      0
-#define ALTER_COINBASE_FIRST 3 // the fields from here
-#define ALTER_COINBASE_LAST  5 // to here only serve to rebuild the coinbase and the merkle root
+#define ALTER_COINBASE_FIRST 3 // first and last of the fields that only serve to rebuild
+#define ALTER_COINBASE_LAST  5 // the coinbase and the merkle root
 
 struct alteration {
     const struct alter_plan *plan;

@@ -19,7 +19,7 @@
 #define PLAN_FAULTS_MAX 24
 #define PLAN_CALM_S     600  // no event and no fault begins earlier
 #define PLAN_END_S      9000 // partitions and pauses end an hour earlier
-#define PLAN_BURST_RATE 400  // shares a second; from this rate on, faulty peers save up first
+#define PLAN_BURST_RATE 400  // shares a second; for this rate or more, faulty peers save work first
 #define PLAN_CASH_POOL  "bitcoincash" // no seed draws it
 #define PLAN_DAY_S      86400
 #define PLAN_ANY        (-1)
@@ -30,7 +30,7 @@ enum plan_role {
     ROLE_FAULTY,   // there from the start
     ROLE_NEWCOMER, // honest, joins without data
     ROLE_SLEEPER,  // honest, returns with a part of the history
-    ROLE_CONTROL,  // joins and leaves before the first fault, as the measure for the others
+    ROLE_CONTROL,  // joins and leaves before the first fault, as a baseline for the others
 };
 
 struct plan_node {
@@ -46,7 +46,7 @@ enum plan_event_kind {
     PLAN_NODE_PAUSE, // the node neither mines nor reaches a peer
     PLAN_POOL_PAUSE, // no node mines
     PLAN_PARTITION,
-    PLAN_JUMP, // of all hashrates
+    PLAN_JUMP, // all hashrates change at once
     PLAN_RACE, // two nodes find a link at the same moment, and a grain on it
 };
 
@@ -102,19 +102,19 @@ enum claim {
 enum branch_yield { YIELD_GRAINS, YIELD_LINKS, YIELD_BODILESS };
 enum branch_route {
     ROUTE_PUSH,   // to every peer, and then forgotten
-    ROUTE_SERVE,  // the same, but kept for requests
+    ROUTE_SERVE,  // pushed to every peer, and kept for requests
     ROUTE_GOSSIP, // as an honest node relays
     ROUTE_SECRET, // only on request
 };
 
 struct branch_plan {
     uint32_t depth;      // of the fork, in links
-    uint32_t late_links; // that make the branch cheap; 0: the shares are detached instead
+    uint32_t late_links; // widely spaced links that make the branch cheap; 0: use detached shares
     uint32_t late_s;     // the time between them
     enum branch_yield yield;
     enum branch_route route;
     unsigned id_bits; // shares are discarded unless their id begins with so many zero bits
-    bool is_credited; // by the links that faulty peers find on the best chain
+    bool is_credited; // the faulty peers' links on the best chain credit the branch's shares
 };
 
 struct plan_fault {
@@ -123,9 +123,9 @@ struct plan_fault {
     uint32_t peers;    // a bit for each faulty node that takes part
     int victim;        // the only node that is affected, or PLAN_ANY
     uint32_t types;    // a bit for each type of message, from PEER_HELLO on
-    unsigned permille; // of these messages
+    unsigned permille; // fraction of those messages that is affected
     unsigned count;    // the fault ends after so many messages or shares
-    double rate;       // of these, per second and peer
+    double rate;       // messages or shares per second and peer
     int64_t shift_ms;  // the delay, or the error of a time
     unsigned claims;
     bool has_new_address;
@@ -140,13 +140,13 @@ enum plan_fast { FAST_NEVER, FAST_DURING, FAST_BEFORE };
 struct plan {
     const char *pool; // the name of a built-in pool
     double coin_hashrate;
-    double scale;            // of the honest hashrate; at 1 it just fits the easiest target
-    uint32_t quiet_levels;   // the history begins with so many levels of very few links
-    uint32_t sleeper_levels; // of these, a sleeper misses so many
-    bool is_pruned;          // enough links before and after them for newcomers to start at a base
-    int64_t busy_s;          // then follows this time with the full hashrate
+    double scale;            // scales the honest hashrate, which just fits the easiest target at 1
+    uint32_t quiet_levels;   // number of levels with very few links at the start of the history
+    uint32_t sleeper_levels; // number of quiet levels that a sleeper misses
+    bool is_pruned;          // the history has enough links that newcomers start at a base
+    int64_t busy_s;          // time at full hashrate after the quiet levels
     double faulty_part;      // of all hashrate on each side of a partition
-    double faulty_mining;    // the part of this that mines on the best chain; the rest is saved
+    double faulty_mining;    // part of faulty_part spent on the best chain; the remainder is saved
     struct plan_node nodes[PLAN_NODES_MAX];
     size_t nodes_count;
     struct plan_event events[PLAN_EVENTS_MAX];
@@ -154,7 +154,7 @@ struct plan {
     struct plan_fault faults[PLAN_FAULTS_MAX];
     size_t faults_count;
     enum plan_fast fast;
-    unsigned slow_blocks; // FAST_DURING: the run begins with so many
+    unsigned slow_blocks; // FAST_DURING: number of slow blocks at the start of the run
     int64_t fast_age_s;   // FAST_BEFORE: the time from the change to the run
 };
 

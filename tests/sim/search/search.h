@@ -23,7 +23,7 @@
 
 // A store that counts the bytes and records written to it.
 struct counted_store {
-    struct store_kind kind;     // first
+    struct store_kind kind;     // must be first
     struct counted_store *self; // the store holds a pointer to const
     const struct store_kind *real;
     uint64_t bytes, records;
@@ -32,7 +32,7 @@ struct counted_store {
 struct costs {
     struct counted_store store;
     uint64_t bytes_at_join; // written to the store until it had the pool's chain
-    int64_t freed_most;     // memory that a stop has released
+    int64_t freed_most;     // the most memory released by a stop of the node
     size_t buffered_most;   // memory of connections and of objects that wait
     double work_us;         // processor time so far, less that for honest shares; NAN: not known
     double minute_most_us;
@@ -46,11 +46,11 @@ struct search_node {
     // Honest nodes.
     bool is_paused;
     bool has_joined;          // at least once
-    int64_t joining_ms;       // since when it is catching up; -1: it is not
-    int64_t join_most_ms;     // the longest time that this took
+    int64_t joining_ms;       // when it began to catch up; -1: it is not catching up
+    int64_t join_most_ms;     // the longest time that it took to catch up
     int64_t apart_until_s;    // it may be cut off from other honest nodes until then
-    struct level apart_level; // of the coin when that began
-    int64_t cut_until_s;      // the same, counting only times when it ran apart from node 0
+    struct level apart_level; // the coin's level when the node was cut off
+    int64_t cut_until_s;      // like apart_until_s, but only for running while cut off from node 0
     uint32_t banned;          // a bit for each honest node that it has banned
     double due, solo;         // hashes that should have gone to the pool, and those that did not
     struct costs costs;
@@ -66,7 +66,7 @@ struct branch {
     uint32_t last_time; // of its last link, or of the fork
     struct hash256 links[BRANCH_LINKS_MAX];
     size_t links_count;
-    struct hash256 grains[BRANCH_GRAINS_MAX]; // a ring of those on its last link
+    struct hash256 grains[BRANCH_GRAINS_MAX]; // ring buffer of the grains on its last link
     size_t grains_count;
 };
 
@@ -74,7 +74,7 @@ struct branch {
 struct kept_message {
     struct kept_message *next;
     struct swarm_node *from;
-    unsigned life; // of that host
+    unsigned life; // the sending host's number of starts
     int64_t due_ms;
     struct wire_message message;
     uint8_t data[];
@@ -104,7 +104,7 @@ struct search {
     int64_t now_ms; // since the end of the history; negative before
     int64_t start_us;
     double hashrate; // of all honest nodes, at first
-    double level;    // its factor since the last jump
+    double level;    // factor on `hashrate` since the last jump
     unsigned pool_pauses;
 
     struct fault faults[PLAN_FAULTS_MAX];
