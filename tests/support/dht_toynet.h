@@ -38,7 +38,7 @@ struct toynet_node {
     size_t kept;
     int64_t searched_ms;
     struct endpoint told; // our endpoint, as reported by others
-    uint64_t dial_ticket; // requested from us
+    uint64_t dial_ticket; // ticket of a dial-back requested from this node
     struct endpoint dial_to;
     bool is_dialled_back;
     bool was_reachable;

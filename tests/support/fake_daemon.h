@@ -45,13 +45,13 @@ struct fake_daemon_settings {
     bool tells_no_chainwork;
     bool template_is_stuck;    // templates keep the tip of the time when this was set
     const char *authorization; // required value of the header field; NULL = any
-    size_t refused_logins;     // requests without it
+    size_t refused_logins;     // requests without that value
     int status;                // HTTP status to return instead of an answer; 0 = none
     const char *status_text;   // body of that answer; NULL = none
     const char *submit_result; // JSON; NULL = "null"
     bool submit_extends;       // an accepted block becomes the tip
     int64_t submit_delay_ms;   // delay of the answer to submitblock, like a slow connection
-    int64_t template_delay_ms; // the same for getblocktemplate without long-poll
+    int64_t template_delay_ms; // delay of getblocktemplate without long-poll
     // A method that is answered with this HTTP status and body, and the number of its calls.
     const char *recorded_method, *recorded_body;
     int recorded_status;

@@ -2,7 +2,7 @@
 // were added, so that a run depends on its seed alone. For unit tests; the simulator has a faster
 // implementation.
 //
-// At the end: what simulated nodes have in common.
+// The end of this file has helpers that all simulated nodes share.
 #ifndef SHOAL_TESTS_SUPPORT_FLIGHTS_H
 #define SHOAL_TESTS_SUPPORT_FLIGHTS_H
 

@@ -1,4 +1,4 @@
-// Makes the reads of a store late, as on a disk that is slow or does not respond. Puts go on.
+// Makes reads of a store return FOUND_LATER, as on a slow or hung disk. Writes still work.
 #ifndef SHOAL_TESTS_SUPPORT_HANGING_STORE_H
 #define SHOAL_TESTS_SUPPORT_HANGING_STORE_H
 
@@ -13,7 +13,7 @@ struct hanging_store {
     uint8_t first[4];
     unsigned period; // see hanging_store_delay
     unsigned reads;
-    unsigned late_count; // of the reads
+    unsigned late_count; // reads that returned FOUND_LATER
 };
 
 static inline struct hanging_store *hanging_store_of(const struct store *store)
@@ -53,8 +53,8 @@ static inline enum store_reading hanging_store_reading(const struct store *store
     return hanging_store_of(store)->reading;
 }
 
-// The next get or walk is late, and then one in `period`. Before store_end_start the store
-// repeats such a read by itself.
+// The next get or walk returns FOUND_LATER, and then one in every `period`. Before store_end_start
+// the store repeats such a read by itself.
 static inline void hanging_store_delay(struct hanging_store *hanging, struct store *store,
                                        unsigned period)
 {
@@ -68,7 +68,7 @@ static inline void hanging_store_delay(struct hanging_store *hanging, struct sto
     store->kind = &hanging->kind;
 }
 
-// All reads are late, and the store is silent.
+// All reads return FOUND_LATER, and the store reports STORE_SILENT.
 static inline void hanging_store_hang(struct hanging_store *hanging, struct store *store)
 {
     hanging_store_delay(hanging, store, 1);

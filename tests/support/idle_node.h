@@ -25,7 +25,7 @@ struct idle_node {
     struct node_upgrade upgrade;
     struct view *view;
     struct access *access; // NULL unless a test sets it
-    struct meter *meter;   // the same; it gets the events
+    struct meter *meter;   // NULL unless a test sets it; receives the events
     struct report_sources sources;
     struct node_operate operate;
     struct http_port http_port;
@@ -36,7 +36,7 @@ void idle_node_open(struct idle_node *node);
 // Frees all parts of the node, including those created before idle_node_open.
 void idle_node_close(struct idle_node *node);
 
-// What documents, metrics and actions use of the node, also after a test has replaced a part.
+// The node's parts for documents, metrics and actions, including any that a test has replaced.
 struct report_sources *idle_node_sources(struct idle_node *node);
 // Repeats report_attempt while the document has steps left.
 MUST_USE enum found report_write(const struct report_sources *sources, struct report_call *call,

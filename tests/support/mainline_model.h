@@ -14,15 +14,15 @@
 #include "node/base/time.h"
 
 #define MODEL_ANSWER_MAX 4096
-#define MODEL_KEEP_MS    (32 * 60000) // an announcement, as in jech/dht
-#define MODEL_KEYS_MAX   4            // that liars know
-#define MODEL_PHANTOMS   64           // of each key
+#define MODEL_KEEP_MS    (32 * 60000) // lifetime of an announcement, as in jech/dht
+#define MODEL_KEYS_MAX   4            // keys that liars can attack
+#define MODEL_PHANTOMS   64           // invented nodes per key
 #define MODEL_DECOYS     16
 
 // No liar stores announcements.
 enum model_role {
     MODEL_HONEST,
-    MODEL_DEAD,    // is named, and never answers
+    MODEL_DEAD,    // appears in answers of other nodes, but never answers
     MODEL_SPY,     // has an id next to a key; names other spies, and the same decoys as they do
     MODEL_FORGER,  // names near nodes with valid ids that do not exist, and random addresses
     MODEL_DROPPER, // answers like an honest node
@@ -41,8 +41,8 @@ struct model_node {
     struct model_announcement *stored;
     size_t stored_count;
     size_t stored_capacity;
-    uint64_t get_peers; // queries received, as is the next
-    uint64_t announces; // with the right token
+    uint64_t get_peers; // get_peers queries received
+    uint64_t announces; // announce_peer queries received with the right token
 };
 
 struct mainline_model {
@@ -54,7 +54,7 @@ struct mainline_model {
     struct mainline_node phantoms[MODEL_KEYS_MAX][MODEL_PHANTOMS];
     size_t keys_count;
     struct endpoint decoys[MODEL_DECOYS];
-    bool omits_ip; // answers do not tell the requester its address, as before BEP 42
+    bool omits_ip; // answers omit the requester's address, as before BEP 42
 };
 
 // A query, as a DHT node reads it.
@@ -74,7 +74,7 @@ void mainline_model_clear(struct mainline_model *model);
 // Adds a node with a random id, which is valid by BEP 42 or not.
 struct model_node *mainline_model_add(struct mainline_model *model, const struct endpoint *endpoint,
                                       enum model_role role, bool is_valid);
-// Tells the liars the keys to attack, and orders the nodes. Call it after adding nodes.
+// Sets the keys that the liars attack, and sorts the nodes. Call it after adding nodes.
 void mainline_model_aim(struct mainline_model *model, const struct mainline_id *keys, size_t count);
 // Stores an announcement at a node.
 void model_node_store(struct model_node *node, const struct model_announcement *announcement);

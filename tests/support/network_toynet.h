@@ -32,8 +32,8 @@ struct net_node {
     struct network_config config; // for the next start; filled in by net_add
     bool is_said_open;            // dial-backs to it are reported as successful
     bool is_closed_in;            // behind a router: refuses inbound connections
-    // Behind a router that drops all but answers: datagrams of nodes that it has sent to, and a
-    // connection between two listening ports that it is dialling itself.
+    // Behind a filtering router. It admits only datagrams from nodes that this node has sent to,
+    // and a connection between two listening ports that this node is also dialling.
     bool has_filter;
     bool changes_ports;     // its connections never leave from the listening port
     bool blocks_udp;        // no datagram leaves or arrives

@@ -4,7 +4,7 @@
 //   share = u8 version=1, header(80) = u8 is_link, u32 height, bytes(32) previous, u32 nonce, zeros
 //
 // Its id is the header's double SHA-256; version 0xee is an invalid share. A body is one zero byte:
-// no grains. A block is the header and anything.
+// no grains. A block is the header followed by any bytes.
 #ifndef SHOAL_TESTS_SUPPORT_PLAIN_CHAIN_H
 #define SHOAL_TESTS_SUPPORT_PLAIN_CHAIN_H
 

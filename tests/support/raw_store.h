@@ -1,5 +1,5 @@
-// Reads a store by table and whole key, for tests of the stored bytes. A read that is late or fails
-// ends the test program.
+// Reads a store by table and whole key, for tests of the stored bytes. A read that returns
+// FOUND_LATER ends the test program.
 #ifndef SHOAL_TESTS_SUPPORT_RAW_STORE_H
 #define SHOAL_TESTS_SUPPORT_RAW_STORE_H
 

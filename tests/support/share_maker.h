@@ -56,8 +56,8 @@ struct made_share {
 // Mints on the current chain and hashes until it finds a share of the requested kind. False if
 // there is no mint or no share was found.
 bool maker_share(struct sharechain *chain, const struct maker_spec *spec, struct made_share *made);
-// The same in two steps, for many shares of one mint; free it with mint_release. NULL if there is
-// none.
+// maker_share in two steps, for many shares of one mint. maker_mint returns NULL if there is no
+// mint; free its result with mint_release.
 struct mint *maker_mint(struct sharechain *chain, const struct maker_spec *spec);
 bool maker_share_of(const struct mint *mint, const struct maker_spec *spec,
                     struct made_share *made);

@@ -17,7 +17,7 @@ struct net_timer *test_loop_limit(struct net_loop *loop, int64_t limit_ms);
 // Runs the loop for this time, or until a callback stops it. With 0 it runs one turn.
 void test_loop_run_for(struct net_loop *loop, int64_t ms);
 // Runs the loop until the condition holds at the end of a turn; false if it does not within this
-// time. Replaces the callback of net_loop_each_turn, and leaves none.
+// time. Overwrites the callback of net_loop_each_turn, and clears it afterwards.
 typedef bool test_condition(void *context);
 bool test_loop_run_until(struct net_loop *loop, test_condition *condition, void *context,
                          int64_t ms);

@@ -1,5 +1,5 @@
-// Lenders and borrowers on the network toynet. A toy coin has one chain of headers, of which each
-// node knows the first ones. A toy template names a height and the verdict that it deserves there.
+// Lenders and borrowers on the network toynet. The toy coin has one chain of headers, and each node
+// has a prefix of it. A toy template contains a height and the verdict that it should get.
 #ifndef SHOAL_TESTS_SUPPORT_TOY_LOANS_H
 #define SHOAL_TESTS_SUPPORT_TOY_LOANS_H
 
@@ -10,14 +10,14 @@
 #define TOY_LOAN_ENDS   (LOAN_END_UNDELIVERED + 1)
 
 struct toy_template {
-    uint32_t height; // of its prev
+    uint32_t height; // height of the previous block
     uint32_t serial;
-    uint32_t verdict; // enum loan_verdict; LOAN_CURRENT leaves it to the height
+    uint32_t verdict; // enum loan_verdict; with LOAN_CURRENT, the height decides
 };
 
 // A node's record of the loans of one coin.
 struct toy_borrowed {
-    size_t lender; // index of the present one, or TOY_NO_LENDER
+    size_t lender; // index of the current lender, or TOY_NO_LENDER
     struct toy_template newest;
     unsigned templates, checks, losses;
     unsigned loans[NET_NODES_MAX];               // by lender
@@ -29,21 +29,21 @@ struct toy_borrowed {
 struct toy_party {
     struct net_node *node;
     uint32_t height;             // of its best header
-    bool spoils_headers;         // those that it sends are invalid
-    bool hides_headers;          // its answers have none
+    bool spoils_headers;         // it sends invalid headers
+    bool hides_headers;          // its answers contain no headers
     bool has_heavier_branch;     // its locator leaves out the headers of the toy coin
-    struct mono_time answers_at; // its disk is late until then
-    struct mono_time ready_at;   // of hashes that are computed ahead
+    struct mono_time answers_at; // its disk reads return FOUND_LATER until then
+    struct mono_time ready_at;   // when the hashes that it computes ahead are ready
     unsigned hashed_ahead, header_answers;
     struct toy_borrowed borrowed[COINS_COUNT];
     size_t tips, solo_tips; // in the last report of the scouts
     // As a lender
     enum loan_receipt receipt; // its answer to each block
     unsigned lent, blocks;
-    size_t block_size; // of the last one
+    size_t block_size; // size of the last block
 };
 
-// Gives the toynet parties, and takes its context. toy_loans_free frees the toynet, too.
+// Creates a toynet whose `context` holds the parties. toy_loans_free frees both.
 struct network_toynet *toy_loans_new(uint64_t seed);
 void toy_loans_free(struct network_toynet *toynet);
 // Adds a node like net_add.
