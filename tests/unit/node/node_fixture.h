@@ -1,5 +1,5 @@
-// A node without sockets and daemons: a share-chain that grows by itself, an idle Stratum engine, a
-// daemon that nobody asks. For tests of what a node tells.
+// A node without sockets, for tests of what a node reports. It has a share-chain that the fixture
+// grows, an idle Stratum engine, and a daemon that is never called.
 #ifndef SHOAL_TESTS_UNIT_NODE_NODE_FIXTURE_H
 #define SHOAL_TESTS_UNIT_NODE_NODE_FIXTURE_H
 
@@ -26,10 +26,10 @@ void node_fixture_open(struct node_fixture *fixture);
 // none.
 void node_fixture_open_merged(struct node_fixture *fixture);
 void node_fixture_close(struct node_fixture *fixture);
-// The same for each test of a group: *state is the fixture.
+// Set-up and tear-down functions for cmocka: *state is the fixture.
 int node_fixture_set_up(void **state);
 int node_fixture_set_up_merged(void **state);
-// With node_fixture_add_blocks alone, the blocks above NODE_FIXTURE_LAST_SLOW are fast.
+// Blocks above this height are fast, if only node_fixture_add_blocks adds blocks.
 #define NODE_FIXTURE_LAST_SLOW 120
 int node_fixture_set_up_fast(void **state);
 int node_fixture_tear_down(void **state);
@@ -45,15 +45,15 @@ void node_fixture_add_blocks(struct node_fixture *fixture, uint32_t count);
 struct hash256 node_fixture_find_block(struct node_fixture *fixture);
 // The ledger reads all shares, while no daemon answers.
 void node_fixture_read_shares(struct node_fixture *fixture);
-// The same, and a daemon whose chain is that of the best header answers and supplies its blocks.
+// The ledger reads all shares, and a daemon on the best header's chain answers and supplies blocks.
 void node_fixture_follow(struct node_fixture *fixture);
-// The daemon has a new tip, and reports the block at this depth; below 0: another one at its
-// height. It answers nothing else.
+// The daemon gets a new tip, and reports these confirmations for the block. If they are negative,
+// it reports another block at that height. It answers nothing else.
 void node_fixture_place(struct node_fixture *fixture, const struct ledger_block *block,
                         int64_t confirmations);
 // Makes the ledger anew from the store, as at a start.
 void node_fixture_reopen_ledger(struct node_fixture *fixture);
-// A job for whoever connects: without one, miners are turned away.
+// Gives the Stratum engine a job, because it refuses miners without one.
 void node_fixture_serve(struct idle_node *node);
 // The template of a daemon of either chain, without transactions. The caller releases it.
 #define NODE_FIXTURE_BITS 0x207fffffu

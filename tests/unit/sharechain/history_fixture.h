@@ -6,7 +6,7 @@
 #include "tests/unit/node/mining/chain_port/chain_port_fixture.h"
 
 #define PAIR_BLOCK_LINKS 11
-#define PAIR_KEPT_S      (25 * 3600) // then an unfinished other chain is gone
+#define PAIR_KEPT_S      (25 * 3600) // after this time, an unfinished competing chain is deleted
 
 struct pair {
     struct pool pool;
@@ -35,13 +35,13 @@ void pair_open_with(struct pair *pair, const struct pool *pool, uint64_t seed);
 void pair_close(struct pair *pair);
 // Mines links with four grains each at any node of the pool.
 void pair_grow(struct pair *pair, struct port_node *node, uint32_t links);
-// The same, for so long that the node prunes all links that it had before.
+// Like pair_grow, until the node has pruned all links that it had before.
 void pair_grow_far(struct pair *pair, struct port_node *node);
-// `to` catches up with `from`, without a fault, and agrees with it then.
+// Syncs `to` from `from`. Asserts that no fault occurs and that both then agree.
 void pair_learn(const struct pair *pair, struct port_node *from, struct port_node *to);
 // Checks that a new node can join with this one as its only peer.
 void pair_assert_serves(const struct pair *pair, struct port_node *node);
-// A share on the best link and the best header, which the node does not get.
+// Makes a share on the best link and the best header, without adding it to the node.
 struct made_share pair_make(const struct pair *pair, struct port_node *node, enum maker_want want);
 // Gives the node a share as gossip does.
 enum verdict pair_relay(const struct pair *pair, struct port_node *node,

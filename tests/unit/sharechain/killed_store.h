@@ -10,7 +10,7 @@
 
 // The disk is an LMDB store in this directory or, with NULL, in memory.
 struct store *killed_store_new(const struct test_folder *folder);
-// Returns the disk as a new process finds it: without the last `lost` puts (below KILLED_LOST_MAX).
+// Simulates the kill: the store loses its last `lost` puts (fewer than KILLED_LOST_MAX).
 void killed_store_kill(struct store *store, size_t lost);
 
 #endif

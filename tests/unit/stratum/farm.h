@@ -1,6 +1,6 @@
-// Model devices of Stratum V1 at an engine with its default settings, in simulated time. Shares
-// arrive by chance, from a seed. Nothing is hashed: the program is linked so that a share's nonce
-// says whether it is valid.
+// Simulated Stratum V1 devices on an engine with default settings, in simulated time. Shares arrive
+// at seeded random times. Nothing is hashed: the program is linked so that a share's nonce
+// determines whether it is valid.
 #ifndef SHOAL_TESTS_UNIT_STRATUM_FARM_H
 #define SHOAL_TESTS_UNIT_STRATUM_FARM_H
 
@@ -29,13 +29,13 @@ enum farm_fault {
 // All members are optional. A test may change them later.
 struct farm_model {
     const char *agent, *password;
-    unsigned host, worker; // 0: its own
+    unsigned host, worker; // 0: a number unique to this device
     bool is_guest;
     bool is_on_loopback;
     double hashrate; // 0: 200 TH/s
     uint32_t coinbase_max;
     enum farm_fault fault;
-    unsigned errors_permille; // of its shares are invalid on any job
+    unsigned errors_permille; // fraction of its shares that is invalid on any job
     int64_t boot_ms;          // from its login to its first hash
     int64_t switch_ms;        // it looks for a new job only this often
     int64_t on_ms, off_ms;    // mean times of hashing and of a pause; 0: it never pauses
@@ -56,12 +56,12 @@ struct farm_device {
     uint64_t session; // 0: not connected
     bool is_paused, has_news;
     struct mono_time connect_at, share_at, toggle_at, switch_at, awake_at;
-    char submit[256]; // the beginning of its lines
+    char submit[256]; // common prefix of its submit lines
     size_t submit_size;
     unsigned jobs, connections;
     double work, solo_work; // difficulties of its valid shares
     uint64_t shares, solo_shares;
-    unsigned refusals; // that it has received
+    unsigned refusals; // refusals received
 };
 
 struct farm {
@@ -72,7 +72,7 @@ struct farm {
     struct now now;
     unsigned payouts;
     bool denies_solo;
-    struct u256 grain_target; // limits the difficulty of the pool's jobs; 0: nothing does
+    struct u256 grain_target; // limits the difficulty of the pool's jobs; 0: no limit
     struct mono_time work_at;
     uint32_t height;
     struct schedule schedule;
@@ -82,7 +82,7 @@ struct farm {
     uint64_t dead[FARM_SLOTS]; // connections of crashed devices that the node has written to
     size_t dead_count;
     uint64_t submits;
-    unsigned reports; // of the event device_refused
+    unsigned reports; // number of device_refused events
     struct stratum_refused_device report;
 };
 

@@ -56,7 +56,7 @@ struct rig {
     struct stratum *stratum;
     struct stratum_config config;
     struct now now;
-    bool is_guest; // of the next connections
+    bool is_guest; // applies to the next connections
 
     // Results of the callbacks.
     struct u256 network_target;
@@ -69,9 +69,9 @@ struct rig {
     uint8_t surge_shift;
     bool is_fast;
     uint32_t time_max;
-    uint32_t version;       // of the works
-    size_t prefix_size;     // the same, of their coinbases
-    const uint8_t *prefix;  // the same; NULL for arbitrary bytes
+    uint32_t version;       // block version of new work
+    size_t prefix_size;     // size of the coinbase prefix of new work
+    const uint8_t *prefix;  // bytes of that prefix; NULL for arbitrary bytes
     const char *own_prefix; // NULL for none
     bool has_no_commitment;
     bool has_one_commitment; // all jobs of a payout script have the same commitment
@@ -80,13 +80,13 @@ struct rig {
     bool is_stuck;           // the transport sends nothing, and queues what rig_take has not taken
     bool is_work_left;       // rig_work does not tick until all miners have their jobs
     double worker_rate;
-    struct script mined;               // the only one that has mined at the node
+    struct script mined;               // the only payout script that has mined at the node
     void (*on_share)(struct rig *rig); // called inside share_found
-    bool are_handshakes_late;          // a test calls stratum_handshaken
-    bool are_handshakes_refused;       // the node has too many of them
-    uint64_t session_lost;             // whose connection rig_pass_on does not pass on
-    const void *owner_lost;            // which the new engine cannot restore
-    const char *field_lost; // which it does not find, as in the state of an earlier release
+    bool are_handshakes_late;          // handshakes wait until the test calls stratum_handshaken
+    bool are_handshakes_refused;       // as if the node had too many handshakes pending
+    uint64_t session_lost;             // rig_pass_on drops the connection of this session
+    const void *owner_lost;            // an owner that the new engine cannot restore
+    const char *field_lost; // a field missing from the passed state, as from an earlier release
 
     // Recorded events.
     struct rig_tap taps[RIG_TAPS_MAX];
@@ -100,7 +100,7 @@ struct rig {
     uint64_t submits_arrived; // `mark` of the last one
     uint64_t submits_answered;
     uint64_t mark_answered;
-    size_t sends_before_answer; // number of sends before it was reported
+    size_t sends_before_answer; // value of `sends` when the last answer was reported
     size_t authorized_count;
     struct channel_id authorized_channel; // the last one
     size_t closed_count;
@@ -136,8 +136,8 @@ void rig_start(struct rig *rig);
 struct rig *rig_started(void);
 // The same without vardiff, so that jobs change only when a test wants it.
 struct rig *rig_calm(void);
-// Continues in a new engine, as after an upgrade. `more`: a field that this version does not know,
-// or NULL.
+// Continues in a new engine, as after an upgrade. `more` is an unknown field to add to the passed
+// state, or NULL.
 void rig_pass_on(struct rig *rig, const char *more);
 void rig_free(struct rig *rig);
 // The target of a difficulty on the rig's chain.

@@ -1,5 +1,5 @@
-// A miner of Stratum V2 for the engine's test bench. It shares frames and messages with the engine,
-// which have tests of their own, but computes headers with OpenSSL.
+// A Stratum V2 miner for the engine's test bench. It uses the engine's code for frames and
+// messages, which is tested separately, but computes headers with OpenSSL.
 #ifndef SHOAL_TESTS_UNIT_STRATUM_RIG_V2_H
 #define SHOAL_TESTS_UNIT_STRATUM_RIG_V2_H
 
@@ -18,7 +18,7 @@ struct rig_v2 {
     struct v2_message message;
 };
 
-// What one channel is told.
+// The values that one channel has received.
 struct rig_v2_channel {
     uint32_t id;
     uint32_t group;
@@ -27,7 +27,7 @@ struct rig_v2_channel {
     size_t prefix_size;
     size_t rolled_size; // 0 for standard channels
     struct v2_message job;
-    uint8_t root[32]; // of the job, for extranonces of zeros
+    uint8_t root[32]; // merkle root of the job with an all-zero extranonce
     uint8_t prev[32];
     uint32_t time;
     uint32_t min_time; // of the last SetNewPrevHash
@@ -35,7 +35,7 @@ struct rig_v2_channel {
     uint32_t shares;
 };
 
-// Connects, and ends the handshake.
+// Connects, and completes the handshake.
 struct rig_v2 *rig_v2_connect(struct rig *rig);
 // The same, and sets the connection up with these flags for a device of this vendor.
 struct rig_v2 *rig_v2_open(struct rig *rig, const char *vendor, uint32_t flags);
@@ -54,7 +54,7 @@ void rig_v2_request(struct rig_v2 *v2, enum v2_message_type type, const char *us
 // Opens a channel for this user, and reads everything up to its first job.
 struct rig_v2_channel rig_v2_channel(struct rig_v2 *v2, enum v2_message_type type,
                                      const char *user);
-// Reads a job for the channel or its group; SetTarget before it, if there is one.
+// Reads a job for the channel or its group, and any SetTarget that precedes it.
 void rig_v2_read_job(struct rig_v2 *v2, struct rig_v2_channel *channel, bool is_future);
 // Applies a job or SetNewPrevHash if it is for the channel or its group.
 void rig_v2_apply(struct rig_v2_channel *channel, const struct v2_message *message);
@@ -62,7 +62,7 @@ void rig_v2_apply(struct rig_v2_channel *channel, const struct v2_message *messa
 void rig_v2_expect_acknowledged(struct rig_v2 *v2, uint32_t channel, uint32_t last, uint32_t count);
 // Sends a share, and asserts that it is rejected with this code and nothing else follows.
 void rig_v2_expect_rejected(struct rig_v2 *v2, const struct v2_message *share, const char *code);
-// The same for the request of a channel.
+// Requests a channel, and asserts that it is refused with this code.
 void rig_v2_expect_refused(struct rig_v2 *v2, enum v2_message_type type, const char *user,
                            const char *code);
 // Finds a share of the present job with at least this difficulty.

@@ -163,7 +163,7 @@ static inline void tell_own(struct bench *bench, const uint8_t bytes[TOY_SIZE], 
     run_until(bench, bench->ms);
 }
 
-// How often this message was sent to the peer; 0: to all peers.
+// How many messages of this type were sent to the peer; peer 0 stands for all peers.
 static inline size_t count_sent(const struct bench *bench, uint32_t peer,
                                 enum peer_message_type type)
 {

@@ -1,6 +1,6 @@
-// A chain for the tests of gossip, which takes its verdict from the share. A share is a verdict
-// byte and a header of 80 bytes; its id is the hash of the header, so the same id can have any
-// verdict. A header that begins with 'L' is that of a link.
+// A chain for the tests of gossip, which takes its verdict from the share. A share has a header of
+// 80 bytes and a verdict byte; its id is the hash of the header, so the same id can have any
+// verdict. The header of a link begins with 'L'.
 #ifndef SHOAL_TESTS_UNIT_DHT_GOSSIP_GOSSIP_FIXTURE_H
 #define SHOAL_TESTS_UNIT_DHT_GOSSIP_GOSSIP_FIXTURE_H
 
@@ -27,7 +27,7 @@ struct toy_chain {
     struct map *shares;
     struct toy_share *newest; // the last one that became valid and was not relayed yet
     size_t judged;
-    bool is_aux_unknown; // our auxiliary daemon does not know the parents of blocks
+    bool is_aux_unknown; // our auxiliary daemon lacks the parents of blocks
     bool has_hanging_disk;
     enum chain_copy copy; // the result for a block that is not wrong
     struct network_chain table;

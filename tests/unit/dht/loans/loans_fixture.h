@@ -16,9 +16,9 @@
 
 struct loans {
     struct network_toynet *toynet;
-    size_t lenders; // the first nodes
+    size_t lenders; // number of lenders, which are the first nodes
     struct toy_party *borrower;
-    struct toy_borrowed *own; // of the borrower
+    struct toy_borrowed *own; // the borrower's loans of the pool's own coin
 };
 
 // Each lender has a template on header 0. The borrower is connected, but does not borrow yet.
@@ -42,7 +42,7 @@ static inline struct loans loans_open(size_t lenders, size_t outbound_max)
     return loans;
 }
 
-// No test may end with points for any node, unless it has checked them and called toy_loans_free.
+// Asserts that no peer has penalty points. A test that expects some calls toy_loans_free instead.
 static inline void loans_close(struct loans *loans)
 {
     for (size_t i = 0; i < loans->toynet->nodes_count; i++) {
@@ -62,7 +62,7 @@ static inline void loans_borrow(struct loans *loans, int64_t run_ms)
     net_run(loans->toynet, run_ms);
 }
 
-// Without shares, a node dials additional peers.
+// Mines shares while it runs, because a node that receives none dials additional peers.
 static inline void loans_run_with_shares(struct loans *loans, int64_t ms)
 {
     for (; ms > 0; ms -= 10000) {
@@ -77,7 +77,7 @@ static inline struct toy_party *loans_present(const struct loans *loans)
     return toy_party(loans->toynet, loans->own->lender);
 }
 
-// The lender's daemon has this tip.
+// Moves the lender's tip to this height, and lends a template on it.
 static inline void loans_move(struct toy_party *lender, uint32_t height)
 {
     lender->height = height;
@@ -94,7 +94,7 @@ static inline uint64_t sent_by(const struct toy_party *party, enum peer_message_
     return stats_of(party->node).traffic[type - PEER_HELLO].messages_sent;
 }
 
-// A bare connection that knows loans.
+// Sends a HELLO that announces support for loans.
 static inline void say_hello_with_loans(struct net_attacker *attacker)
 {
     net_attacker_say(attacker, &(struct peer_message){.type = PEER_HELLO,

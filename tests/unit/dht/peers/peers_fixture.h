@@ -1,5 +1,5 @@
 // Nodes, connections and time for the tests of peers. Node n has a key derived from n and an
-// address given by the test. Records are not signed, as peers_heard expects verified ones.
+// address given by the test. Records are not signed, as peers_add_record expects verified ones.
 #ifndef SHOAL_TESTS_UNIT_DHT_PEERS_PEERS_FIXTURE_H
 #define SHOAL_TESTS_UNIT_DHT_PEERS_PEERS_FIXTURE_H
 
@@ -136,7 +136,7 @@ static inline enum peers_admission call_us(struct pool *pool, unsigned n, struct
     return peers_opened(pool->peers, &connection, pool->now, evicted);
 }
 
-// Performs the next dial successfully. True with its description and the number of the connection.
+// Completes the next dial, and sets *dial and *peer. False if no dial is due.
 static inline bool dial_one(struct pool *pool, struct peers_dial *dial, uint32_t *peer)
 {
     uint32_t evicted;

@@ -67,7 +67,7 @@ static inline enum found no_body(void *context, const struct hash256 *id, struct
     return FOUND_NO;
 }
 
-// Node 0 reaches the chain of the last node, which is honest. This many faults are counted, all by
+// Asserts that node 0 syncs to the last node, which is honest, and counts this many faults, all by
 // node 1.
 static inline void expect_synced(struct sync_toynet *toynet, enum peer_fault fault, unsigned faults)
 {

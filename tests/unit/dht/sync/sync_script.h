@@ -11,8 +11,8 @@
 #include "dht/sync/sync_batch.h"
 #include "tests/support/seeded.h"
 
-#define SCRIPT_PEERS     3   // inbound, with the numbers from 1 on
-#define SCRIPT_HEIGHT    100 // which they claim
+#define SCRIPT_PEERS     3   // inbound peers, numbered from 1
+#define SCRIPT_HEIGHT    100 // the height that the peers claim
 #define SCRIPT_IDS       700
 #define SCRIPT_LINK_WORK 10
 

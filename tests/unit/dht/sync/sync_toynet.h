@@ -27,9 +27,9 @@ struct toynet_node {
     int64_t busy_until_ms; // when its up-link is free again
     int answers_left;      // then it stops answering; -1: unlimited
     bool is_full;          // its queues to all peers are full
-    bool has_vote;         // on the clock of other nodes
+    bool has_vote;         // it counts when other nodes check their clocks
     unsigned requests[PEER_TYPES_END - PEER_HELLO];
-    unsigned requests_of[TOYNET_NODES_MAX]; // received, by type
+    unsigned requests_of[TOYNET_NODES_MAX]; // requests sent, by receiving node
     // Events of its engine
     unsigned faults[PEER_FAULTS_COUNT];
     unsigned faults_of[TOYNET_NODES_MAX];

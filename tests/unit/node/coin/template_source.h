@@ -32,7 +32,7 @@
 
 // The members of a template as JSON text; NULL omits one.
 struct source {
-    const char *chain; // or an auxiliary chain
+    const char *chain; // name of a chain or of an auxiliary chain
     const char *version;
     const char *previousblockhash;
     const char *bits;

@@ -17,7 +17,7 @@
 #include "node/view/view_problems.h"
 #include "tests/support/share_maker.h"
 
-#define FARM_MAX    4200 // more than one turn visits
+#define FARM_MAX    4200 // more workers than a single turn can visit
 #define MINUTE_MS   (INT64_C(60) * 1000)
 #define HOUR_MS     (60 * MINUTE_MS)
 #define AWAY_MS     (10 * MINUTE_MS)
@@ -28,18 +28,18 @@ struct farm_worker {
     char name[16];
     struct script payout;
     bool is_mining, is_low, has_rejects;
-    // With a power, it has a device. The prices make its watts its cost of a day, and its 100
-    // hashes a second earn farm.income.
+    // A worker with `watts` has a device. Prices are set so that its daily cost equals its watts,
+    // and its 100 hashes a second earn farm.income.
     double watts, aux_part;
     double work;
     bool is_forgotten, is_guest;
     bool sends_no_share;
     struct worker_trend trend;
-    bool is_slow; // at 40 % of its hashrate; low until that is the usual one
+    bool is_slow; // runs at 40 % of its hashrate; counts as low until that rate becomes usual
     struct wall_time stopped_at, share_at;
 };
 
-// The stand-in of farm_view.c.
+// A stand-in for the node's view, implemented in farm_view.c.
 struct view {
     struct farm *farm;
 };
@@ -52,18 +52,18 @@ struct farm {
     const struct book_clock *clock; // NULL: the clock is right
     struct farm_worker workers[FARM_MAX];
     size_t count;
-    size_t visited; // the worker at which a walk stands
+    size_t visited; // position of the current walk over the workers
     bool is_serving;
     double income, aux_income;
-    double aux_yield; // of the usual one
+    double aux_yield; // the auxiliary coin's yield, as a multiple of the usual one
     const struct view_problem *problems[PROBLEM_MAX];
     bool is_unchecked; // the self-check has no result yet
-    // Instead of the workers and payments: so many addresses, which the blocks 1 and 2 pay.
+    // If set, replaces the workers and payments by this many addresses, paid by blocks 1 and 2.
     uint32_t site_addresses;
     struct view_news payments[8], blocks[8];
     size_t payments_count, blocks_count;
-    bool is_ledger_behind;          // so that the payments are not known yet
-    struct view_miner *other_miner; // instead of that of the workers; without a script: none
+    bool is_ledger_behind;          // the payments are not available yet
+    struct view_miner *other_miner; // replaces the workers' miner; no script: no miner
     struct view_news aux_blocks[2];
     size_t aux_count;
     double best_difficulty;
@@ -95,7 +95,7 @@ static inline void farm_happened(void *context, const struct notify_event *event
     farm->events_count++;
 }
 
-// There was one event since the last call, of this kind and with this number of facts.
+// Asserts exactly one event since the last call, of this kind and with this number of facts.
 static inline void farm_expect(struct farm *farm, const char *kind, size_t count)
 {
     if (farm->events_count != 1)

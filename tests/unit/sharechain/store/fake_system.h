@@ -1,5 +1,5 @@
 // The system calls of a store that can fail or wait. The linker passes them through fake_system.c,
-// so that a test decides their results, and waits for no time limit.
+// so that a test sets their results and need not wait for time-outs.
 #ifndef SHOAL_TESTS_UNIT_SHARECHAIN_STORE_FAKE_SYSTEM_H
 #define SHOAL_TESTS_UNIT_SHARECHAIN_STORE_FAKE_SYSTEM_H
 
@@ -8,18 +8,18 @@
 #include "sharechain/store/lmdb_view.h"
 
 struct fake_system {
-    atomic_bool hangs_in_sync, hangs_in_read; // the next such call, until `released`
+    atomic_bool hangs_in_sync, hangs_in_read; // the next such call blocks until `released`
     sem_t hanging, released;
     atomic_int sync_error, rename_error, lock_error, read_error;
     atomic_int syncs_until_error; // one sync fails; 0: none
     atomic_int truncate_error, statvfs_error;
-    atomic_int probe_error; // of the writes that test the disk for room; -1: they write nothing
+    atomic_int probe_error; // errno of writes that probe for free space; -1: they write nothing
     atomic_int adopt_error; // of opening store.new for the readers
-    atomic_long reads_until_error; // read_error affects one read: this one, or for 0 the next
+    atomic_long reads_until_error; // selects the one read that gets read_error; 0: the next
     atomic_int link_error;
-    atomic_int good_renames; // so many succeed before rename_error applies
-    // Each read of these bytes of this file fails with EIO, except one below `cached_end`
-    // that uses the kernel's cache.
+    atomic_int good_renames; // number of renames that succeed before rename_error applies
+    // Reads of bytes bad_from to bad_end of the file bad_inode fail with EIO. Reads below
+    // `cached_end` still succeed if they use the kernel's cache.
     _Atomic uint64_t bad_inode, bad_from, bad_end, cached_end;
     atomic_uint bad_reads;
     atomic_bool is_small, has_no_size, has_no_cache;
@@ -34,9 +34,9 @@ struct fake_system {
 struct fake_system *fake_system(void);
 // Lets all calls succeed again.
 void fake_system_reset(void);
-// While true, the time limits of the calling thread end at once.
+// Returns a flag: while it is true, timed waits of the calling thread expire at once.
 bool *fake_system_is_impatient(void);
-// The same for its next time limit only.
+// Returns a flag with the same effect on the thread's next timed wait only.
 bool *fake_system_skips_one_wait(void);
 // Reads all shares of a view, as for `read_in_sync`.
 bool fake_system_read_shares(struct lmdb_view *view);

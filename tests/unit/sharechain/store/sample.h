@@ -34,15 +34,15 @@ struct store_notice sample_await_notice(struct sample *sample, enum store_notice
 // Record n is in table n % STORE_TABLES_COUNT. Every 29th has pages of its own.
 void sample_put(struct store *store, uint32_t first, uint32_t end);
 void sample_remove(struct store *store, uint32_t first, uint32_t end);
-// Writes these records to a new file as schema 1 has them, with LMDB alone.
+// Writes these records to a new file in the layout of schema 1, using LMDB directly.
 void sample_write_old(const struct sample *sample, uint32_t first, uint32_t end, uint8_t schema);
 // The number of records from first to end. Each one in the store must have the right value.
 uint32_t sample_count(struct store *store, uint32_t first, uint32_t end);
 // Reads one record, which must have the right value.
 enum found sample_get(struct store *store, uint32_t n);
-// The same; the test fails if the read does.
+// Like sample_get, but a failed read fails the test.
 bool sample_has(struct store *store, uint32_t n);
-// The tables of all marks of a loss together; -1 if the store has no mark.
+// A bit for each table that any damage mark lists as having lost records; -1 without a mark.
 int sample_marks(struct store *store);
 
 // The whole data file. The caller clears the buffer.

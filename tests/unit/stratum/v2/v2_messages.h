@@ -1,5 +1,5 @@
-// One of most messages of Stratum V2, header and payload, as the reference implementation decodes
-// them (stratum 26802203). Together they are the way of a share from the opening of its channel.
+// Samples of most Stratum V2 messages, header and payload, as the reference implementation decodes
+// them (stratum 26802203). They cover the steps from opening a channel to submitting a share.
 #ifndef SHOAL_TESTS_UNIT_STRATUM_V2_V2_MESSAGES_H
 #define SHOAL_TESTS_UNIT_STRATUM_V2_V2_MESSAGES_H
 

@@ -1,6 +1,6 @@
 // Merge-mined blocks for tests, written byte by byte after the description of the format, without
-// the code that checks them. Right unless told otherwise: each field of the spec is one way to be
-// wrong.
+// the code that checks them. Blocks are valid by default; a test changes a field of the spec to
+// introduce one defect.
 #ifndef SHOAL_TESTS_UNIT_TESTNET_DEVCHAIN_AUX_MAKER_H
 #define SHOAL_TESTS_UNIT_TESTNET_DEVCHAIN_AUX_MAKER_H
 
@@ -22,7 +22,7 @@ struct aux_spec {
     // The parent block
     uint32_t parent_version;
     uint32_t coinbase_index;
-    size_t parent_branch; // hashes
+    size_t parent_branch; // number of hashes
     bool is_parent_root_wrong;
     bool is_parent_without_work;
     // The scriptSig of its coinbase: zeros, marker, gap, root, tree, tail, more markers
@@ -30,17 +30,17 @@ struct aux_spec {
     unsigned markers;
     size_t gap;
     bool is_root_in_wire_order;
-    size_t tree_bytes;  // 8
-    uint32_t tree_size; // 0: as the branch has it
+    size_t tree_bytes;  // default: 8
+    uint32_t tree_size; // 0: the size that matches the branch
     uint32_t tree_nonce;
     size_t tail;
-    size_t chain_branch; // hashes
+    size_t chain_branch; // number of hashes
     uint32_t slots_off;  // distance from the right slot
 };
 
-// A block on the tip.
+// Fills in the spec of a valid block on the tip.
 void aux_spec_init(struct aux_spec *spec, const struct chain *chain);
-// The whole block with its proof of work; the caller clears it.
+// Writes the whole block with its proof of work to `out`, which the caller clears.
 void aux_make(const struct aux_spec *spec, struct buffer *out);
 
 #endif

@@ -1,4 +1,4 @@
-// Blocks for tests, right unless told otherwise: each field of the spec is one way to be wrong.
+// Blocks for tests, valid by default. A test changes a field of the spec to introduce one defect.
 #ifndef SHOAL_TESTS_UNIT_TESTNET_DEVCHAIN_BLOCK_MAKER_H
 #define SHOAL_TESTS_UNIT_TESTNET_DEVCHAIN_BLOCK_MAKER_H
 
@@ -13,7 +13,7 @@ struct test_chain {
     uint64_t seed;
     struct env env;
     struct chain *chain;
-    struct wall_time now; // far behind genesis
+    struct wall_time now; // long after the genesis time
 };
 
 void test_chain_open(struct test_chain *test);
@@ -24,15 +24,15 @@ struct block_spec {
     uint32_t extra; // makes blocks of the same spec differ
     struct buffer txs[TEST_TXS_MAX];
     size_t txs_count;
-    // Set by block_spec_init to what is right, then to what the test wants.
+    // block_spec_init sets valid values, which the test may then change.
     uint32_t version;
     struct hash256 prev;
     uint32_t time;
     uint32_t bits;
     uint64_t value;        // of the coinbase
     int64_t script_height; // in the coinbase
-    size_t script_padding; // zero bytes behind the height and `extra`
-    size_t script_size;    // 0: as long as it gets
+    size_t script_padding; // zero bytes after the height and `extra`
+    size_t script_size;    // 0: the script's natural size
     uint32_t locktime;     // of the coinbase, whose sequence is 0xfffffffe
     bool has_commitment;
     bool has_nonce;
@@ -43,14 +43,14 @@ struct block_spec {
     bool is_coinbase_missing;
     bool is_coinbase_twice;
     uint32_t p2pkh_outputs; // extra outputs of 0, each one sigop
-    uint32_t repeat_last;   // times the last transaction is appended again, root as without
+    uint32_t repeat_last;   // extra copies of the last transaction, left out of the merkle root
 };
 
 void block_spec_init(struct block_spec *spec, const struct test_chain *test,
                      const struct block_entry *parent);
 void block_spec_clear(struct block_spec *spec);
-// Adds a transaction that moves output `index` of `txid` (purse `purse`, `amount` satoshi) to
-// `script`, less `fee`. Returns its txid.
+// A transaction that moves output `index` of `txid` (purse `purse`, `amount` satoshi) to
+// `to_purse`, less `fee`.
 struct tx_spec {
     struct hash256 txid;
     uint32_t index;
@@ -66,11 +66,11 @@ struct tx_spec tx_spec_genesis(const struct test_chain *test, uint16_t purse);
 void tx_write(const struct tx_spec *spec, struct buffer *out);
 struct hash256 tx_spec_txid(const struct tx_spec *spec);
 void block_spec_add(struct block_spec *spec, const struct tx_spec *tx);
-// The whole block with its proof of work; the caller clears it.
+// Writes the whole block with its proof of work to `out`, which the caller clears.
 void block_make(const struct block_spec *spec, struct buffer *out);
-// Makes it and offers it to the chain.
+// Makes the block and submits it to the chain.
 enum block_verdict block_offer(struct test_chain *test, const struct block_spec *spec);
-// A good block without transactions on this parent; it must be taken.
+// Adds a valid block without transactions on this parent, and asserts that it is accepted.
 const struct block_entry *block_extend(struct test_chain *test, const struct block_entry *parent,
                                        uint32_t extra);
 

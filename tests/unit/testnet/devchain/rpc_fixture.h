@@ -18,7 +18,7 @@ struct rpc_fixture {
     struct test_log warnings;
 };
 
-// The rules that getblocktemplate wants.
+// The rules that getblocktemplate requires.
 #define RPC_SEGWIT "[{\"rules\":[\"segwit\"]}]"
 
 void rpc_set_up(struct rpc_fixture *f);
@@ -30,7 +30,7 @@ void rpc_tear_down(struct rpc_fixture *f);
 enum rpc_outcome rpc_send(struct rpc_fixture *f, const char *text);
 // Calls a method with the text of its parameters.
 enum rpc_outcome rpc_ask(struct rpc_fixture *f, const char *method, const char *params);
-// The result of a call that must succeed, good until the next call.
+// The result of a call that must succeed; valid until the next call.
 struct json_value rpc_result(struct rpc_fixture *f, const char *method, const char *params);
 // The error code of a call that must fail.
 int64_t rpc_error(struct rpc_fixture *f, const char *method, const char *params);

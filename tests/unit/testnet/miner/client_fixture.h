@@ -27,13 +27,13 @@ struct client_fixture {
 void client_set_up(struct client_fixture *f);
 // Begins a connection to the pool of the fixture.
 void client_connect(struct client_fixture *f);
-// Logged in, with a job, nothing left to send.
+// Sets up a client that is logged in, has a job, and has nothing left to send.
 void client_set_up_mining(struct client_fixture *f);
 void client_tear_down(struct client_fixture *f);
-// The pool says a line.
+// Delivers a line from the pool to the client.
 bool pool_says(struct client_fixture *f, const char *line);
 void pool_notifies(struct client_fixture *f, const char *id, bool is_clean);
-// What the client has sent since last asked; one line or more, without the last newline.
+// The lines that the client has sent since the last call, without the final newline.
 const char *client_sent(struct client_fixture *f, char out[SENT_SIZE]);
 void assert_sent(struct client_fixture *f, const char *expected);
 

@@ -1,4 +1,4 @@
-// A folder with accounts, a clock that is set by hand, and shorter ways to ask.
+// A folder with accounts, a clock that the test sets, and shorthands for access requests.
 #ifndef SHOAL_TESTS_UNIT_NODE_API_ACCOUNTS_ACCESS_FIXTURE_H
 #define SHOAL_TESTS_UNIT_NODE_API_ACCOUNTS_ACCESS_FIXTURE_H
 
@@ -26,32 +26,32 @@ int access_fixture_close(void **state);
 void access_fixture_reopen(struct access_fixture *fixture);
 void access_fixture_pass(struct access_fixture *fixture, int64_t seconds);
 
-// A change that he asks for now; its problem stays in the fixture.
+// Begins a change requested by `who` at the current time. The fixture keeps any error.
 struct access_change *access_fixture_as(struct access_fixture *fixture,
                                         const struct api_identity *who);
 
 // Saves the planned change and puts it into effect, as a task does.
 bool access_fixture_save(struct access_fixture *fixture, bool is_planned);
-// Ends a sign-in in the same way.
+// Completes a sign-in, and saves it like access_fixture_save.
 bool access_fixture_enter(struct access_fixture *fixture, const struct access_login *login,
                           struct access_session *session);
 
 // The hash of FIXTURE_PASSWORD, made beforehand.
 const char *access_fixture_hash(void);
 void access_fixture_add(struct access_fixture *fixture, const char *name, enum api_role role);
-// Signs in without the cost of argon2: as if the job had said that the password is right or wrong.
+// Signs in without the cost of argon2: `is_right` replaces the result of the password check.
 bool access_fixture_login(struct access_fixture *fixture, const char *name, bool is_right,
                           const char *code, struct access_session *session);
-// Who a request is that shows this session, or this token; changes something if csrf is given.
+// Authenticate a request by session or by token. With `csrf`, it is a modifying request.
 enum access_result access_fixture_cookie(struct access_fixture *fixture, const char *id,
                                          const char *csrf, struct api_identity *identity);
 enum access_result access_fixture_token(struct access_fixture *fixture, const char *token,
                                         struct api_identity *identity);
 // Whether the audit log has this text.
 bool access_fixture_has_line(const struct access_fixture *fixture, const char *text);
-// A whole file, with a zero behind it; to be freed.
+// Reads a whole file as a zero-terminated string, which the caller frees.
 char *access_fixture_read(const char *path);
-// The audit log, once everything is in it.
+// Reads the audit log after all pending lines are written.
 char *access_fixture_log(const struct access_fixture *fixture);
 
 #endif

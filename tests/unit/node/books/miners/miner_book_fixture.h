@@ -14,7 +14,7 @@
 #include "node/books/miners/miner_book.h"
 #include "tests/support/share_maker.h"
 
-#define BEGIN_S INT64_C(1700000400) // on a border of ten minutes
+#define BEGIN_S INT64_C(1700000400) // a multiple of ten minutes
 #define HASHES  4096.0              // of a share of difficulty 1
 
 struct fixture {
@@ -25,8 +25,8 @@ struct fixture {
     struct now now;
     const struct book_clock *clock; // NULL: the clock is right
     size_t addresses_max, workers_max;
-    bool is_guest;           // of the next connections
-    uint8_t foreign_percent; // of the next shares
+    bool is_guest;           // applies to the next connections
+    uint8_t foreign_percent; // applies to the next shares
     const char *workers[16]; // by session
 };
 
@@ -78,7 +78,7 @@ static inline void pass_s(struct fixture *fixture, int64_t seconds)
     pass_ms(fixture, seconds * 1000);
 }
 
-// The program ends and begins anew: the monotonic clock begins somewhere else.
+// Simulates a restart, after which the monotonic clock has a different origin.
 static inline void restart(struct fixture *fixture, int64_t down_s)
 {
     miner_book_free(fixture->book, fixture->now);

@@ -71,7 +71,7 @@ static inline void add(struct test *test, int64_t height, struct hash256 id)
                                                     .link_height = 1});
 }
 
-// The daemon has this height, and answers until the ledger has no question.
+// Sets the daemon's tip to this height, and answers all questions of the ledger.
 static inline void ask(struct test *test, enum coin coin, int64_t height)
 {
     struct watch_question questions[WATCH_QUESTIONS_MAX];
@@ -111,7 +111,7 @@ static inline size_t count_payments(const struct test *test, enum coin coin)
     return list.count;
 }
 
-// Reads the next block, which has this time since the pool began. Updates *prev to its id.
+// Scans the next block, dated `age_s` after the pool's genesis. Updates *prev to its id.
 static inline void scan(struct test *test, int64_t age_s, struct hash256 *prev)
 {
     uint8_t bytes[HEADER_SIZE];
@@ -203,7 +203,7 @@ static inline void complete_mature_block_late(struct test *test)
     hanging_store_respond(&hanging, test->node.store);
 }
 
-// The daemon has this tip, and answers the first `count` questions. Returns their number.
+// Sets the daemon's tip, and answers up to `count` questions. Returns the number answered.
 static inline size_t answer_some(struct test *test, int64_t tip, size_t count)
 {
     struct watch_question questions[WATCH_QUESTIONS_MAX];

@@ -16,7 +16,7 @@
 
 #define SCAN_TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 
-// Of the auxiliary chain, with a block a minute.
+// Block counts of the auxiliary chain, which has one block a minute.
 #define BLOCKS      16000
 #define WEEK_BLOCKS 10080
 #define MIDDLE      4 // the miner of the second output of a pool's block
@@ -55,7 +55,7 @@ static inline struct made_block make_solo(struct aux_work work)
     buffer_init_fixed(&coinbases, bytes, sizeof(bytes));
     buffer_init_fixed(&block, made.bytes, sizeof(made.bytes));
     work.version = AUX_VERSION_AUXPOW;
-    aux_block_make_solo(&work, &payout, &coinbases, header); // serves as that of the parent
+    aux_block_make_solo(&work, &payout, &coinbases, header); // stands in for the parent's coinbase
     size_t parent_size = coinbases.size;
     aux_block_make_solo(&work, &aux, &coinbases, header);
     aux_block_write_begin(header, &(struct aux_proof){bytes, parent_size, &branch, header}, &block);
@@ -177,7 +177,7 @@ static inline size_t count_gaps(const struct test *test, enum gap_cause cause, s
     return count;
 }
 
-// The only gap with this cause has the times of these two blocks.
+// Asserts that exactly one gap has this cause, and that it spans the times of these two blocks.
 static inline void assert_gap(const struct test *test, enum gap_cause cause, int64_t since,
                               int64_t until)
 {

@@ -1,6 +1,6 @@
-// docs/protocol/standings.md computed the long way: everything that the best chain credits as one
-// list, and every number from the whole list each time. Shares no code with node/books/standings:
-// for tests of it.
+// A naive implementation of docs/protocol/standings.md, for testing node/books/standings, with
+// which it shares no code. It lists all credits of the best chain, and computes every number from
+// the whole list.
 #ifndef SHOAL_TESTS_UNIT_NODE_BOOKS_STANDINGS_STANDINGS_NAIVE_H
 #define SHOAL_TESTS_UNIT_NODE_BOOKS_STANDINGS_STANDINGS_NAIVE_H
 
@@ -10,7 +10,7 @@
 // A share that a link credits, or (is_fee) what the link got for including others.
 struct naive_credit {
     uint32_t height, time;
-    struct hash256 id; // of the share; on devchain the proof of work, too
+    struct hash256 id; // the share's id, which on devchain is also its proof of work
     struct script script;
     char team[12];
     struct u256 work;
@@ -24,7 +24,7 @@ struct naive {
     uint32_t since, since_time, time;
 };
 
-// Reads the best chain from this height on, out of a chain that has all of it.
+// Reads the best chain from height `since` on. None of these links may be pruned.
 void naive_read(struct naive *naive, const struct sharechain *chain, uint32_t since);
 void naive_clear(struct naive *naive);
 // As standings_rank.

@@ -26,19 +26,19 @@ struct harness {
 
     size_t templates_count;
     size_t new_blocks_count;
-    int64_t template_height; // of the last one; -1 while work is unsafe
+    int64_t template_height; // height of the last template; -1 while work is unsafe
     struct hash256 template_prev;
     size_t template_txs_count;
     struct mono_time template_at;
     size_t unsafe_count;
     char unsafe_reason[512];
 
-    // If has_tips, as the node: fetches the header of a new tip, then uses a provisional template.
+    // If set, acts like the node: fetches a new tip's header, then uses a provisional template.
     bool has_tips;
     struct hash256 tip;
-    size_t tips_count; // reported before their template
+    size_t tips_count; // tips reported before their template
     size_t provisional_count;
-    size_t provisional_after; // calls of getblocktemplate before the last one
+    size_t provisional_after; // calls of getblocktemplate before the last provisional template
 
     struct map *headers; // known ones
     struct hash256 headers_last;
@@ -78,7 +78,7 @@ void harness_know_header(struct harness *harness, const struct hash256 *id);
 struct hash256 harness_make_block(struct harness *harness, uint8_t block[100]);
 struct hash256 harness_make_block_on(struct hash256 prev, uint8_t block[100]);
 struct hash256 harness_submit(struct harness *harness);
-// The same right after the only daemon has been killed.
+// Like harness_submit, for use right after the only daemon has been killed.
 struct hash256 harness_submit_unheard(struct harness *harness);
 // Conditions.
 bool has_work(struct harness *harness);

@@ -11,7 +11,7 @@
 #include <cmocka.h>
 #include "node/base/bytes.h"
 
-// In large pieces, because sanitizers make each call slow.
+// Writes in large pieces, because sanitizers make each call slow.
 static inline void write_digits(struct buffer *out, size_t size)
 {
     char piece[4096];

@@ -23,7 +23,7 @@ struct scripted_proxy {
     struct script script;
     bool is_slow; // it sends one byte in each millisecond
     size_t connections_count;
-    // Of the latest connection
+    // State of the latest connection.
     struct net_connection *connection;
     size_t messages_count;
     struct {
@@ -37,7 +37,7 @@ struct scripted_proxy {
 // For cmocka: the state is a proxy with a loop of its own, which does not use the proxy yet.
 int scripted_proxy_set_up(void **state);
 int scripted_proxy_tear_down(void **state);
-// Makes it the proxy of its loop. `start` precedes the port: "socks5://127.0.0.1".
+// Makes the loop use this proxy. `start` is the URL without the port: "socks5://127.0.0.1".
 void scripted_proxy_use(struct scripted_proxy *proxy, const char *start);
 void scripted_proxy_stop(struct scripted_proxy *proxy);
 

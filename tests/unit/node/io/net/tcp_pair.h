@@ -28,8 +28,8 @@ struct tcp_pair {
     struct side client;
     struct side server;
     const struct net_connection_events *server_events;
-    struct side *stop_when_closed; // ends the run
-    size_t stop_when_received;     // by the client, or 0
+    struct side *stop_when_closed; // the run ends when this side closes
+    size_t stop_when_received;     // the run ends when the client has this many bytes; 0: never
     size_t accepted_count;
     bool is_echo;
     bool resets_accepted;

@@ -14,14 +14,14 @@ struct port_node {
     struct sharechain *chain;
     struct chain_port *port;
     struct network_chain table;
-    size_t told_shares; // without a body
-    size_t told_links;  // with a body
+    size_t told_shares; // shares announced without a body
+    size_t told_links;  // shares announced with a body
     size_t told_own;
     size_t tip_changes;
     size_t own_tips;
-    size_t damage_reports;        // lines of its log
+    size_t damage_reports;        // log lines that report damage
     uint64_t replaced_at;         // sequence of the store when its chain was last replaced
-    bool is_pruned_by_test;       // and not by its port while it catches up
+    bool is_pruned_by_test;       // the test prunes; the port does not while the node catches up
     struct port_sync_state *sync; // while it catches up
 };
 
@@ -30,9 +30,9 @@ struct port_node {
 void port_pool(struct pool *pool);
 // The same in version 2 with an auxiliary chain. Most of its miners earn both coins.
 void port_pool_aux(struct pool *pool);
-// The first one with another window.
+// Like port_pool, with another window.
 void port_pool_window(struct pool *pool, uint32_t window_multiple);
-// Version 1 or 2 as above. In version 3, a window ends after 6 blocks.
+// Version 1 is port_pool, and version 2 port_pool_aux. In version 3, a window ends after 6 blocks.
 void port_pool_version(struct pool *pool, uint8_t version);
 void port_node_open(struct port_node *node, const struct pool *pool, uint64_t seed);
 void port_node_close(struct port_node *node);
@@ -69,7 +69,7 @@ struct port_sync {
     struct port_node *from;
     struct port_node *to;
     struct port_node *second; // another peer, with the next number; NULL: none
-    uint32_t source;          // the peer number of `from` at `to`; 0: 1
+    uint32_t source;          // the peer number of `from` at `to`; 0 selects 1
     int64_t clock_s;          // time of the beginning
     uint32_t links_max;       // stops after this many links; 0: all
     int64_t answer_ms[2];     // the time that an answer of each peer takes
@@ -86,7 +86,7 @@ bool port_sync_step(struct port_sync *sync);
 struct now port_sync_now(const struct port_sync *sync);
 // Returns whether a proven chain was followed.
 bool port_sync_end(struct port_sync *sync);
-// All of the above.
+// Begins the sync, runs all its steps, and ends it.
 bool port_sync_run(struct port_sync *sync);
 
 // Checks that tip, window, credits of its links, weights and payouts are equal.
