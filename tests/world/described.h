@@ -1,5 +1,5 @@
-// Compares JSON values with the schemas of an OpenAPI description. It knows the keywords of JSON
-// Schema that the node's description uses, and fails the test at any other.
+// Compares JSON values with the schemas of an OpenAPI description. Supports the keywords of JSON
+// Schema that the node's description uses; any other keyword fails the test.
 #ifndef SHOAL_TESTS_WORLD_DESCRIBED_H
 #define SHOAL_TESTS_WORLD_DESCRIBED_H
 

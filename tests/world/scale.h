@@ -6,9 +6,9 @@
 
 #include "tests/world/world.h"
 
-#define SCALE_HASHES 0x1p32 // real ones of SHA-256d for each hash of the world
+#define SCALE_HASHES 0x1p32 // real SHA-256d hashes that one hash of the world stands for
 
-// Before the first host.
+// Call it before creating the first host.
 void world_scale_difficulty(struct world *world);
 bool world_is_scaled(const struct world *world);
 

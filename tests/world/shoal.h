@@ -20,11 +20,11 @@ struct shoal *shoal_new(struct world *world, const char *name, const struct pool
 // one line for each item, and "key =" removes the key.
 __attribute__((format(printf, 2, 3))) void shoal_configure(struct shoal *shoal, const char *format,
                                                            ...);
-// Replaces the flags of a stopped node by these words, which spaces separate.
+// Replaces the flags of a stopped node by these space-separated words.
 void shoal_set_flags(struct shoal *shoal, const char *flags);
 // Makes the running node `seed` the seed of this one. A node without a seed is a first node.
 void shoal_seed(struct shoal *shoal, struct shoal *seed);
-// Before the first start in a pool of Litecoin's main chain, where a new identity takes seconds.
+// Call before the first start on Litecoin's main chain, where creating an identity takes seconds.
 void shoal_give_identity(struct shoal *shoal);
 
 // From its next start on, the node is a release that changes the rules at this coin height.
@@ -54,15 +54,15 @@ enum successor_fault {
     SUCCESSOR_GETS_UNREADABLE_STATE,
     SUCCESSOR_SOCKETS_CANNOT_BE_SENT, // the first message with them fails
     SUCCESSOR_GETS_UNKNOWN_SOCKETS,   // more than the state lists
-    SUCCESSOR_GETS_NO_SOCKETS,        // as above its limit of open files
+    SUCCESSOR_GETS_NO_SOCKETS,        // as if it had reached its limit of open files
     SUCCESSOR_ENDS_BEFORE_GO,
-    SUCCESSOR_CANNOT_REREAD,     // its store
-    SUCCESSOR_CANNOT_LOAD_NEWER, // records of the share-chain
-    SUCCESSOR_GETS_OTHER_TIP,    // in the state, than its store has
+    SUCCESSOR_CANNOT_REREAD,     // it cannot read its store again
+    SUCCESSOR_CANNOT_LOAD_NEWER, // it cannot load the newer records of the share-chain
+    SUCCESSOR_GETS_OTHER_TIP,    // the tip in the state differs from the tip in its store
     SUCCESSOR_GETS_OTHER_ROOT,
     SUCCESSOR_GETS_NO_ENGINE,   // the state lacks the record of the Stratum engine
-    SUCCESSOR_GETS_NO_TEMPLATE, // for the jobs in the state
-    SUCCESSOR_GETS_NO_MINT,     // the same
+    SUCCESSOR_GETS_NO_TEMPLATE, // the state lacks the template of its jobs
+    SUCCESSOR_GETS_NO_MINT,     // the state lacks the mint of its jobs
     SUCCESSOR_OF_SLOW_RELEASE,  // another tip, and the record of the best header lacks its pace
 };
 void shoal_break_successor(enum successor_fault fault);
@@ -70,17 +70,17 @@ void shoal_break_successor(enum successor_fault fault);
 void shoal_terminate(struct shoal *shoal);
 bool shoal_is_running(const struct shoal *shoal);
 
-// While held, the store commits nothing, and reads of the disk are late. It is silent once a read
-// has waited for STORE_SILENT_MS.
+// While held, the store commits nothing, and disk reads return FOUND_LATER. The store reports
+// STORE_SILENT once a read has waited for STORE_SILENT_MS.
 void shoal_hold_disk(struct shoal *shoal, bool is_held);
 // While the disk is full, each commit of the store fails, also after a restart. Reads and other
 // files still work.
 void shoal_fill_disk(struct shoal *shoal, bool is_full);
-// The store is in a step of a compaction when it is held next. The step ends if that is awaited.
+// The next hold of the store finds a compaction step in progress. Waiting for the store ends it.
 void shoal_begin_chore(struct shoal *shoal);
-// From the next start on, any read of the store may be late: about every second one, a walk also
-// after some of its records. The answer takes up to 20 ms. Seed 0 turns that off. With
-// SHOAL_ALL_LATE, every record and every walk is late at first, so that rare reads are, too.
+// From the next start on, about half of the store's reads return FOUND_LATER, a walk possibly after
+// some of its records. The result takes up to 20 ms. Seed 0 turns this off. SHOAL_ALL_LATE delays
+// the first attempt at every record and every walk, so that rare reads are covered too.
 #define SHOAL_ALL_LATE UINT64_MAX
 void shoal_delay_reads(struct shoal *shoal, uint64_t seed);
 // While held, no background task of the node (hashes, files, mail) runs.

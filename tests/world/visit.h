@@ -12,7 +12,7 @@ struct visit;
 struct visit_options {
     enum http_method method;
     const char *url;
-    bool uses_proxy;                       // that of the loop
+    bool uses_proxy;                       // use the loop's proxy
     const char *fields[HTTP_FIELDS_COUNT]; // NULL: absent; Host follows from the URL
     const void *body;
     size_t body_size;

@@ -41,7 +41,7 @@ struct host; // a machine: a name, a public IPv4 address, and clocks
 void world_register(const char *file, const char *name, void (*test)(struct world *world),
                     const char *why_v1);
 
-// Runs all that is due within this time. Its cost is that of the events, not of the time.
+// Runs all events due within this time. The cost depends on the events, not on the duration.
 void world_advance(struct world *world, int64_t ms);
 // Advances until the expression is true; the test fails if that takes longer than limit_ms. The
 // expression may itself advance the time. It is evaluated often at first, then every twentieth of
@@ -59,7 +59,7 @@ struct world_wait {
 void world_keep_waiting(struct world *world, const struct world_wait *wait);
 // Milliseconds since the world began.
 int64_t world_elapsed(const struct world *world);
-// Before the first host: the world begins at this Unix time instead of WORLD_START_S.
+// Makes the world begin at this Unix time instead of WORLD_START_S. Call it before the first host.
 void world_set_start(struct world *world, int64_t seconds);
 int64_t world_start(const struct world *world);
 
@@ -104,8 +104,8 @@ void host_forward_port(struct host *host, uint16_t port);
 void host_offer_upnp(struct host *host);
 // The router forgets its flows and its mapping. The host's streams to other hosts stall for good.
 void host_reset_router(struct host *host);
-// The provider gives the host an address in another network. Its name follows, and its mapping
-// stays. Flows and streams end as above.
+// Gives the host an address in another network. Its name resolves to the new address, and its port
+// mapping stays. Flows and streams end as with host_reset_router.
 void host_change_address(struct host *host);
 // A new loop on the host. The world runs it and frees it.
 struct net_loop *host_loop(struct host *host);
@@ -124,7 +124,7 @@ const char *host_contacts(const struct host *host);
 // The number of names that it has looked up.
 size_t host_lookups(const struct host *host);
 void host_forget_contacts(struct host *host);
-// True once a node reads a connection from this host before others. In the world, nothing waits.
+// True if a node has marked a connection from this host as preferred. The world ignores the mark.
 bool host_is_preferred(const struct host *host);
 
 // Nothing passes between the two hosts, or between `a` and all others if `b` is NULL. Datagrams are

@@ -20,11 +20,11 @@ struct cheat *cheat_new(struct shoal *node);
 void cheat_lend_edited(struct cheat *cheat, enum coin coin, cheat_edit *edit);
 // Lends these bytes, which are borrowed, in place of each template.
 void cheat_lend_bytes(struct cheat *cheat, enum coin coin, struct bytes_view bytes);
-// Keeps lending its present template of this coin, with a time that goes on.
+// Keeps lending its current template of this coin, and updates only the time.
 void cheat_stay_behind(struct cheat *cheat, enum coin coin);
 // Answers that it has submitted the blocks of this coin, and drops them.
 void cheat_keep_blocks(struct cheat *cheat, enum coin coin);
-// The changed templates that a borrower has got, and the blocks that it has dropped.
+// The number of changed templates lent to borrowers, plus the number of blocks dropped.
 size_t cheat_tricks(const struct cheat *cheat, enum coin coin);
 
 // From now on, its daemons get none of the whole blocks that peers send.
@@ -36,11 +36,11 @@ void cheat_drop_relayed(struct cheat *cheat);
 void cheat_borrow_edited(struct cheat *cheat, enum coin coin, cheat_edit *edit);
 // While set, its peers look like releases that accept no block without a share.
 void cheat_hide_capability(struct cheat *cheat, bool is_hidden);
-// From now on, its found blocks stay with the test.
+// From now on, its found blocks are kept for cheat_found instead of being sent.
 void cheat_hold_back(struct cheat *cheat);
 // The last block of this coin that it has held back.
 struct bytes_view cheat_found(const struct cheat *cheat, enum coin coin);
-// Hands these bytes over to its lender, without advancing.
+// Sends these bytes to its lender as a block, without advancing the time.
 void cheat_hand_over(struct cheat *cheat, enum coin coin, struct bytes_view bytes);
 // The receipts of this kind that it has got so far.
 size_t cheat_receipts(const struct cheat *cheat, enum loan_receipt receipt);

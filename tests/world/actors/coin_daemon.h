@@ -13,10 +13,10 @@
 
 // The height of a new daemon. A pool's anchor is block 0, so each node has to fetch these headers.
 #define HISTORY 2100
-// The same on Litecoin's main chain, whose first retarget would end the cheap blocks.
+// The height on Litecoin's main chain: below the first retarget, which would end the cheap blocks.
 #define HISTORY_LITECOIN 1500
-// Regtest halves its subsidy every 150 blocks. After these, an eighth is left, which still pays
-// many miners. No key of a synced node comes from the anchor any more.
+// Regtest halves its subsidy every 150 blocks. At this height an eighth is left, which still pays
+// many miners. The topic keys of a synced node no longer come from the anchor.
 #define HISTORY_SHORT 450
 
 // Blocks are cheap, and still harder than the links of coin_daemon_pool.
@@ -24,12 +24,12 @@
 #define COIN_DAEMON_SCRYPT_BITS  0x2000ffffu // 256
 #define COIN_DAEMON_AUX_BITS     0x2001ffffu // 128
 
-// Its daemons play Bitcoin Cash Node. Every second hash is a block, and so is every share.
+// Daemons of this chain act as Bitcoin Cash Node. Half of all hashes, and all shares, are blocks.
 #define COIN_DAEMON_CASH "bitcoincash-regtest"
 
 struct coin_daemon;
 
-// Before the world's first daemon: its chains have so many blocks instead of HISTORY.
+// Sets the height of new daemons in place of HISTORY. Call it before the world's first daemon.
 void coin_daemon_set_history(struct world *world, uint32_t blocks);
 
 // A running daemon whose tip is ten minutes older than the world. `chain` is "devchain",
@@ -45,15 +45,15 @@ struct coin_daemon *coin_daemon_new_cash(struct world *world, const char *name,
                                          uint64_t size_limit);
 // The coins whose daemons report the chain "main" and Bitcoin's block 0.
 enum main_coin { MAIN_BITCOIN, MAIN_CASH, MAIN_SV, MAIN_ECASH };
-// A daemon of this coin with a made-up tip at `height`. Of the blocks before, it has only ids;
-// those of the forks are the coin's. With height 0, the tip of Bitcoin and Bitcoin Cash is the
-// anchor of their built-in pool. Its blocks are out of reach.
+// A daemon of this coin with a made-up tip at `height`. It has only the ids of earlier blocks, and
+// these are real at the forks between the coins. With height 0, the tip of Bitcoin and Bitcoin Cash
+// is the anchor of their built-in pool. Its blocks are too hard to mine.
 struct coin_daemon *coin_daemon_new_main(struct world *world, const char *name, enum main_coin coin,
                                          int64_t height);
 // Gives a daemon of coin_daemon_new_main another coin or height, while its connections stay open.
 void coin_daemon_set_main(struct coin_daemon *daemon, enum main_coin coin, int64_t height);
-// The two change places behind their addresses, while their connections stay open. Neither may get
-// a block until they have changed back.
+// Each daemon answers at the other's address, while the connections stay open. Neither may get a
+// block until they are swapped back.
 void coin_daemon_swap(struct coin_daemon *a, struct coin_daemon *b);
 // A daemon of "devchain" on which every second hash is a block, so that whole periods are cheap.
 struct coin_daemon *coin_daemon_new_bip54(struct world *world, const char *name,
@@ -61,7 +61,7 @@ struct coin_daemon *coin_daemon_new_bip54(struct world *world, const char *name,
 // A daemon whose blocks have this target.
 struct coin_daemon *coin_daemon_new_bits(struct world *world, const char *name, const char *chain,
                                          uint32_t bits);
-// A daemon whose blocks are out of reach, also for coin_daemon_mine.
+// A daemon whose blocks are too hard to mine, even for coin_daemon_mine.
 struct coin_daemon *coin_daemon_new_hard(struct world *world, const char *name, const char *chain);
 // A daemon whose block 0 is the anchor of this built-in pool of a test chain. Every second hash is
 // a block, and so is every link.
@@ -73,11 +73,11 @@ struct coin_daemon *coin_daemon_new_built_in(struct world *world, const char *na
 void coin_daemon_set_activation(struct coin_daemon *daemon, uint32_t time);
 // Its further blocks have these bits, until the next coin_daemon_set_activation drops them.
 void coin_daemon_set_bits(struct coin_daemon *daemon, uint32_t bits);
-// The same from this height on, in each branch. Nodes need coin_retarget.h to agree.
+// Requires these bits from this height on, in each branch. Nodes need coin_retarget.h to agree.
 void coin_daemon_set_retarget(struct coin_daemon *daemon, int64_t height, uint32_t bits);
 // From now on, its clock is ahead of the true time by this much.
 void coin_daemon_set_clock(struct coin_daemon *daemon, int64_t ahead_ms);
-// U: the height of the last slow block of its best chain; 0 before the activation.
+// The height of the last slow block of its best chain (U); 0 before the activation.
 int64_t coin_daemon_last_slow(const struct coin_daemon *daemon);
 // The member "version" of its getnetworkinfo.
 void coin_daemon_set_version(struct coin_daemon *daemon, uint32_t version);
@@ -118,21 +118,21 @@ void coin_daemon_set_headers(struct coin_daemon *daemon, int64_t height);
 void coin_daemon_prune(struct coin_daemon *daemon, int64_t height);
 // The calls of getblock that it has answered or refused so far.
 uint64_t coin_daemon_block_requests(const struct coin_daemon *daemon);
-// Replaces its way to treat proposals; all zero: it checks them.
+// Scripts the answers to block proposals. With a zeroed script, the daemon checks them as usual.
 void coin_daemon_script_proposals(struct coin_daemon *daemon, struct proposal_script script);
 // The proposals that it has answered so far.
 uint64_t coin_daemon_proposals(const struct coin_daemon *daemon);
 
 // Adds blocks of other pools, at once: advance to let nodes notice them.
 void coin_daemon_mine(struct coin_daemon *daemon, unsigned count);
-// Stops it, advances by the time of `count` blocks, and starts it with these. That costs little.
+// A cheap way to pass time: stops the daemon for `count` block times, and adds that many blocks.
 void coin_daemon_skip(struct coin_daemon *daemon, unsigned count);
 // Advances to its activation time, if that is ahead, and adds blocks until the next one is fast.
 void coin_daemon_activate(struct coin_daemon *daemon);
 // Adds a chain of `count` transactions of `size` bytes each, at least 100, to its mempool. Only
 // Bitcoin Cash accepts more than 25.
 void coin_daemon_fill(struct coin_daemon *daemon, size_t count, size_t size);
-// Replaces the last `count` blocks by count + 1 others; on Bitcoin Cash by more, from 3 on.
+// Replaces the last `count` blocks by count + 1 others. Bitcoin Cash needs more if count >= 3.
 void coin_daemon_reorganise(struct coin_daemon *daemon, unsigned count);
 
 // A block of the best chain. Texts last as long as the world.
@@ -146,7 +146,7 @@ struct coin_block {
     int64_t value_sats;     // their sum
 };
 
-// True if its next template has any. Blocks of other daemons can spend all its funds.
+// True if its next template has transactions. Blocks of other daemons can spend all its funds.
 bool coin_daemon_has_transactions(const struct coin_daemon *daemon);
 // All its blocks, also those of side branches.
 const struct chain *coin_daemon_chain(const struct coin_daemon *daemon);

@@ -1,5 +1,5 @@
 // The blocks that a coin has before a world begins. They hold only a coinbase, and are the same for
-// all daemons with one block 0. Their proof of work is a stand-in: the linker gives their headers a
+// all daemons that share block 0. Their proof of work is faked: the linker gives their headers a
 // hash that meets any target. All other headers keep their true hashes.
 #ifndef SHOAL_TESTS_WORLD_ACTORS_COIN_HISTORY_H
 #define SHOAL_TESTS_WORLD_ACTORS_COIN_HISTORY_H

@@ -1,5 +1,5 @@
-// What real devices need of a job, and their bad habits, for the rig. The values are written apart
-// from the node's table of kinds, so that a test can show that table to be wrong. A test copies a
+// The job requirements and quirks of real devices, for the rig. The values are independent of the
+// node's table of device kinds, so that a test can show that table to be wrong. A test copies a
 // model to change it.
 #ifndef SHOAL_TESTS_WORLD_ACTORS_DEVICE_MODEL_H
 #define SHOAL_TESTS_WORLD_ACTORS_DEVICE_MODEL_H
@@ -17,16 +17,16 @@ enum device_overflow {
 
 struct device_habits {
     bool keeps_counter; // otherwise its extranonce2 restarts with each job
-    unsigned rolled_s;  // it also tries so many later times than that of the job
+    unsigned rolled_s;  // it rolls the job's time forward by up to this many seconds
     // These apply only in a scaled world (scale.h).
     unsigned ticket_mask; // its chips report no hash below this difficulty
-    bool fails_below_one; // after such a difficulty, it never sends a share again
+    bool fails_below_one; // after a difficulty below 1, it never sends a share again
     unsigned warm_up_s;   // from its first job to its first hash
-    unsigned return_s;    // the same after a failed connection, while it mines at its backup pool
+    unsigned return_s;    // time that it spends at its backup pool after a failed connection
     unsigned job_wait_s;  // it leaves if a job is not replaced in this time
 };
 
-// A limit of 0 is none. A device sends no share for a job that is below one of its minimums.
+// A limit of 0 means no limit. A device sends no share for a job below one of its minimums.
 struct device_model {
     const char *name;
     const char *agent;
@@ -34,10 +34,10 @@ struct device_model {
     enum device_overflow overflow;
     size_t extranonce2_min; // bytes; an extended channel asks for as many
     double difficulty_min;
-    bool keeps_extranonce; // in Stratum V1, it can use only the first one of a connection
+    bool keeps_extranonce; // in Stratum V1, it can use only the first extranonce of a connection
     struct device_habits habits;
-    bool needs_extranonce1;   // that is not empty
-    double extranonces_per_s; // that the real device uses up; 0: too few to matter
+    bool needs_extranonce1;   // it cannot use an empty extranonce1
+    double extranonces_per_s; // rate at which the real device uses them up; 0: negligible
 };
 
 // The test fails unless device_model.c has a model of this name, such as "S21 Pro".

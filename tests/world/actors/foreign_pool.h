@@ -26,15 +26,15 @@ enum foreign_fault {
 };
 
 #define FOREIGN_COINBASE_SIZE 73   // without extranonce2, padding and a paid address
-#define FOREIGN_SIDE_PORT     3334 // it also listens there
+#define FOREIGN_SIDE_PORT     3334 // a second port on which the pool listens
 
-// What it does with mining.suggest_difficulty.
+// How the pool handles mining.suggest_difficulty.
 enum foreign_suggestion {
     FOREIGN_IGNORES,
     FOREIGN_ANNOUNCES, // sends the new difficulty, but no job
-    FOREIGN_RAISES,    // the same, but only above its first difficulty, as Miningcore's fork does
+    FOREIGN_RAISES,    // announces it only if above the initial difficulty, like Miningcore's fork
     FOREIGN_HIDES,     // applies it, and goes on announcing the old one
-    FOREIGN_MISREADS,  // the same, but takes a whole number for half its first one, as yiimp does
+    FOREIGN_MISREADS,  // hides it, and reads an integer as half the initial difficulty, like yiimp
     FOREIGN_SUGGESTIONS_COUNT
 };
 
@@ -44,9 +44,9 @@ struct foreign_habits {
     // It judges and credits a share by the connection's present difficulty, not by that of the job.
     bool judges_by_present;
     bool heeds_password; // d= fixes the difficulty; with FOREIGN_RAISES, after the first job
-    bool bans;           // an IP address for ten minutes, if half of 51 shares are invalid
-    // Unless this is 0, it retargets each minute and then sends a job. An idle connection falls to
-    // its first difficulty divided by this.
+    bool bans;           // it bans an IP address for ten minutes if half of 51 shares are invalid
+    // If not 0, the pool retargets each minute and then sends a job. The difficulty of an idle
+    // connection falls to the initial one divided by this number.
     unsigned falls_by;
     unsigned job_s; // between two jobs; 0: 30
     // It accepts only addresses of this chain as users, and its coinbase pays them. NULL: it
@@ -57,24 +57,24 @@ struct foreign_habits {
 // A test may change these at any time. They apply from the pool's next message on.
 struct foreign_settings {
     enum foreign_fault fault;
-    enum pow_kind pow; // SHA-256d
+    enum pow_kind pow; // default: SHA-256d
     double difficulty;
     struct foreign_habits habits;
     bool fades;       // each job of a connection has a third of the last difficulty
-    unsigned resends; // of each job in place of a new one, with its id and time, as by Miningcore
+    unsigned resends; // times that a job is resent with the same id and time, as by Miningcore
     size_t padding;   // further bytes of the coinbase, at most 1000
-    size_t extranonce2_size; // 8
-    uint32_t version_mask;   // 1fffe000; 0: no version rolling
-    uint32_t version;        // of its jobs: 20000000
+    size_t extranonce2_size; // default: 8
+    uint32_t version_mask;   // default: 1fffe000; 0: no version rolling
+    uint32_t version;        // block version of its jobs; default: 20000000
     // The bits of a share replace those of the job within the mask, as BIP 310 says. Otherwise they
     // are ORed into the job's version, as ckpool and DATUM do.
     bool replaces_version;
     struct hash256 rejected;    // the hash of a share that it rejects although it is valid
     bool ignores_configure;     // does not answer mining.configure
-    bool sends_job_after_share; // to all connections, right behind its answer
+    bool sends_job_after_share; // to all connections, right after the answer to the share
     const char *refused_user;   // a user name that it refuses; NULL: none
-    const char *error;          // replaces each of its own, such as 20,"No"; NULL: none does
-    const char *password;       // that it demands; NULL: any
+    const char *error;    // sent in place of every error, such as 20,"No"; NULL: the usual errors
+    const char *password; // required password; NULL: any
     // The parameters of a client.reconnect that follows each login, in place of the job, except on
     // the side port; NULL: none.
     const char *reconnect;
@@ -88,9 +88,9 @@ struct foreign_counts {
     size_t changed_extranonces; // of connections
     size_t accepted;
     size_t rejected;
-    size_t duplicates, bans; // the first are among the rejected shares
-    // Difficulties of shares: as the pool has credited them, and by how much that falls short of
-    // what it had announced for their jobs.
+    size_t duplicates, bans; // duplicates also count as rejected
+    // Sums of share difficulties. `lost` is the amount by which `credited` falls short of the
+    // difficulties announced for the jobs.
     double credited, lost;
     double suggested, minimum; // the latest difficulties that were requested
 };

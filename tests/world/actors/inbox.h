@@ -14,7 +14,7 @@
 
 enum inbox_mode {
     INBOX_ACCEPTS,
-    INBOX_FAILS,   // for now: status 500, or 451 for a mail
+    INBOX_FAILS,   // temporary failure: status 500, or 451 for a mail
     INBOX_REFUSES, // status 400, or 550; a program exits with 65
     INBOX_HANGS,   // never answers a request; a mail times out at once
     INBOX_LOSES,   // accepts the message, but its answer is lost
@@ -23,7 +23,7 @@ enum inbox_mode {
 struct inbox_refusal {
     int status;         // of HTTP or SMTP
     const char *text;   // the body, or the line of the mail server
-    bool is_after_text; // of a mail
+    bool is_after_text; // a mail is refused only after its text was sent
     // Only messages whose JSON (see below) contains this text; NULL: all.
     const char *only;
 };
@@ -34,7 +34,7 @@ struct inbox *inbox_new(struct world *world, const char *host);
 void inbox_set(struct inbox *inbox, enum inbox_mode mode);
 // Until the next inbox_set. The texts are borrowed.
 void inbox_refuse(struct inbox *inbox, struct inbox_refusal refusal);
-// From now on, this function plays the program, and returns its exit status.
+// Sets a function that runs in place of the program and returns its exit status.
 typedef int inbox_program(void *context, struct bytes_view input, char answer[PROGRAM_ANSWER_SIZE]);
 void inbox_set_program(struct inbox *inbox, inbox_program *program, void *context);
 // All requests and mails so far, accepted or not.
@@ -47,9 +47,9 @@ size_t inbox_attempts(const struct inbox *inbox);
 struct json_value inbox_messages(const struct inbox *inbox, const char *text);
 size_t inbox_count(const struct inbox *inbox, const char *text);
 
-// What mail_send does in a world.
+// Replaces mail_send in a world.
 struct mail_answer inbox_take_mail(const struct mail *mail);
-// What program_run does.
+// Replaces program_run in a world.
 int inbox_take_input(const struct program_call *call, char answer[PROGRAM_ANSWER_SIZE]);
 
 #endif

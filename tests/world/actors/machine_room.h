@@ -11,13 +11,13 @@ struct machine_room;
 struct room_machine {
     const char *ip;
     bool is_paused;
-    bool is_unreachable; // for the script; the test sets it
+    bool is_unreachable; // set by the test: the script cannot reach the machine
 };
 
 // Configures the node, which has not started yet.
 struct machine_room *machine_room_new(struct shoal *node);
-// A worker of ana in the home network. Firmware, once each: axeos, axeos-2.13, nerdqaxe, avalon,
-// nerdqaxe-otp, avalon-1466, avalon-nano or braiins.
+// Adds a worker of the owner "ana" in the home network. Each firmware may be used once: axeos,
+// axeos-2.13, nerdqaxe, avalon, nerdqaxe-otp, avalon-1466, avalon-nano or braiins.
 struct room_machine *machine_room_add(struct machine_room *room, const char *firmware,
                                       const char *worker);
 // Advances the time. Each machine that is not paused connects, and finds one share a minute.

@@ -13,7 +13,7 @@ struct mainline_dht;
 struct mainline_dht *mainline_dht_new(struct world *world);
 // Adds a node on the host of this name, at most four times.
 void mainline_dht_add(struct mainline_dht *dht, const char *name, uint16_t port);
-// From now on, so many of its nodes name invented addresses for every key.
+// From now on, `count` of its nodes return invented addresses for every key.
 void mainline_dht_invent_peers(struct mainline_dht *dht, size_t count);
 // Datagrams that the node on this host has received; all nodes together if `name` is NULL.
 uint64_t mainline_dht_received(const struct mainline_dht *dht, const char *name);

@@ -1,6 +1,6 @@
 // Measures how long a device hashes headers that it has hashed before. A world computes too few
-// hashes to show that, so it follows from the jobs: the device counts its extranonce2 at a steady
-// rate, and tries all its times with each. This uses only what the device has received.
+// hashes to show that, so it is derived from the jobs that the device has received. The model
+// increments extranonce2 at a steady rate, and tries all rolled times with each value.
 #ifndef SHOAL_TESTS_WORLD_ACTORS_REPEATS_H
 #define SHOAL_TESTS_WORLD_ACTORS_REPEATS_H
 
@@ -14,7 +14,7 @@ struct hashing_time {
 
 // Begins zeroed, except for the first two members.
 struct repeats {
-    uint32_t rolled_s;        // that the device adds to the time of a job, at most
+    uint32_t rolled_s;        // the most seconds that the device adds to the time of a job
     double extranonces_per_s; // as in struct device_model
     struct hashing_time time;
     size_t jobs_count;
@@ -28,7 +28,7 @@ struct repeats {
 
 // The device changes to the channel's job.
 void repeats_begin_job(struct repeats *repeats, const struct device_channel *channel);
-// It has hashed that job for so much longer.
+// Adds `ms` to the time spent hashing the current job.
 void repeats_add_time(struct repeats *repeats, int64_t ms);
 
 #endif

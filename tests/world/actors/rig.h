@@ -9,7 +9,7 @@
 #include "tests/world/actors/repeats.h"
 #include "tests/world/shoal.h"
 
-// Each kind is what its name says and nothing better.
+// A share of one kind never meets the target of a better kind.
 enum rig_share_kind {
     SHARE_TOO_EASY, // misses the target of the job, so the node rejects it
     SHARE_PLAIN,    // meets the target of the job, and is no grain
@@ -20,7 +20,7 @@ enum rig_share_kind {
     SHARE_FOREIGN,   // meets FOREIGN_POOL_DIFFICULTY, but not twice that
 };
 
-// Each scene runs once for each protocol, and RIG_ANY stands for that of the run.
+// Each scene runs once for each protocol. RIG_ANY selects the protocol of the current run.
 enum rig_protocol { RIG_ANY, RIG_V1, RIG_V2_STANDARD, RIG_V2_EXTENDED };
 // Stratum V1, unless the variable WORLD_STRATUM is "standard" or "extended".
 enum rig_protocol rig_protocol_of_run(void);
@@ -38,12 +38,12 @@ struct rig_options {
     const char *agent;
     const char *host;          // NULL: "rigs"
     const char *server;        // the IP address to which it connects; NULL: that of the node
-    uint64_t hashrate;         // that a channel of Stratum V2 reports
+    uint64_t hashrate;         // the hashrate that a Stratum V2 channel reports
     double suggested;          // by mining.suggest_difficulty; 0: nothing
     uint16_t port;             // of the node; 0: SHOAL_STRATUM_PORT
     uint32_t version_mask;     // bits that it rolls; 0: 1fffe000
-    bool has_fixed_version;    // it rolls none
-    bool ignores_version_mask; // of mining.set_version_mask, as much firmware does
+    bool has_fixed_version;    // it rolls no version bits
+    bool ignores_version_mask; // it ignores mining.set_version_mask, as much firmware does
     bool keeps_extranonce;     // sends no mining.extranonce.subscribe
     uint16_t extranonce_min;   // bytes that an extended channel asks for; 0: two
     // The device that it behaves like; copied. It sets the defaults of the members above. NULL: it
@@ -51,7 +51,7 @@ struct rig_options {
     const struct device_model *model;
 };
 
-// The need of its model that a job does not meet.
+// The requirement of the rig's device model that a job does not meet.
 enum rig_lack {
     RIG_LACKS_NOTHING,
     RIG_LACKS_EXTRANONCE_SIZE,
@@ -94,9 +94,9 @@ const struct device_job *rig_job(const struct rig *rig);
 // True if it has a job that builds on the block with this id.
 bool rig_works_on(const struct rig *rig, const char *block_id);
 double rig_difficulty(const struct rig *rig);
-// Bytes of the coinbase of its last job, also after the connection; 0 for a standard channel.
+// Coinbase size of its last job in bytes, even after a disconnect; 0 for a standard channel.
 size_t rig_coinbase_size(const struct rig *rig);
-// What its last job lacks, also after the connection. Its shares are then spoiled or not sent.
+// What its last job lacks, even after a disconnect. Shares for such a job are invalid or not sent.
 enum rig_lack rig_lack(const struct rig *rig);
 // The same in words, such as "an extranonce2 of 2 bytes"; NULL if it can use the job.
 const char *rig_unusable(const struct rig *rig);
@@ -117,8 +117,8 @@ struct rig_share rig_find(struct rig *rig, enum rig_share_kind kind);
 struct rig_share rig_find_extranonce(struct rig *rig, uint64_t extranonce);
 // A share of at least this difficulty and less than twice as much.
 struct rig_share rig_find_difficulty(struct rig *rig, double difficulty);
-// A share that meets the first target, found without a question to the node. It misses the second
-// one, unless that is 0 or the job's target leaves no room.
+// Finds a share that meets `met_bits`, without querying the node. The share misses `missed_bits`,
+// unless that is 0 or the job's target makes it impossible.
 struct rig_share rig_find_bits(struct rig *rig, uint32_t met_bits, uint32_t missed_bits);
 // Advances until the share is answered and its effects have reached daemons and miners, a tenth of
 // a second at least. Returns "accepted", or the node's reason, such as "22 Duplicate share";
@@ -133,7 +133,7 @@ const char *rig_submit(struct rig *rig, enum rig_share_kind kind);
 struct client_task rig_take(struct rig *rig, uint64_t count);
 // Sends every share of the task, without advancing. `hits` receives them.
 void rig_hash(struct rig *rig, const struct client_task *task, struct scan_hits *hits);
-// Computes so many hashes and sends their shares, unless it is silent. Does not advance.
+// Computes `hashes` hashes and sends the shares, unless rig_is_silent. Does not advance the time.
 void rig_mine(struct rig *rig, double hashes);
 // True without a job, and while its model warms up or stays at its backup pool.
 bool rig_is_silent(const struct rig *rig);

@@ -28,8 +28,8 @@ struct scene scene_prepare(struct world *world);
 struct scene scene_prepare_merged(struct world *world);
 // The same on COIN_DAEMON_CASH, where every share is a block and SHARE_BLOCK is also a link.
 struct scene scene_prepare_cash(struct world *world);
-// Before scene_start: pool and daemons are answers of a first start in a browser, which Settings
-// can change, and not lines of the configuration file.
+// Configures pool and daemons as the first-start setup in a browser does, instead of in the
+// configuration file, so that the Settings page can change them. Call it before scene_start.
 void scene_use_setup(const struct scene *scene);
 // Starts the node and the miner, which then has a job.
 void scene_start(struct scene *scene);

@@ -4,8 +4,8 @@
 //     struct socks_proxy *tor = socks_proxy_new(world, "tor");
 //     shoal_configure(node, "proxy = %s", socks_proxy_url(tor));
 //
-// HTTP requests and mails are no streams in a world: they only need the proxy to be running, and do
-// not appear in its counts.
+// A world does not carry HTTP requests and mails as streams: they only need the proxy to be
+// running, and do not appear in its counts.
 #ifndef SHOAL_TESTS_WORLD_ACTORS_SOCKS_PROXY_H
 #define SHOAL_TESTS_WORLD_ACTORS_SOCKS_PROXY_H
 

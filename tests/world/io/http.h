@@ -1,4 +1,4 @@
-// Between the two sides of HTTP in the world: visit.c and http_server.c.
+// The interface between the world's HTTP client (visit.c) and server (http_server.c).
 #ifndef SHOAL_TESTS_WORLD_IO_HTTP_H
 #define SHOAL_TESTS_WORLD_IO_HTTP_H
 
@@ -10,7 +10,7 @@ struct served_request;
 // A request arrives; it is borrowed until the visit ends.
 struct served_request *served_request_begin(struct http_server *server, struct visit *visit,
                                             const struct http_request *request);
-// Its client has left.
+// The request's client has disconnected.
 void served_request_abandon(struct served_request *served);
 bool http_server_is_secure(const struct http_server *server);
 
@@ -18,7 +18,7 @@ bool http_server_is_secure(const struct http_server *server);
 void visit_reply(struct visit *visit, const struct http_reply *reply);
 void visit_stream(struct visit *visit, const struct http_message *message);
 void visit_hang_up(struct visit *visit);
-// For http_client.c: the server has the request.
+// For http_client.c: true once the server has received the request.
 bool visit_is_connected(const struct visit *visit);
 
 #endif

@@ -1,7 +1,7 @@
 // Shared by the files that implement the world. Actors and scenes do not include it.
 //
-// There is one world at a time, and one kind of event: the timer. Whatever travels or waits is a
-// timer on the loop that gets it.
+// There is one world at a time, and one kind of event: the timer. Each message in transit and each
+// wait is a timer on the receiving loop.
 #ifndef SHOAL_TESTS_WORLD_IO_INTERNAL_H
 #define SHOAL_TESTS_WORLD_IO_INTERNAL_H
 
@@ -40,14 +40,14 @@ struct host {
     int64_t long_turn_ms; // see host_take_long
     uint64_t late_seed;   // see shoal_delay_reads
     bool is_disk_full;
-    uint16_t last_port; // of those that the system selects
+    uint16_t last_port; // the last ephemeral port assigned
     bool is_cut_from[WORLD_HOSTS_MAX];
     bool is_cut_from_all;
     unsigned breaks; // how often its router has lost all flows
     struct host_router router;
     bool has_contacted[WORLD_HOSTS_MAX], has_contacted_unknown; // see host_contacts
     size_t lookups_count;
-    int64_t resolver_ms; // of host_slow_resolver
+    int64_t resolver_ms; // see host_slow_resolver
 };
 
 // What a node's process has besides its loop; see shoal.c.
@@ -59,7 +59,7 @@ struct loop_owner {
     void (*start_successor)(void *context);
 };
 
-// A loop stands for its process, too.
+// A loop also represents the process that runs it.
 struct net_loop {
     TAILQ_ENTRY(net_loop) link;
     LIST_ENTRY(net_loop) active_link;
@@ -70,11 +70,11 @@ struct net_loop {
     void *turn_context;
     struct loop_owner owner;
     struct net_proxy proxy;
-    struct net_loop *predecessor; // whose ports it may share
+    struct net_loop *predecessor; // the loop whose ports this one may share
     bool is_starting;             // it has no turns yet
     bool is_blocked;              // one of its tasks runs a loop of its own
     bool is_stopped;
-    // The process has ended. Its parts are being freed, but nothing leaves them any more.
+    // The process has ended. Its parts are being freed, and can no longer send anything.
     bool is_dead;
     bool are_tasks_held, is_disk_held, has_disk_chore;
     bool lacks_threads, lacks_http_clients;
@@ -104,22 +104,22 @@ struct world {
     bool is_scaled;            // see scale.h
     uint32_t retarget_bits;    // see actors/coin_retarget.h; 0: none
     uint64_t last_start;       // number of the latest start of a timer
-    unsigned turns_at_once;    // since the time last moved
-    struct net_loop *turning;  // whose turn it is
-    struct net_loop *starting; // whose node_new runs
+    unsigned turns_at_once;    // turns since the time last advanced
+    struct net_loop *turning;  // the loop that is running a turn
+    struct net_loop *starting; // the loop whose node_new is running
     struct env env;
     const char *folder;
     struct host hosts[WORLD_HOSTS_MAX];
     size_t hosts_count;
     TAILQ_HEAD(, net_loop) loops;
-    LIST_HEAD(, net_loop) active_loops; // with a running timer; a long story has many others
+    LIST_HEAD(, net_loop) active_loops; // loops with a running timer, often a small minority
     TAILQ_HEAD(, binding) bindings;
     SLIST_HEAD(, ending) endings, releases;
 };
 extern struct world *the_world;
 
 // world.c
-// The variables of the user must not configure a node, nor lead it to a service manager.
+// Removes environment variables that would configure a node or connect it to a service manager.
 void world_clean_environment(void);
 struct world *world_new(uint64_t seed, const char *folder);
 void world_free(struct world *world);
@@ -146,15 +146,15 @@ struct route {
     struct host *from, *to;    // to: NULL if no host has the address
     struct net_address source; // as the receiver sees it, without a port
     int64_t delay_ms;
-    unsigned breaks; // of both hosts; a further one closes the route
+    unsigned breaks; // sum of both hosts' `breaks`; any increase closes the route
 };
 struct route route_to(struct host *from, const struct net_address *address);
 bool route_is_open(const struct route *route);
 uint16_t host_select_port(struct host *host);
-// Set kind, loop, owner and is_ipv6_only before.
+// The caller first sets kind, loop, owner and is_ipv6_only.
 bool binding_open(struct binding *binding, const char *address, struct error *error);
 void binding_close(struct binding *binding);
-// The owner of what listens there, or NULL.
+// The owner of the binding at this address, or NULL.
 void *binding_find(enum binding_kind kind, const struct host *host,
                    const struct net_address *address);
 void *binding_find_path(const char *path);

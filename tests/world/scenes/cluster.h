@@ -21,15 +21,15 @@ void cluster_grow(struct cluster *cluster);
 void cluster_revive(struct cluster *cluster, size_t i);
 // Advances until each node is connected with all others.
 void cluster_await_mesh(struct cluster *cluster, int64_t limit_ms);
-// Advances until all nodes have the same tip. They must then export the same chain and owe the
-// same, and none may have banned a peer.
+// Advances until all nodes have the same tip. They must then export the same chain and owe the same
+// amounts, and none may have banned a peer.
 void cluster_await_agreement(struct cluster *cluster, int64_t limit_ms);
 
 int64_t node_height(struct shoal *node);
 size_t node_peers(struct shoal *node); // open connections
 // True if the best chain credits this share.
 bool node_credits(struct shoal *node, const char *id);
-// True if the share is credited, or waits for that.
+// True if the share is credited, or is waiting to be credited.
 bool node_holds(struct shoal *node, const char *id);
 // The text of a value, to compare it or to search it.
 const char *json_as_text(struct world *world, struct json_value value);

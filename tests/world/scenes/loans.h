@@ -14,7 +14,7 @@
 struct shoal *loans_add_newcomer(const struct scene *scene, const char *name, struct shoal *seed);
 // The value of the key `lender` that names this running node.
 const char *loans_key(struct shoal *lender);
-// A newcomer that names its seed as a lender, and the scene's node if that runs.
+// Adds a newcomer whose lenders are its seed and, if it is running, the scene's node.
 struct shoal *loans_add_borrower(const struct scene *scene, const char *name, struct shoal *seed);
 // Changes lend-templates of a running node.
 void loans_set_lending(struct shoal *node, bool is_on);
@@ -22,11 +22,11 @@ void loans_set_lending(struct shoal *node, bool is_on);
 void loans_lift_bars(struct shoal *node);
 // True if the node has work of all coins on the tips of the scene's daemons.
 bool loans_is_current(const struct scene *scene, struct shoal *node);
-// Starts a borrower, and returns its miner once it has such work.
+// Starts a borrower, and returns its miner once loans_is_current is true.
 struct rig *loans_start(const struct scene *scene, struct shoal *borrower, const char *miner);
 // Finds a block of all coins. True if it becomes the tip of the scene's daemons.
 bool loans_find_block(const struct scene *scene, struct rig *rig);
-// True if the status has the problem of a lost block.
+// True if the node's status reports a lost block as a problem.
 bool loans_reports_loss(struct shoal *node);
 // Fails the test if the node has banned a peer, or has made an invalid share.
 void loans_assert_harmless(struct shoal *node);

@@ -17,7 +17,7 @@ enum homes_coin { HOMES_BITCOIN, HOMES_LITECOIN, HOMES_FAST_CASH };
 struct two_homes {
     struct scene peer; // its daemons get each block first
     struct scene own;
-    struct inbox *hook; // of the own node
+    struct inbox *hook; // receives the notifications of own.node
     int64_t block_ms;
     struct home_miner {
         struct rig *rig;
@@ -30,21 +30,21 @@ struct two_homes {
     size_t miners_count;
 };
 
-// The peer runs and mines. The own node is configured, trusts it as a lender, and may not borrow.
+// The peer runs and mines. own.node is only configured: it trusts the peer, but borrowing is off.
 struct two_homes homes_prepare(struct world *world, enum homes_coin coin);
-// Starts the own node with one Bitaxe, which is `own.rig`.
+// Starts own.node with one Bitaxe, which is `own.rig`.
 struct home_miner *homes_start(struct two_homes *homes);
 struct home_miner *homes_add_miner(struct two_homes *homes, const struct rig_options *options,
                                    double hashrate);
 void homes_run(struct two_homes *homes, int64_t duration_ms);
-// For a problem of the own node, while both homes mine.
+// Sets up the checks of lasting.h for a problem of own.node, while both homes mine.
 struct lasting homes_lasting(struct two_homes *homes);
 
-// The severity of this alert of the own node; "" if it has none.
+// The severity of this alert of own.node; "" if it has no such alert.
 const char *homes_alert(const struct two_homes *homes, const char *code);
-// A number in the status of the own node.
+// A number in the status of own.node.
 double homes_figure(const struct two_homes *homes, const char *path);
-// Notifications about this problem, its end included.
+// The number of notifications about this problem, including its all-clear.
 size_t homes_told(const struct two_homes *homes, const char *code);
 
 #endif

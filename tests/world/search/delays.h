@@ -5,7 +5,7 @@
 
 #include "tests/world/world.h"
 
-// The judge's own: it reads a status this often, and a device dials within this time.
+// Not from the docs: the judge reads a status this often, and a device dials within this time.
 #define DELAY_LOOK (30 * SECOND)
 
 // full-nodes.md, "Slow and lagging full nodes"
@@ -22,9 +22,9 @@
 
 // borrowing.md, "Sources"; for the return, p2p.md, "More peers"
 #define DELAY_LENDER_RETURN MINUTE
-#define DELAY_LENDER_LOST   MINUTE // its template, or a header that no peer follows, serves on
+#define DELAY_LENDER_LOST   MINUTE // its template, or a header that no peer follows, stays in use
 // p2p.md, "Borrowed templates"
-#define DELAY_LENDER_BAR (10 * MINUTE) // after a lost block; it doubles with each
+#define DELAY_LENDER_BAR (10 * MINUTE) // after a lost block; doubles with each further loss
 
 // fall-back.md, "Switching"
 #define DELAY_FALL_BACK_AFTER (20 * SECOND)
@@ -37,8 +37,8 @@
 // upstream.md, "Diverted miners"
 #define DELAY_DIVERSION (10 * MINUTE) // a device that no pool has served is refused
 
-// The longest way to the next source: a lender's daemon falls silent, its last template expires,
-// and the miners wait before they leave.
+// The slowest switch to the next source: a lender's daemon stops answering, its last template
+// expires, and the miners wait before they leave.
 #define DELAY_SWITCH (DELAY_DAEMON_SILENT + DELAY_LENDER_LOST + DELAY_FALL_BACK_AFTER + DELAY_LOOK)
 
 // jobs.md, "No header twice": vardiff's rise after a silence can use up the lead of the jobs' time
@@ -54,7 +54,7 @@
 
 // p2p.md, "Clocks": a clock that is off by less costs nothing, and is not reported
 #define DELAY_CLOCK (30 * SECOND)
-// Without three peers, only so many blocks of this age show a wrong one.
+// With fewer than three peers, it takes DELAY_OLD_TIPS blocks of this age to reveal a wrong clock.
 #define DELAY_OLD_TIP  (10 * MINUTE)
 #define DELAY_OLD_TIPS 10
 // protocol.md, "Time": a link that is further ahead of the clock is ignored
@@ -79,6 +79,6 @@
 // ledger.md, "Lost blocks": a verdict waits for the coin's next blocks. hashing.c finds two by
 // then.
 #define DELAY_BLOCK_LOST (450 * SECOND)
-#define DELAY_RACE       (30 * SECOND) // a later rival has won no race
+#define DELAY_RACE       (30 * SECOND) // a rival block found later than this is not part of a race
 
 #endif

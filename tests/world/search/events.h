@@ -1,4 +1,4 @@
-// The kinds of events: how a plan draws them, how a story words them, and what they do on the
+// The kinds of events: how a plan draws them, how a story describes them, and what they do on the
 // stage. An event only begins or ends a state and returns, so any number of them overlap.
 #ifndef SHOAL_TESTS_WORLD_SEARCH_EVENTS_H
 #define SHOAL_TESTS_WORLD_SEARCH_EVENTS_H
@@ -9,7 +9,7 @@
 
 // What `part` of an event means.
 enum event_part { PART_NONE, PART_COIN, PART_DEVICE, PART_FALL_BACK };
-// The ways that the judge tells apart.
+// The variants of events (plan_event.way) that the judge distinguishes.
 enum { OFF_KILLED, OFF_STOPPED };
 enum {
     DAMAGE_KILLED = OFF_KILLED,
@@ -34,12 +34,12 @@ enum { FALL_BACK_STOPS, FALL_BACK_HANGS, FALL_BACK_REFUSES, FALL_BACK_HAS_NO_JOB
 typedef void event_action(struct stage *stage, struct site *site, const struct plan_event *event);
 
 struct event_type {
-    unsigned weight; // in the draw; 0: it has a draw of its own
+    unsigned weight; // relative chance of being drawn; 0: this kind is drawn separately
     bool is_shared;  // its subject belongs to no site
     enum event_part part;
     int64_t lasts_max_ms;
     event_action *begin, *each_step, *end; // each may be NULL
-    const char *ways[EVENT_WAYS_MAX];      // what the subject does
+    const char *ways[EVENT_WAYS_MAX];      // description of each variant
 };
 
 const struct event_type *event_type(enum plan_event_kind kind);
@@ -49,11 +49,11 @@ bool events_exclude(const struct plan_event *a, const struct plan_event *b);
 
 // The slot of the event that begins or ends next.
 size_t events_next_slot(const struct stage *stage);
-// The world's time for that; INT64_MAX if all are over.
+// The world's time at which the next event begins or ends; INT64_MAX if all are over.
 int64_t events_next_ms(const struct stage *stage);
 // Begins or ends that event.
 void events_play_next(struct stage *stage);
-// Continues the events that last.
+// Runs one step of each event in progress.
 void events_step(struct stage *stage);
 
 #endif

@@ -1,12 +1,12 @@
 // The mining that goes on in every story. The coins' networks find blocks, and devices reconnect
 // and send shares for whatever job they have. Only the hashes of these finds are calculated. A
-// real device also sends 15 small shares a minute, by which a node can tell that it works.
+// real device also sends 15 small shares a minute, which show the node that it works.
 #ifndef SHOAL_TESTS_WORLD_SEARCH_HASHING_H
 #define SHOAL_TESTS_WORLD_SEARCH_HASHING_H
 
 #include "tests/world/search/stage.h"
 
-// The ways of COIN_PAUSES.
+// The variants of COIN_PAUSES.
 enum { PAUSE_OF_OWN_COIN, PAUSE_OF_BOTH_COINS };
 
 // Runs the actions that are due in the step of this number.

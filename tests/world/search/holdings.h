@@ -4,8 +4,8 @@
 
 #include "tests/world/search/stage.h"
 
-// A line for each item, such as "share ID": the site's newest accepted shares up to this time, its
-// found blocks, and its payments. It lasts as long as the world.
+// Returns a line for each item, such as "share ID": the site's newest accepted shares up to this
+// time, its found blocks, and its payments. The text lasts as long as the world.
 const char *holdings_read(const struct stage *stage, const struct site *site, int64_t until_ms);
 
 #endif

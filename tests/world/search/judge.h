@@ -1,4 +1,4 @@
-// The judge stands outside the nodes. It compares what devices, the coins' networks and owners get
+// The judge checks nodes from outside. It compares what devices, the coins' networks and owners get
 // with what the manual promises. Each rule is a file rule_*.c.
 #ifndef SHOAL_TESTS_WORLD_SEARCH_JUDGE_H
 #define SHOAL_TESTS_WORLD_SEARCH_JUDGE_H
@@ -6,9 +6,9 @@
 #include "tests/world/search/sources.h"
 
 struct judge_verdict {
-    char check[48]; // the first one that has failed; empty: none
+    char check[48]; // the first check that failed; empty: none
     char text[512];
-    int64_t at_ms; // of the last look
+    int64_t at_ms; // time of the last judge_look
 };
 
 // What a device is hashing.
@@ -19,12 +19,12 @@ enum judge_job {
     JOB_ELSEWHERE, // of a fall-back pool
 };
 
-// What all rules see. Arrays go by the number of the site or device.
+// The state that all rules read. Arrays are indexed by the number of the site or device.
 struct judge {
     const struct stage *stage;
     struct sources sources;
     struct json_value statuses[PLAN_SITES_MAX]; // absent while the node is off
-    bool are_statuses_new;                      // they were read for this look
+    bool are_statuses_new;                      // they were read in this judge_look
     enum judge_job jobs[STAGE_DEVICES_MAX];
     // How often the site may have lost its own work.
     unsigned outages[PLAN_SITES_MAX];
@@ -32,14 +32,14 @@ struct judge {
     int64_t wasted_ms[PLAN_SITES_MAX][COINS_COUNT];
     int64_t changed_ms; // of the last event, or change of any site's sources
     struct judge_verdict *verdict;
-    struct hash256 tip; // the last one that it has noted
-    size_t finds_count; // the same
+    struct hash256 tip; // the last tip that the judge has recorded
+    size_t finds_count; // finds that the judge has recorded
     uint64_t looks;
-    void *memories[]; // of the rules
+    void *memories[]; // the private state of each rule
 };
 
 struct judge_rule {
-    size_t memory_size; // it begins as zeros
+    size_t memory_size; // size of the rule's private state, which starts zeroed
     void (*look)(struct judge *judge, void *memory);
     void (*conclude)(struct judge *judge, void *memory); // may be NULL
 };
@@ -63,7 +63,7 @@ bool judge_holds(const struct judge_verdict *verdict);
 
 // For rules.
 
-// `check` names the promise that is broken. A shrinking story must keep breaking the same one.
+// `check` names the broken promise. A shrunk story must fail the same check.
 __attribute__((format(printf, 3, 4))) void judge_fail(struct judge *judge, const char *check,
                                                       const char *format, ...);
 // A member of the banner in the node's last status, such as "text"; "" if there is no banner.
@@ -72,13 +72,13 @@ const char *judge_banner(const struct judge *judge, const struct site *site, con
 bool judge_has_alert(struct json_value status, const char *severity, const char *code);
 // The longest time for which the site's devices may stay at a fall-back pool when own work is back.
 int64_t judge_return_ms(const struct judge *judge, const struct site *site);
-// True if the device has JOB_HERE, and has kept a job while earlier rules waited for answers.
+// True if the device has JOB_HERE and still has a job; earlier rules may have advanced the time.
 bool judge_works_here(const struct judge *judge, const struct device *device);
 // True if the device earns nothing now, although an allowed source has work for it.
 bool judge_is_owed_work(const struct judge *judge, const struct device *device);
 const struct chain_params *judge_chain(const struct judge *judge, enum coin coin);
 const char *judge_address(const struct device *device, enum coin coin);
-// All that a block may pay: the devices by their numbers, and then the newcomers.
+// The miners that a block may pay: the devices by their numbers, and then the newcomers.
 struct judge_miner {
     const struct site *site;
     const char *address;

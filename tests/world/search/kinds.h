@@ -1,5 +1,5 @@
-// The kinds of real devices that a story draws: a model of the rig, and what the manual presumes
-// of it. The two differ where firmware is closed, and a node can act only on the second.
+// The kinds of real devices that a story draws: a model for the rig, and the limits that the manual
+// lists. With closed firmware the two can differ, and a node can act only on the listed limits.
 #ifndef SHOAL_TESTS_WORLD_SEARCH_KINDS_H
 #define SHOAL_TESTS_WORLD_SEARCH_KINDS_H
 

@@ -1,4 +1,4 @@
-// What a seed draws: a pool, its sites, and the events that happen to them. A site is a node with
+// A plan is drawn from a seed: a pool, its sites, and their events. A site is a node with
 // its daemons, its devices and its owner's receiver of notifications. A plan is plain data, and
 // does not depend on the node's code.
 #ifndef SHOAL_TESTS_WORLD_SEARCH_PLAN_H
@@ -14,9 +14,9 @@
 #define PLAN_FALL_BACKS  2
 #define PLAN_MOVE_EVENTS 3
 
-// The events that have a draw of their own come last in a plan.
+// Events that are drawn separately take the last slots of a plan.
 enum plan_slot {
-    PLAN_SLOT_REST = 27, // in a plan that has one
+    PLAN_SLOT_REST = 27, // only in a plan with has_rest
     PLAN_SLOT_MOVE,
     PLAN_SLOT_ADDRESS = PLAN_SLOT_MOVE + PLAN_MOVE_EVENTS,
     PLAN_SLOT_DELAY,
@@ -33,9 +33,8 @@ enum plan_activation { ACTIVATION_NEVER, ACTIVATION_DURING, ACTIVATION_BEFORE };
 // What happens to the store of one node. An outdated one ends before the links that the peers keep.
 enum plan_store { PLAN_STORE_USUAL, PLAN_STORE_OUTDATED, PLAN_STORE_DAMAGED };
 
-// All that a plan is drawn from. With an activation, the coin is always Bitcoin Cash. Real devices
-// mine in a club or private pool on Bitcoin: only that test chain has room for shares below a
-// grain.
+// The inputs of plan_draw. With an activation, the coin is always Bitcoin Cash. Real devices mine
+// in a club or private pool on Bitcoin: only that test chain allows shares easier than a grain.
 struct plan_origin {
     uint64_t seed;
     enum plan_activation activation;
@@ -50,7 +49,7 @@ struct plan_settings {
     bool has_daemon[COINS_COUNT];
     bool borrows, lends, requires_aux;
     unsigned lenders;    // a bit for each site whose key it names
-    unsigned fall_backs; // it has the first so many fall-back pools
+    unsigned fall_backs; // number of fall-back pools that it uses, from the first on
     unsigned split_percent;
     unsigned back_s;
 };
@@ -62,7 +61,7 @@ struct plan_device {
     const struct device_kind *kind; // NULL: a plain one, which can use any job
     bool has_vardiff;
     struct device_habits habits;
-    // Of a kind with closed firmware.
+    // Only for kinds with closed firmware.
     size_t coinbase_max; // 0: none
     enum device_overflow overflow;
 };
@@ -124,10 +123,10 @@ struct plan_event {
     bool is_present;
     enum plan_event_kind kind;
     unsigned way; // which of the kind's variants
-    // Its subject. A member that the kind does not use is 0.
+    // What the event acts on. A member that the kind does not use is 0.
     unsigned site;
     unsigned part; // a coin, a device or a fall-back pool
-    int64_t at_ms; // after the pool has reached its age; a few kinds begin before
+    int64_t at_ms; // counted from plan.age_ms; a few kinds begin earlier
     int64_t lasts_ms;
 };
 
@@ -141,7 +140,7 @@ struct plan {
     bool has_real_devices;
     enum plan_store store;
     bool has_rendezvous;     // the nodes have no seed, and meet in the world's DHT
-    unsigned retarget_block; // the first one of the story with other bits; 0: none
+    unsigned retarget_block; // the story's first block with different bits; 0: none
     bool is_retarget_easier;
     struct plan_terms terms[PLAN_FALL_BACKS];
     struct plan_site sites[PLAN_SITES_MAX];

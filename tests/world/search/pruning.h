@@ -7,14 +7,14 @@
 
 #include "tests/world/search/events.h"
 
-// After the event's start.
+// Both times count from the event's start.
 #define PRUNING_ABSENCE_MS (3 * MINUTE)
 #define PRUNING_DONE_MS    (50 * MINUTE)
 
-// Gives a new pool so short a history that the event can outgrow it.
+// Shortens the history that a new pool keeps, so that links are pruned during the event.
 void pruning_shorten_history(struct pool *pool);
 
-// The end fails the story unless all of the above has happened.
+// pruning_end fails the story unless all steps described above have happened.
 event_action pruning_step, pruning_end;
 
 #endif

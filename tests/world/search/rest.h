@@ -1,5 +1,5 @@
 // The event NODE_RESTS. Before the other events, a node is twice cut off from a larger miner, whose
-// chain then wins. Its credit watch must begin a rest, which the owner ends among the other events.
+// chain then wins. Its credit watch must begin a rest, which the owner ends during later events.
 #ifndef SHOAL_TESTS_WORLD_SEARCH_REST_H
 #define SHOAL_TESTS_WORLD_SEARCH_REST_H
 
@@ -12,8 +12,8 @@ unsigned rest_rival(const struct plan_event *event);
 
 event_action rest_begin, rest_step, rest_end;
 
-// Both are false for a node that must not rest. They differ while the rest begins, and after the
-// node has lost or left its store.
+// Whether the node may be resting, and whether it must be. The two differ while the rest begins,
+// and after the node has lost or left its store.
 bool rest_is_allowed(const struct site *site);
 bool rest_is_due(const struct stage *stage, const struct site *site);
 

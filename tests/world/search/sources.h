@@ -2,8 +2,8 @@
 // and fall-back pools. This is the manual written as a model; it shares no code with the node.
 //
 // A source is *good* if the owner has allowed it and its blocks would reach the chain. It
-// *deceives* if its blocks would not, and the manual admits that the node cannot know that, or not
-// yet.
+// *deceives* if its blocks would not, and the manual admits that the node cannot detect that, or
+// not yet.
 #ifndef SHOAL_TESTS_WORLD_SEARCH_SOURCES_H
 #define SHOAL_TESTS_WORLD_SEARCH_SOURCES_H
 
@@ -22,21 +22,21 @@ struct coin_sources {
     struct spell is_current;
     struct spell is_astray; // it answers, but is cut off, on another tip, or disagrees
     bool has_been_ready;    // while the node used it, it has answered without syncing
-    // It has another activation than the node, which cannot know which of the two is right.
+    // Daemon and node differ on the activation, and the node cannot determine which is right.
     struct spell disagrees;
     // The evidence against a daemon that is astray.
     struct spell trails_own_headers, trails_pool, trails_peer, stands_still;
     struct hash256 tip;
-    // On a test chain, a daemon that returns on another branch is behind only newer blocks.
+    // On a test chain, a daemon that returns on another branch trails only blocks above this.
     int64_t dead_end_height;
-    struct spell is_behind; // the evidence has lasted, so the node must know
-    int64_t known_late_ms;  // in which a daemon with a delay has lacked a block of the pool's links
-    struct spell lags;      // that has added up, so the node must know
+    struct spell is_behind; // the evidence has lasted so long that the node must detect it
+    int64_t known_late_ms;  // total time that a delayed daemon lacked a block of the pool's links
+    struct spell lags;      // known_late_ms is so high that the node must detect the lag
 
     struct spell cheats; // as a lender
     struct lender_bar bars[PLAN_SITES_MAX];
-    struct spell has_loan; // a good one, or a peer that takes empty blocks
-    struct spell is_good;  // daemon or loan, after the time that the node has to find it
+    struct spell has_loan; // it has a good loan, or a peer that accepts empty blocks
+    struct spell is_good;  // it has a good daemon or loan, and has had time to find it
     struct spell has_fees; // a current daemon, or a good loan of a trusted lender
     struct spell is_deceived;
 };
@@ -46,22 +46,21 @@ struct site_sources {
     struct spell runs;
     struct spell has_peer;
     bool may_have_peer;
-    int64_t peers_saved_ms; // when its store first had them; 0: it may have none
-    bool may_be_outdated;   // and so cannot follow its peers yet
-    bool may_search;        // it need not have met the others yet
+    int64_t peers_saved_ms; // when its store first had peers; 0: it may have none
+    bool may_be_outdated;   // its store may be too old to follow its peers yet
+    bool may_search;        // it may still be searching for the other nodes
     struct coin_sources coins[COINS_COUNT];
-    unsigned
-        old_tips; // blocks in a row that its current daemon has supplied to a far too fast clock
-    struct spell may_pool; // a public pool needs a peer, and no rest
+    unsigned old_tips;     // consecutive blocks that seemed old because the clock is far ahead
+    struct spell may_pool; // in a public pool, the node needs a peer and must not be resting
     struct spell has_work; // the node can make good jobs for its devices
     int64_t payouts;       // of its last job
 };
 
-// How the coinbase of its site suits a device. The payouts give its size only within some bytes.
+// Whether a site's coinbase fits a device. Its size is estimated from the payouts, to some bytes.
 struct device_sources {
-    struct spell may_not_fit; // so the node may keep the device out
-    struct spell is_unserved; // the same, while no fall-back pool is good for it
-    bool exceeds_listed_limit, exceeds_true_limit; // surely
+    struct spell may_not_fit; // the coinbase may be too long, so the node may refuse the device
+    struct spell is_unserved; // may_not_fit, and no fall-back pool is good for the device
+    bool exceeds_listed_limit, exceeds_true_limit; // certain despite the estimate
     struct spell overflows; // it has a job that is too long, or has hung up on one
     // It has no job, and the coinbase of a fall-back pool is too long for it.
     struct spell is_unfit_for_fall_back;
@@ -73,20 +72,20 @@ struct sources {
     struct spell serves[STAGE_DEVICES_MAX][PLAN_FALL_BACKS]; // the pool is good for the device
     struct device_sources devices[STAGE_DEVICES_MAX];
     struct spell hangs[PLAN_FALL_BACKS];
-    size_t finds_count; // that it has seen
+    size_t finds_count; // finds processed so far
 };
 
-// `statuses` has the last status of each node. Only the newest block that it has heard of, its
-// number of payouts, and whether it has joined its pool, come from there.
+// `statuses` has the last status of each node. The model reads only three things there: the node's
+// newest block, its number of payouts, and whether it has joined its pool.
 void sources_update(struct sources *sources, const struct stage *stage,
                     const struct json_value *statuses);
-// The time that a site must lose for an alert about wasted work or a late daemon.
+// The time that a site must lose for an alert about wasted work or a lagging daemon.
 int64_t sources_alert_ms(const struct stage *stage, const struct site *site);
-// The coinbase limit by which the node must keep the device out; 0: none.
+// The coinbase size above which the node must refuse the device; 0: no limit.
 size_t sources_listed_limit(const struct device *device);
 // True if a fall-back pool has been good for the device for this long.
 bool sources_have_fall_back(const struct sources *sources, const struct device *device, int64_t ms);
-// True if the device has a job of a fall-back pool that works, or that the node may take to work.
+// True if the device has a job of a fall-back pool that works, or that the node may assume works.
 bool sources_serve_elsewhere(const struct sources *sources, const struct stage *stage,
                              const struct device *device);
 

@@ -18,13 +18,13 @@ static inline void spell_set(struct spell *spell, bool is_on, int64_t now_ms)
     spell->seen_ms = now_ms;
 }
 
-// True if the condition has held for all of this time.
+// True if the condition has held throughout the last `ms`.
 static inline bool spell_has_lasted(const struct spell *spell, int64_t ms)
 {
     return spell->is_on && spell->seen_ms - spell->since_ms >= ms;
 }
 
-// True if the condition has held at some point of this time.
+// True if the condition has held at some point in the last `ms`.
 static inline bool spell_is_recent(const struct spell *spell, int64_t ms)
 {
     return spell->is_on || spell->seen_ms - spell->since_ms < ms;

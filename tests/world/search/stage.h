@@ -10,22 +10,22 @@
 #include "tests/world/actors/inbox.h"
 #include "tests/world/search/plan.h"
 
-#define STAGE_STEP_MS       (5 * SECOND) // between two looks of the judge
+#define STAGE_STEP_MS       (5 * SECOND) // interval of judge_look
 #define STAGE_DEVICES_MAX   (PLAN_SITES_MAX * PLAN_DEVICES_MAX)
-#define STAGE_PLACES        6    // for miners at each node; as many guests come
-#define STAGE_NEWCOMERS_MAX 36   // with the devices, they fit into a message of Stratum V2 of 2 KiB
+#define STAGE_PLACES        6    // limit of miners at each node, and the number of guests
+#define STAGE_NEWCOMERS_MAX 36   // their payouts and the devices' fit a 2 KiB Stratum V2 message
 #define STAGE_PAYOUT_SIZE   31   // bytes in the coinbase, for each address of a story on Bitcoin
 #define STAGE_SHARE_HASHES  1024 // the difficulty that a real device asks for
 
-#define STAGE_FAILING_WORKER "frail" // messages tell it from the others by this name
+#define STAGE_FAILING_WORKER "frail"                 // identifies the failing device in messages
 #define STAGE_REPAIR_LINE    "damaged file repaired" // in a node's log
-// A share is lost with its record, with the body of a link below it, or with a coin header.
+// Damage to these trees can lose a share: its record, the body of a link below it, a coin header.
 #define STAGE_SHARE_TREES (1u << STORE_SHARES | 1u << STORE_BODIES | 1u << STORE_HEADERS)
 
 struct site_backup {
     const char *path; // NULL: none
     int64_t at_ms;
-    unsigned damaged_trees; // whose lost records the process may still have had in memory
+    unsigned damaged_trees; // trees whose lost records the process may still have had in memory
     // The node's holdings before the backup, and at its start after the restore; NULL: not yet.
     const char *before, *after;
 };
@@ -42,30 +42,30 @@ struct site {
     size_t earlier_chains_count;
     struct inbox *inbox;
     struct rig *guests[STAGE_PLACES];           // NULL before their first visit
-    struct site_backup backup, restored;        // the last one that it has made, and restored
+    struct site_backup backup, restored;        // the last backup made, and the last one restored
     int64_t clock_ahead_ms, clock_ahead_min_ms; // now, and the least so far
-    const char *refusal; // of its owner's request, which no event explains; NULL: none
+    const char *refusal; // a refusal of the owner's request that no event explains; NULL: none
     bool is_drained;
     bool is_elsewhere;      // in a pool of its own
-    int64_t started_ms;     // a live upgrade is no start
+    int64_t started_ms;     // time of its last start, not counting live upgrades
     int64_t changed_ms;     // of its last upgrade or reload
     int64_t relisted_ms;    // when a reload last changed its list of lenders; 0: never
     int64_t forgot_ms;      // when a restore, or a stop on a full disk, last cost it records
-    int64_t remembers_ms;   // it has kept those up to this time
+    int64_t remembers_ms;   // its records up to this time survived that loss
     int64_t moved_ms;       // of its last change of pool
     int64_t readdressed_ms; // when it got a new address; 0: never
     int64_t restored_ms;    // of its last restore; 0: never
     int64_t damaged_ms;     // when its store lost a page; 0: never
     unsigned damaged_trees; // the result of damage_store
     int64_t dropped_ms;     // when NODE_RESTS began; 0: never
-    int64_t cut_until_ms;   // that event keeps it from the other nodes
+    int64_t cut_until_ms;   // NODE_RESTS cuts it off from the other nodes until then
     int64_t rejoined_ms;    // when the owner ended that rest; 0: never
-    // It has changed its pool and then ended, all on one full disk. A real node refuses that
-    // change, because it cannot write its files.
+    // The node has changed its pool and then exited, both while its disk was full. A real node
+    // refuses that change, because it cannot write its files.
     bool has_lost_marks;
 };
 
-// Which side has ended the last connection of a device, as far as its node must know.
+// Which side closed a device's last connection, as far as its node must be able to determine.
 enum departure { DEPARTURE_UNSURE, DEPARTURE_OWN, DEPARTURE_SENT };
 
 struct device {
@@ -80,13 +80,13 @@ struct device {
     enum rig_protocol protocol;
     const struct device_kind *kind; // NULL: a plain one
     struct device_model model;      // its true needs
-    double hashes;                  // that a real one has done since its last share
+    double hashes;                  // hashes that a real device has computed since its last share
     int64_t tried_ms;               // when its owner chose "Try it anyway"; 0: that is not in force
     int64_t disturbed_ms;           // when it was last silent, or disconnected by an event
     int64_t readdressed_ms;         // when it first dialled from its site's new address
     int64_t shared_ms;              // when the node last accepted a share
-    int64_t known_ms;    // of its first share that the node cannot have forgotten; 0: none
-    const char *refusal; // of a valid share for a job that it still has; NULL: none
+    int64_t known_ms;    // time of its first share that the node cannot have lost; 0: none
+    const char *refusal; // why a valid share for a job that it still has was refused; NULL: none
 };
 
 // A share that a node has accepted for a job of its own.
@@ -98,7 +98,7 @@ struct find {
     bool is_on_tip[COINS_COUNT];
     bool lacks_daemon[COINS_COUNT]; // its site had none that worked
     bool has_other_rules;           // its site's daemon had another activation
-    int64_t prev_height;            // of the block below its job
+    int64_t prev_height;            // height of the block that its job builds on
     const char *best_link;          // of its node before the find
     int64_t best_link_height;
     int64_t aux_height;     // of its job; 0: none
@@ -116,8 +116,8 @@ struct stage {
     const struct plan *plan;
     struct pool pool;
     unsigned coins;
-    // The rest of each coin's network, and the only peer of the sites' daemons. Its chain is the
-    // true one. No node can call it.
+    // For each coin, a daemon that stands for the remainder of the network. It is the only peer of
+    // the sites' daemons, and has the true chain. No node can call it.
     struct coin_daemon *networks[COINS_COUNT];
     struct foreign_pool *fall_backs[PLAN_FALL_BACKS];
     struct site sites[PLAN_SITES_MAX]; // the present ones
@@ -126,7 +126,7 @@ struct stage {
     // Guests of site 0, who send shares to be paid.
     struct rig *newcomers[STAGE_NEWCOMERS_MAX];
     size_t newcomers_count;
-    const char *pruned_link; // the block of POOL_PRUNES
+    const char *pruned_link; // id of the link that is the block found in POOL_PRUNES
     // This site has missed the links that POOL_PRUNES has pruned. It is NULL until that event ends.
     const struct site *outdated_site;
     struct find *finds;
@@ -152,7 +152,7 @@ const struct hash256 *stage_tip(const struct coin_daemon *daemon);
 const struct chain *stage_chain_of(const struct site *site, enum coin coin, size_t i);
 // Where the blocks of its best chain become fast.
 struct pace stage_pace(const struct coin_daemon *daemon);
-// True if the device has a job that is too short for this many payouts, and has not asked for that.
+// True if the device has a control job: too short for this many payouts, without having asked.
 bool stage_has_control(const struct device *device, int64_t payouts);
 // The device's row in the list of refused miners of its running node; absent if it has none.
 struct json_value stage_find_refusal(const struct device *device);
@@ -168,7 +168,7 @@ bool stage_has_link(const struct site *site, const char *id);
 bool stage_is_link(const struct find *find);
 bool stage_has_new_address(const struct stage *stage, const struct site *site, int64_t within_ms);
 bool stage_is_off(const struct stage *stage, const struct device *device);
-// The event of this kind that the subject is in; NULL if there is none.
+// The event of this kind in progress for this site and part; NULL if there is none.
 const struct plan_event *stage_find_event(const struct stage *stage, enum plan_event_kind kind,
                                           unsigned site, unsigned part);
 

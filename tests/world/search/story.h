@@ -1,4 +1,4 @@
-// Words a plan for people. Times are those of the nodes' logs.
+// Prints a plan in readable form. Times match those in the nodes' logs.
 #ifndef SHOAL_TESTS_WORLD_SEARCH_STORY_H
 #define SHOAL_TESTS_WORLD_SEARCH_STORY_H
 

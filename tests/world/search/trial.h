@@ -1,4 +1,4 @@
-// Plays a plan before the judge, in a process of its own. A crash or a hang is then a verdict like
+// Runs and judges a plan in a process of its own. A crash or a hang is then a verdict like
 // any other, and can be shrunk.
 #ifndef SHOAL_TESTS_WORLD_SEARCH_TRIAL_H
 #define SHOAL_TESTS_WORLD_SEARCH_TRIAL_H
@@ -22,7 +22,7 @@ struct trial {
 struct trial trial_begin(const struct plan *plan);
 // Waits until one of all running trials has ended, and returns its index.
 size_t trial_await_any(const struct trial *trials, size_t count);
-// Waits for its end.
+// Waits until the trial has ended.
 struct trial_result trial_end(const struct trial *trial);
 
 #endif
