@@ -1,4 +1,4 @@
-// A file of real chain data: what its name says, its content, and the result of its check. main.c
+// A file of real chain data: the facts in its name, its content, and its check's result. main.c
 // reads the files, and headers.c and blocks.c check them.
 #ifndef SHOAL_TESTS_CHAIN_DATA_DATA_FILE_H
 #define SHOAL_TESTS_CHAIN_DATA_DATA_FILE_H
@@ -17,7 +17,7 @@ struct data_file {
 
 // Reads the content, and unpacks it if the name ends in .gz. Prints a failure.
 bool data_file_read(struct data_file *file, const char *path);
-// Print the line of a check. They return true and false, so that a check can end with them.
+// Print the result of a check. `pass` returns true and `fail` false, for the check to return.
 bool data_file_pass(const struct data_file *file, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 bool data_file_fail(const struct data_file *file, const char *format, ...)

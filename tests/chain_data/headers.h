@@ -7,13 +7,13 @@
 
 // Consecutive headers of 80 bytes must be valid, with their proof of work.
 bool headers_check_run(const struct data_file *file);
-// Lines of height and header must be consecutive and valid, on a chain whose bits follow from the
-// parent alone. They must confirm the anchor of its built-in pool, if they have that height.
+// Each line has a height and a header, of a chain whose bits depend on the parent alone. Headers
+// must be consecutive and valid, and match the built-in pool's anchor if they include its height.
 bool headers_check_lines(const struct data_file *file);
-// Lines of chain, height and header must confirm the anchors of the built-in pools, and the
-// retargets between them.
+// Each line has a chain, a height and a header. The headers must confirm the anchors of the
+// built-in pools, and the retargets between them.
 bool headers_check_anchors(const struct data_file *file);
-// Lines of a period's last height, its time and the next bits must follow from each other.
+// Each line has a period's last height, its time and the next bits. All retargets must match.
 bool headers_check_retargets(const struct data_file *file);
 // The times of all blocks from the first one on must give the published work of the chain.
 bool headers_check_times(const struct data_file *file);

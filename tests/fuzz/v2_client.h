@@ -11,7 +11,7 @@ struct v2_client_channel {
     uint32_t id;
     uint32_t group;
     bool is_standard;
-    bool is_closing; // by a message that the server may not have read
+    bool is_closing; // the client has closed it, but the server may not have read that yet
     bool has_block;  // received SetNewPrevHash
     size_t rolled_size;
     uint32_t job;
@@ -30,7 +30,7 @@ struct v2_client {
     size_t channels_count;
 };
 
-// Of all clients of the fuzzer.
+// The keys that all clients of the fuzzer use.
 extern const struct v2_noise_keys v2_client_keys;
 
 void v2_client_open(struct v2_client *client, uint64_t session);

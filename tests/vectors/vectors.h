@@ -1,4 +1,4 @@
-// Runs the project's test vectors, protocol.md in numbers, against the product's code. main.c finds
+// Runs the test vectors for protocol.md against the product's code. main.c finds
 // the files, vectors.c reads and compares fields, and there is one file x_case.c per kind of case.
 //
 // A runner reads its inputs with vector_read_*, compares results with vector_check_*, and lists the
@@ -102,7 +102,7 @@ bool vector_read_any_script(const struct vector_case *c, struct json_value objec
                             struct script *out);
 bool vector_read_branch(const struct vector_case *c, struct json_value object, const char *name,
                         struct merkle_branch *out);
-// The row that the case's `chain` names.
+// The parameters of the chain that the case's `chain` names.
 bool vector_read_chain(const struct vector_case *c, const struct chain_params **params);
 // Version and auxiliary chain of the object `pool`, which decide the form of shares; version 1 if
 // there is none. Other keys may be missing.
@@ -110,13 +110,13 @@ bool vector_read_form(const struct vector_case *c, struct pool *out);
 // The object `pool` of a case. Its pool_id is compared if present.
 bool vector_read_pool(const struct vector_case *c, struct pool *out);
 
-// The same for a value without a name, as in arrays. Reports nothing.
+// Like vector_read_*, for a value without a name, as in arrays. These report nothing.
 bool vector_value_blob(struct json_value value, struct buffer *out);
 bool vector_value_u64(struct json_value value, uint64_t *out);
 bool vector_value_u256(struct json_value value, struct u256 *out);
 bool vector_value_bits(struct json_value value, uint32_t *out);
-// "script:number". The script may be any bytes, because orders are also tested with scripts that
-// cannot be paid.
+// Reads "script:number". The script may be any bytes, because sorting is also tested with scripts
+// that cannot be paid.
 bool vector_value_pair(struct json_value value, struct script *script, struct u256 *number);
 
 // Compare a result with the key `name` of an object in `expect`. An absent key is skipped. A
@@ -149,15 +149,14 @@ void vector_known_keys(const struct vector_case *c, struct json_value object, co
 // disagree. Returns true if both accept, so that there is a result to compare.
 bool vector_agrees_to_accept(const struct vector_case *c, bool accepted);
 
-// Compares a list of coinbase outputs with payout_sha256: one SHA256 of u64 amount, varbytes script
-// for each output.
+// Computes payout_sha256 of a list of coinbase outputs: one SHA256 over the u64 amount and varbytes
+// script of each output.
 void vector_outputs_sha256(const struct coinbase_output *outputs, size_t count,
                            struct hash256 *hash);
 
-// Builds a coinbase from the inputs of coinbase.json (height, extranonce, outputs or
-// outputs_recipe, witness_commitment, in version 2 also flags and aux), with the commitment (and in
-// version 1 aux) from info, and appends it to
-// `coinbase`. If an input is missing, reports it and returns false.
+// Appends a coinbase built from the inputs of coinbase.json: height, extranonce, outputs or
+// outputs_recipe, witness_commitment, and in version 2 also flags and aux. `info` supplies the
+// commitment, and in version 1 aux. If an input is missing, reports it and returns false.
 bool vector_build_coinbase(const struct vector_case *c, struct json_value parts,
                            const struct share_info *info, struct buffer *coinbase);
 // share_info of a case, for a pool of this form.
