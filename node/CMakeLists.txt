@@ -54,7 +54,7 @@ add_custom_target(openapi ALL DEPENDS ${CMAKE_BINARY_DIR}/openapi.json)
 set_source_files_properties(coin/curve.c PROPERTIES COMPILE_OPTIONS "${KERNEL_OPTIONS}")
 # The date of the manual pages; SOURCE_DATE_EPOCH decides where it is set.
 string(TIMESTAMP manual_date "%Y-%m-%d" UTC)
-set_source_files_properties(cli/command/command_man.c
+set_source_files_properties(cli/command/man.c
   PROPERTIES COMPILE_DEFINITIONS SHOAL_DATE="${manual_date}")
 
 add_subdirectory(packaging)

@@ -2,9 +2,9 @@
 #include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
-#include "node/cli/command/command_help.h"
-#include "node/cli/command/command_line.h"
-#include "node/cli/command/command_table.h"
+#include "node/cli/command/help.h"
+#include "node/cli/command/line.h"
+#include "node/cli/command/table.h"
 #include "node/io/http/authorities.h"
 
 static bool is_help(const char *word)

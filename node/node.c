@@ -3,11 +3,11 @@
 #include <stdlib.h>
 #include "node/api/accounts/access.h"
 #include "node/api/actions/http_port.h"
-#include "node/api/actions/operate.h"
-#include "node/api/backup/backup_overrides.h"
-#include "node/api/documents/report.h"
-#include "node/api/documents/report_queue.h"
-#include "node/api/metrics/meter.h"
+#include "node/api/actions/action.h"
+#include "node/api/backup/overrides.h"
+#include "node/api/documents/document.h"
+#include "node/api/documents/queue.h"
+#include "node/api/metrics/metrics.h"
 #include "node/notify/notify.h"
 #include "node/api/server/control.h"
 #include "node/api/server/dashboard.h"
@@ -22,7 +22,7 @@
 #include "node/mining/upgrade/takeover.h"
 #include "node/mining/upgrade/upgrade.h"
 #include "node/view/view.h"
-#include "sharechain/pool/pool_built_in.h"
+#include "sharechain/pool/built_in.h"
 #include "sharechain/store/copy.h"
 
 #define STOP_WAIT_MS 1500

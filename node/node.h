@@ -1,6 +1,6 @@
 // A whole node: makes the layers from the bottom up, passes the events of mining to their
 // subscribers, and owns the callbacks of the event loop. docs/development/architecture.md shows the
-// layers. Created and freed by command_node.c only.
+// layers. Created and freed by command/node.c only.
 #ifndef SHOAL_NODE_NODE_H
 #define SHOAL_NODE_NODE_H
 
@@ -8,7 +8,7 @@
 #include <stddef.h>
 #include "node/base/error.h"
 #include "node/base/limits.h"
-#include "node/base/log.h"
+#include "node/base/telemetry/log.h"
 #include "node/config/config.h"
 #include "node/io/net/loop.h"
 #include "sharechain/pool/pool.h"

@@ -24,7 +24,7 @@ set(words 0.0.0.0 18332 18443 19332 19443 22555 3333 443 44555 48332 80 8080 833
 file(GLOB_RECURSE files RELATIVE ${TOP}
   ${TOP}/node/*.[ch] ${TOP}/dht/*.[ch] ${TOP}/sharechain/*.[ch] ${TOP}/stratum/*.[ch])
 list(FILTER files EXCLUDE REGEX ^node/cli/)
-foreach(file IN LISTS files ITEMS node/cli/command/command_node.c)
+foreach(file IN LISTS files ITEMS node/cli/command/node.c)
   file(READ "${TOP}/${file}" text)
   string(REGEX REPLACE "#include[^\n]*|[ \n]// [^\n]*|\\\\.|[][;]" " " text "\n${text}")
   string(REGEX MATCHALL "\"[^\"\n]*\"" text "${text}")

@@ -37,16 +37,16 @@
 #ifndef SHOAL_SHARECHAIN_STATE_H
 #define SHOAL_SHARECHAIN_STATE_H
 
-#include "node/base/log.h"
-#include "node/base/map.h"
-#include "node/base/ring.h"
+#include "node/base/telemetry/log.h"
+#include "node/base/collections/map.h"
+#include "node/base/collections/ring.h"
 #include "node/coin/pow/pow.h"
 #include "node/coin/pow/target.h"
-#include "sharechain/block_shares.h"
-#include "sharechain/cheap.h"
+#include "sharechain/chain/block_shares.h"
+#include "sharechain/validation/cheap.h"
 #include "sharechain/sharechain.h"
-#include "sharechain/tidy.h"
-#include "sharechain/trail.h"
+#include "sharechain/history/tidy.h"
+#include "sharechain/rules/trail.h"
 
 // A payout script in use. Scripts of the auxiliary chain have entries of their own, so that windows
 // hold both sums (section 7).

@@ -1,9 +1,9 @@
-#include "stratum/v2/v2_session.h"
+#include "stratum/v2/session.h"
 
 #include "node/base/memory.h"
-#include "stratum/connections_internal.h"
-#include "stratum/feeds_internal.h"
-#include "stratum/submit.h"
+#include "stratum/connections/connections.h"
+#include "stratum/feeds/feeds.h"
+#include "stratum/shares/submit.h"
 
 void engine_enter(struct stratum *stratum, struct now now)
 {

@@ -9,15 +9,15 @@
 #ifndef SHOAL_STRATUM_ENGINE_H
 #define SHOAL_STRATUM_ENGINE_H
 
-#include "node/base/log_limit.h"
-#include "node/base/map.h"
-#include "node/base/ring.h"
-#include "stratum/balance.h"
-#include "stratum/owners.h"
-#include "stratum/recording.h"
+#include "node/base/telemetry/log_limit.h"
+#include "node/base/collections/map.h"
+#include "node/base/collections/ring.h"
+#include "stratum/difficulty/balance.h"
+#include "stratum/admission/turned_away.h"
+#include "stratum/connections/recording.h"
 #include "stratum/service.h"
-#include "stratum/session.h"
-#include "stratum/suspects.h"
+#include "stratum/connections/session.h"
+#include "stratum/devices/suspects.h"
 
 #define HOUSEKEEPING_MS     10000
 #define STRATUM_REFUSED_MAX 32

@@ -1,6 +1,6 @@
 #include "stratum/service.h"
 
-#include "node/base/log.h"
+#include "node/base/telemetry/log.h"
 #include "stratum/engine.h"
 
 void service_init(struct service *service)

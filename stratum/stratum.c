@@ -5,12 +5,12 @@
 #include <string.h>
 #include "node/base/memory.h"
 #include "node/coin/pow/target.h"
-#include "stratum/admission_internal.h"
-#include "stratum/connections_internal.h"
-#include "stratum/feeds_internal.h"
-#include "stratum/jobs_internal.h"
-#include "stratum/submit.h"
-#include "stratum/v2/v2_session.h"
+#include "stratum/admission/admission.h"
+#include "stratum/connections/connections.h"
+#include "stratum/feeds/feeds.h"
+#include "stratum/jobs/jobs.h"
+#include "stratum/shares/submit.h"
+#include "stratum/v2/session.h"
 
 #define OUT_SIZE_MAX          (4u << 20)
 #define SHARES_PER_MINUTE     15   // of a miner

@@ -16,18 +16,18 @@
 #include <stdint.h>
 #include "node/base/bytes.h"
 #include "node/base/env.h"
-#include "node/base/hash.h"
+#include "node/base/encoding/hash.h"
 #include "node/base/team.h"
-#include "node/base/ip.h"
-#include "node/base/log.h"
+#include "node/base/addresses/ip.h"
+#include "node/base/telemetry/log.h"
 #include "node/base/time.h"
-#include "node/base/u256.h"
+#include "node/base/encoding/u256.h"
 #include "node/coin/chain_params.h"
 #include "node/coin/coinbase.h"
 #include "node/coin/header.h"
 #include "node/coin/script.h"
 #include "stratum/login/miner_options.h"
-#include "stratum/v2/v2_noise.h"
+#include "stratum/v2/noise.h"
 
 struct stratum;
 struct channel;
@@ -249,11 +249,11 @@ struct stratum_refused_device {
     uint32_t coinbase_max;        // largest coinbase of its firmware; 0: unknown or not the reason
     uint32_t coinbase_size;       // size of the coinbase that was too long; 0: not the reason
     uint32_t coinbase_good;       // with a symptom: longest coinbase with a valid share; 0: none
-    enum stratum_symptom symptom; // NONE unless a test (watch.h) showed the failure
+    enum stratum_symptom symptom; // NONE unless a test (devices/screening.h) showed the failure
     bool is_presumed;             // it is refused only because of a presumed coinbase_max
     bool is_diverted; // it gets the fall-back pool instead; `time` is then renewed with its jobs
     bool is_guest;
-    bool is_nearby;   // in the node's own network (owners.h)
+    bool is_nearby;   // in the node's own network (admission/turned_away.h)
     char reason[320]; // the message sent to the device
 };
 
@@ -657,7 +657,8 @@ typedef void stratum_refused_visitor(void *context, const struct stratum_refused
 void stratum_each_refused(const struct stratum *stratum, stratum_refused_visitor *visitor,
                           void *context);
 
-// Counts of miners that cannot mine, without guests; up to 32 per reason and list (owners.h).
+// Counts of miners that cannot mine, without guests; up to 32 per reason and list
+// (admission/turned_away.h).
 #define STRATUM_UNSERVED_MS 900000 // a miner at its backup pool tries again within ten minutes
 #define STRATUM_BANNED_MS   (600000 + STRATUM_UNSERVED_MS) // a ban, and the miner's return after it
 struct stratum_rebuffs {
@@ -714,9 +715,10 @@ struct stratum_totals {
     // The limit that has refused one of the owner's miners in the last STRATUM_REFUSING_MS;
     // STRATUM_CONNECTED if none has.
     enum stratum_refusal refusing;
-    bool is_refusing_nearby; // a limit has refused a host in the node's own network (owners.h)
-    bool has_seen_nearby;    // such a host has tried to connect since the start
-    bool has_refused;        // a limit has refused one of the owner's miners within admitting_ms
+    // A limit has refused a host in the node's own network (admission/turned_away.h).
+    bool is_refusing_nearby;
+    bool has_seen_nearby; // such a host has tried to connect since the start
+    bool has_refused;     // a limit has refused one of the owner's miners within admitting_ms
     // How long this process has been admitting miners, and how long it has had its own work for
     // them, both without a break. Faults of miners can be observed only during these times.
     int64_t admitting_ms, own_work_ms;

@@ -8,9 +8,9 @@
 //   last miners waiting for ever.
 #include <stdlib.h>
 #include "node/base/memory.h"
-#include "stratum/feeds_internal.h"
-#include "stratum/jobs_internal.h"
-#include "stratum/v2/v2_session.h"
+#include "stratum/feeds/feeds.h"
+#include "stratum/jobs/jobs.h"
+#include "stratum/v2/session.h"
 
 static const struct {
     walk_visitor *visit;

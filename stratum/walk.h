@@ -3,7 +3,7 @@
 #ifndef SHOAL_STRATUM_WALK_H
 #define SHOAL_STRATUM_WALK_H
 
-#include "stratum/channel.h"
+#include "stratum/connections/channel.h"
 
 struct feed_miners;
 

@@ -9,9 +9,11 @@
 # A test is short unless it is listed here. List it if it takes more than about a second of a recent
 # processor, so that the default tier keeps its five minutes.
 set(LONG_TESTS chain_port_headers_test dht_network_test dht_sync_hostile_test
-  documents_report_workers_test miners_worker_pace_test mining_plan_test payments_ledger_scan_test
-  server_control_test sharechain_cheap_test sharechain_header_store_test sharechain_late_test
-  sharechain_levels_test sharechain_own_share_test sharechain_proof_test store_damage_test
+  documents_workers_test miners_worker_pace_test mining_plan_test payments_ledger_scan_test
+  server_control_test sharechain_validation_cheap_test sharechain_headers_store_test
+  sharechain_history_late_test
+  sharechain_chain_levels_test sharechain_validation_own_share_test sharechain_history_proof_test
+  store_damage_test
   world_access world_borrowing_losses world_borrowing_strangers world_borrowing_trust
   miners_work_log_test stratum_walk_test world_pausing world_cash_work world_checklist
   world_chain_payments world_choice world_daemon_progress world_delivery world_fallback world_gaps
@@ -21,13 +23,15 @@ set(LONG_TESTS chain_port_headers_test dht_network_test dht_sync_hostile_test
   world_search_57351 world_search_57374 world_search_160
   world_settings world_split world_surge world_tcp_join world_upstream_login world_paid_once
   payments_ledger_repair_test
-  notify_slow_worker_test world_miner_facts world_notify world_scope world_watch)
+  notify_detectors_slow_worker_test world_miner_facts world_notify world_scope world_screening)
 
 # These need the most time under the sanitizers. Tests of foreign input do not belong here.
 set(SLOW_TESTS dht_test dht_mend_test dht_network_mend_test dht_gossip_mesh_test dht_sync_test
   world_members
-  miner_v2_test stratum_memory_test stratum_share_test sharechain_base_test sharechain_beside_test
-  sharechain_prune_test sharechain_repair_test sharechain_replace_test sharechain_restart_test
+  miner_v2_test stratum_memory_test stratum_shares_share_test sharechain_history_base_test
+  sharechain_history_beside_test
+  sharechain_history_prune_test sharechain_history_repair_test sharechain_history_replace_test
+  sharechain_history_restart_test
   standings_test standings_bounds_test store_chore_test store_copy_test store_fault_test
   store_sector_test world_breakdown world_dead_board
   world_upgrade.standard world_upgrade.extended world_late_daemon

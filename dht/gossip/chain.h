@@ -15,9 +15,9 @@
 #include "node/base/bytes.h"
 #include "node/base/coin.h"
 #include "node/base/found.h"
-#include "node/base/hash.h"
+#include "node/base/encoding/hash.h"
 #include "node/base/time.h"
-#include "node/base/u256.h"
+#include "node/base/encoding/u256.h"
 #include "node/coin/share_types.h"
 
 #define CHAIN_LOCATOR_MAX   64   // ids in a locator, newest first

@@ -3,7 +3,7 @@
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
-#include "dht/gossip/gossip_state.h"
+#include "dht/gossip/state.h"
 #include "node/base/memory.h"
 
 #define SEEN_MAX    65536 // default

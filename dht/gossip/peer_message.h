@@ -36,7 +36,7 @@
 #include <stdint.h>
 #include "dht/gossip/chain.h"
 #include "node/base/bytes.h"
-#include "node/base/hash.h"
+#include "node/base/encoding/hash.h"
 
 #define PEER_VERSION          1
 #define PEER_IDS_MAX          64   // ids in HAVE or WANT
@@ -97,7 +97,7 @@ enum peer_bye {
 };
 const char *peer_bye_text(enum peer_bye reason);
 
-// Faults of a peer. network_peers.c assigns the penalties.
+// Faults of a peer. network/peers.c assigns the penalties.
 enum peer_fault {
     PEER_FAULT_MALFORMED,
     PEER_FAULT_OUT_OF_ORDER,  // a message before HELLO

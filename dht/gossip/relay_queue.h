@@ -13,7 +13,7 @@
 #include <stdint.h>
 #include "dht/gossip/chain.h"
 #include "node/base/time.h"
-#include "node/base/token_bucket.h"
+#include "node/base/pacing/token_bucket.h"
 
 #define RELAY_RATE        90         // tokens per second (peer_message_tokens)
 #define RELAY_SHARE_BYTES (1u << 20) // memory for each rank of shares

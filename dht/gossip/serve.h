@@ -1,5 +1,5 @@
 // Answers the GET_ requests of peers from the share-chain. Limits per peer: a byte rate, and
-// answers of at most PEER_ANSWER_BYTES_MAX. Used by network_answers.c only.
+// answers of at most PEER_ANSWER_BYTES_MAX. Used by network/answers.c only.
 #ifndef SHOAL_DHT_GOSSIP_SERVE_H
 #define SHOAL_DHT_GOSSIP_SERVE_H
 
@@ -10,7 +10,7 @@
 #include "dht/transport/transport.h"
 #include "node/base/bytes.h"
 #include "node/base/time.h"
-#include "node/base/token_bucket.h"
+#include "node/base/pacing/token_bucket.h"
 
 #define SERVE_BYTES_SECOND (16u << 20) // to one peer
 #define SERVE_BURST        (32u << 20) // after a pause

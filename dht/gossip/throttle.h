@@ -3,7 +3,7 @@
 //
 // A rate alone is not enough: a connection can stall for a minute and then deliver everything at
 // once. So tokens come back only after the peer is known to have read their messages, which it
-// shows by answering a later ping. Used by network_streams.c only.
+// shows by answering a later ping. Used by network/streams.c only.
 #ifndef SHOAL_DHT_GOSSIP_THROTTLE_H
 #define SHOAL_DHT_GOSSIP_THROTTLE_H
 
@@ -13,7 +13,7 @@
 #include "dht/gossip/peer_message.h"
 #include "dht/transport/transport.h"
 #include "node/base/time.h"
-#include "node/base/token_bucket.h"
+#include "node/base/pacing/token_bucket.h"
 
 // A zeroed throttle is that of a new connection.
 struct throttle {

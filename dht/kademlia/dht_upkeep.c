@@ -1,6 +1,6 @@
 // Periodic work: joining, maintaining the routing tables, publishing the record.
 #include "dht/kademlia/dht_state.h"
-#include "node/base/backoff.h"
+#include "node/base/pacing/backoff.h"
 
 #define BOOT_WAIT_MS      250 // for further answers after the first one
 #define BOOT_AGAIN_MAX_MS 60000

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
-#include "node/base/sorted.h"
+#include "node/base/collections/sorted.h"
 
 #define MARKS_BITS 2048 // many times the queries of one look-up
 

@@ -13,7 +13,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include "dht/transport/contact.h"
-#include "node/base/hash.h"
+#include "node/base/encoding/hash.h"
 
 #define LOOKUP_PATHS_MAX      8
 #define LOOKUP_RESULTS_MAX    16

@@ -16,8 +16,8 @@
 #include "dht/transport/identity.h"
 #include "node/base/bytes.h"
 #include "node/base/coin.h"
-#include "node/base/hash.h"
-#include "node/base/u256.h"
+#include "node/base/encoding/hash.h"
+#include "node/base/encoding/u256.h"
 
 #define LOAN_TEMPLATE_MAX  PEER_TEMPLATE_MAX  // bytes
 #define LOAN_BLOCK_MAX     PEER_HAND_OVER_MAX // bytes of a found block without its transactions

@@ -15,7 +15,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "dht/loans/peer_borrower_state.h"
-#include "node/base/backoff.h"
+#include "node/base/pacing/backoff.h"
 #include "node/base/memory.h"
 
 #define STEP_MS       1000

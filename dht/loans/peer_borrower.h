@@ -1,5 +1,5 @@
 // The borrower's side of loans: chooses a lender for each coin, changes and leaves it, fetches the
-// headers that its templates build on, and delivers found blocks. dht/network_loans.c calls it.
+// headers that its templates build on, and delivers found blocks. dht/network/loans.c calls it.
 // It does no I/O. The top of peer_borrower.c describes the states.
 #ifndef SHOAL_DHT_LOANS_PEER_BORROWER_H
 #define SHOAL_DHT_LOANS_PEER_BORROWER_H

@@ -4,7 +4,7 @@
 #include <assert.h>
 #include <stdlib.h>
 #include "dht/loans/peer_borrower_state.h"
-#include "node/base/backoff.h"
+#include "node/base/pacing/backoff.h"
 #include "node/base/memory.h"
 
 #define HAND_OVERS_MAX 16 // of one coin that wait for a receipt; older ones are given up

@@ -7,7 +7,7 @@
 #define SHOAL_DHT_LOANS_PEER_BORROWER_STATE_H
 
 #include "dht/loans/peer_borrower.h"
-#include "node/base/token_bucket.h"
+#include "node/base/pacing/token_bucket.h"
 
 #define LOANS_MAX     12  // per coin: the present loan, and candidates asked within LOAN_SILENT_MS
 #define STANDINGS_MAX 128 // per coin; more than there are peers

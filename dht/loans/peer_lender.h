@@ -1,12 +1,12 @@
 // The lender's side of loans: sends the newest template of each coin to the peers that have asked
-// for it, and answers the blocks that they hand over. dht/network_loans.c calls it. It does no I/O.
+// for it, and answers the blocks that they hand over. dht/network/loans.c calls it. It does no I/O.
 #ifndef SHOAL_DHT_LOANS_PEER_LENDER_H
 #define SHOAL_DHT_LOANS_PEER_LENDER_H
 
 #include "dht/gossip/peer_message.h"
 #include "dht/loans/loan.h"
 #include "dht/transport/transport.h"
-#include "node/base/token_bucket.h"
+#include "node/base/pacing/token_bucket.h"
 
 struct peer_lender;
 

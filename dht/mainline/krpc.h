@@ -6,7 +6,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
-#include "dht/mainline/mainline_node.h"
+#include "dht/mainline/node.h"
 
 #define KRPC_SIZE_MAX       1500
 #define KRPC_QUERY_SIZE_MAX 256

@@ -15,10 +15,10 @@
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
-#include "dht/mainline/mainline_found.h"
-#include "dht/mainline/mainline_lookup.h"
+#include "dht/mainline/found.h"
+#include "dht/mainline/lookup.h"
 #include "node/base/memory.h"
-#include "node/base/token_bucket.h"
+#include "node/base/pacing/token_bucket.h"
 
 #define SEARCH_FIRST_MS 60000  // from the start of a search to its second round; doubles up to:
 #define SEARCH_LAST_MS  480000 // and from then on:

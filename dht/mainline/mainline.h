@@ -4,14 +4,14 @@
 // It is a read-only client (BEP 5, BEP 43): IPv4, no routing table, and it answers no queries.
 // Each *round* looks up all info hashes at once, announces, and reports the endpoints to knock at.
 //
-// The engine does no I/O and resolves no names. dht/network_rendezvous.c drives it.
+// The engine does no I/O and resolves no names. dht/network/rendezvous.c drives it.
 #ifndef SHOAL_DHT_MAINLINE_MAINLINE_H
 #define SHOAL_DHT_MAINLINE_MAINLINE_H
 
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
-#include "dht/mainline/mainline_saved.h"
+#include "dht/mainline/saved.h"
 #include "dht/transport/identity.h"
 #include "node/base/env.h"
 #include "node/base/time.h"
@@ -94,7 +94,7 @@ struct mainline_stats {
     uint64_t knocks;
     // Of the latest round:
     size_t nodes_answered;        // different DHT nodes
-    size_t addresses_found;       // addresses of other nodes, after the limits of mainline_found.h
+    size_t addresses_found;       // addresses of other nodes, after the limits of found.h
     struct mono_time found_since; // all rounds since then found addresses; else MONO_NEVER
     size_t saved_nodes;
 };

@@ -1,5 +1,5 @@
 # Choosing, limiting and banning peers.
 shoal_library(shoal_peers
-  SOURCES peers.c peers_bans.c peers_book.c peers_drop.c peers_inbound.c
-    peers_outbound.c peers_public.c peers_saved.c
+  SOURCES peers.c bans.c book.c drop.c inbound.c
+    outbound.c public.c saved.c
   LINKS shoal_transport)

@@ -4,7 +4,7 @@
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
-#include "dht/peers/peers_state.h"
+#include "dht/peers/state.h"
 #include "node/base/memory.h"
 
 const char *peer_role_text(enum peer_role role)

@@ -2,8 +2,8 @@
 // book of known nodes, chooses outbound peers, admits and evicts inbound ones, and counts faults
 // and bans.
 //
-// dht/network.c calls it. It opens and sends nothing. All its memory is bounded, and its decisions
-// depend on the calls and on env only.
+// dht/network/network.c calls it. It opens and sends nothing. All its memory is bounded, and its
+// decisions depend on the calls and on env only.
 #ifndef SHOAL_DHT_PEERS_PEERS_H
 #define SHOAL_DHT_PEERS_PEERS_H
 

@@ -1,16 +1,16 @@
 // The sync engine's peers, phase and main step. The other files do one job each:
 //
-//   sync_lead.c     compares claims and proofs with the own chain; decides whether minting stops
-//   sync_claim.c    chooses the claim to prove next
-//   sync_prove.c    fetches and checks the skeletons of that claim
-//   sync_fetch.c    fetches the proven chain in batches, and handles their failures
-//   sync_choice.c   chooses the peer for a batch
-//   sync_batch.c    holds the data of one batch
-//   sync_add.c      adds the first batch to the share-chain
-//   sync_lack.c     requests what waiting objects refer to
-//   sync_loose.c    fetches shares that no link has credited yet
-//   sync_request.c  sends requests, and times them out
-//   sync_stats.c    estimates the progress
+//   lead.c     compares claims and proofs with the own chain; decides whether minting stops
+//   claim.c    chooses the claim to prove next
+//   prove.c    fetches and checks the skeletons of that claim
+//   fetch.c    fetches the proven chain in batches, and handles their failures
+//   choice.c   chooses the peer for a batch
+//   batch.c    holds the data of one batch
+//   add.c      adds the first batch to the share-chain
+//   lack.c     requests what waiting objects refer to
+//   loose.c    fetches shares that no link has credited yet
+//   request.c  sends requests, and times them out
+//   stats.c    estimates the progress
 //
 // A claim is the tip that a peer states in its HELLO. A claim of more work is first proven, then
 // fetched. The phase is derived from this after each event:
@@ -22,7 +22,7 @@
 //   DONE       synced: no claim of more work is due, or unproven claims have had their 60 s
 //
 // Once DONE, the engine proves and fetches better chains without leaving that phase. Only a proven
-// chain that is far ahead, and that most peers claim, ends it (sync_lead.c).
+// chain that is far ahead, and that most peers claim, ends it (lead.c).
 //
 // A reorganisation. Sync never chooses the best chain: it adds shares, and the share-chain follows
 // the most work. Each step reads the own tip again and compares all claims with it, and a fetch
@@ -36,13 +36,13 @@
 // 8 MB wait to be written. The proof then keeps its last answer and requests nothing more. The
 // first batch waits, while later ones are downloaded up to 32 MB in all. Both ask the share-chain
 // again every 4 ms. Missing objects and loose shares are added without that wait. Neither a wait
-// nor a late read leads to a penalty. But the wait counts towards OUTVOTED_MS (sync_fetch.c), and a
+// nor a late read leads to a penalty. But the wait counts towards OUTVOTED_MS (fetch.c), and a
 // late read of the link at which a proof starts ends that proof, so that the claim has to wait.
 //
-// A time-out (after 10 s or more, sync_request.c) is never penalised. A proof is paused for the
+// A time-out (after 10 s or more, request.c) is never penalised. A proof is paused for the
 // next peer, and the late peer's claim waits for 10 s or more. A batch, a missing object and the
 // search for loose shares go to the next peer. If no other peer may have a batch, a late one is
-// asked again, until sync_fetch.c gives up.
+// asked again, until fetch.c gives up.
 //
 // Penalties. A peer is penalised only for what an honest one cannot have sent:
 //
@@ -62,7 +62,7 @@
 // - Only proven work counts: no batch is requested, and minting never stops, because of a claim.
 // - There is at most one proof or one fetch, never both.
 // - All loops run by slot, height or id, so the same events give the same actions.
-#include "dht/sync/sync_state.h"
+#include "dht/sync/state.h"
 
 #include <assert.h>
 #include <stdlib.h>

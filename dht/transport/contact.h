@@ -10,7 +10,7 @@
 #include <string.h>
 #include "dht/transport/endpoint.h"
 #include "dht/transport/identity.h"
-#include "node/base/hash.h"
+#include "node/base/encoding/hash.h"
 
 struct contact {
     struct node_id id;

@@ -6,7 +6,7 @@
 
 #include <stdbool.h>
 #include <stdint.h>
-#include "node/base/ip.h"
+#include "node/base/addresses/ip.h"
 
 struct endpoint {
     struct ip address;

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
-#include "node/base/token_bucket.h"
+#include "node/base/pacing/token_bucket.h"
 
 #define RATE_SETS 256
 #define RATE_WAYS 4

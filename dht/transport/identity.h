@@ -11,7 +11,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/env.h"
-#include "node/base/hash.h"
+#include "node/base/encoding/hash.h"
 
 #define IDENTITY_PUZZLE_BITS      24 // about four seconds on one core
 #define IDENTITY_PUZZLE_BITS_TEST 8  // for pools on devchain and regtest

@@ -19,7 +19,7 @@
 #include "dht/transport/endpoint.h"
 #include "dht/transport/identity.h"
 #include "node/base/bytes.h"
-#include "node/base/hash.h"
+#include "node/base/encoding/hash.h"
 #include "node/base/time.h"
 
 #define RECORD_SIZE_MAX         256

@@ -4,7 +4,7 @@
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
-#include "dht/transport/transport_state.h"
+#include "dht/transport/state.h"
 #include "node/base/memory.h"
 
 #define PROLOGUE "shoal/1"

@@ -5,7 +5,7 @@
 #include "node/books/credited_days.h"
 #include <stdlib.h>
 #include <string.h>
-#include "node/base/codec.h"
+#include "node/base/encoding/codec.h"
 #include "node/base/memory.h"
 #include "node/base/text/calendar.h"
 #include "node/books/miners/work_days.h"

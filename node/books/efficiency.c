@@ -2,7 +2,7 @@
 #include "node/books/efficiency.h"
 #include <math.h>
 #include <string.h>
-#include "node/base/codec.h"
+#include "node/base/encoding/codec.h"
 #include "sharechain/store/record.h"
 
 #define HOUR_MS       INT64_C(3600000)

@@ -6,7 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include "node/books/miners/miners_merge.h"
+#include "node/books/miners/merge.h"
 #include "node/books/payments/earlier_gaps.h"
 #include "node/books/payments/ledger_merge.h"
 

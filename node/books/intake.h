@@ -11,8 +11,8 @@
 #include "node/base/env.h"
 #include "node/base/error.h"
 #include "node/base/limits.h"
-#include "node/io/pool/pool_kept.h"
-#include "node/io/pool/pool_merge.h"
+#include "node/io/pool/kept.h"
+#include "node/io/pool/merge.h"
 
 struct intake {
     // Borrowed

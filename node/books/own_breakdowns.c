@@ -5,7 +5,7 @@
 // little, because a pool with many blocks has short windows. A record only ever gains lines.
 #include "node/books/own_breakdowns.h"
 #include <stdlib.h>
-#include "node/base/map.h"
+#include "node/base/collections/map.h"
 #include "node/base/memory.h"
 #include "node/books/payments/breakdowns.h"
 

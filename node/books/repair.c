@@ -4,7 +4,7 @@
 #include "node/books/intake.h"
 #include "node/books/payments/earlier_gaps.h"
 #include "node/books/payments/forgotten.h"
-#include "sharechain/stored_pool.h"
+#include "sharechain/history/stored_pool.h"
 
 #define VERSION    1
 #define VALUE_SIZE 16

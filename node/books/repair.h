@@ -1,6 +1,6 @@
 // What the node does after a repair of its store, which the store marks with RECORD_DAMAGE:
 //
-//   any repair          Its time is saved, and the owner sees a problem (view_problems.c).
+//   any repair          Its time is saved, and the owner sees a problem (view/problems/problems.c).
 //   STORE_META lost     The ledger renews its records. Each earlier pool is a gap, until its blocks
 //                       are read or the next intake has imported its store again.
 //   STORE_WORKERS lost  Files say that the node may have forgotten addresses (forgotten.h).

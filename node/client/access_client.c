@@ -8,8 +8,8 @@
 #include "node/base/memory.h"
 #include "node/base/secret.h"
 #include "node/io/net/loop.h"
-#include "node/api/actions/access_action.h"
-#include "node/api/documents/report.h"
+#include "node/api/actions/access.h"
+#include "node/api/documents/document.h"
 
 #define REQUEST_SIZE_MAX 4096
 #define TOKENS_MAX       65536

@@ -5,7 +5,7 @@
 #include <string.h>
 #include "node/base/memory.h"
 #include "node/io/net/tcp.h"
-#include "node/api/documents/report_table.h"
+#include "node/api/documents/table.h"
 
 #define CONNECT_MS        15000
 #define ANSWER_TOKENS_MAX 4000000

@@ -4,7 +4,7 @@
 #define SHOAL_NODE_CLIENT_NODE_CLIENT_H
 
 #include "node/base/error.h"
-#include "node/base/json.h"
+#include "node/base/json/json.h"
 #include "node/io/net/loop.h"
 
 #define NODE_ERROR_PREFIX "error from the node: " // before the text of a refusal

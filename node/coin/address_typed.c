@@ -4,7 +4,7 @@
 #include <string.h>
 #include <strings.h>
 #include "node/base/bytes.h"
-#include "node/base/plain_text.h"
+#include "node/base/encoding/plain_text.h"
 #include "node/coin/address.h"
 #include "node/coin/base58.h"
 #include "node/coin/cashaddr.h"

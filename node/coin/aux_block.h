@@ -7,7 +7,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/bytes.h"
-#include "node/base/hash.h"
+#include "node/base/encoding/hash.h"
 #include "node/coin/coinbase.h"
 #include "node/coin/header.h"
 

@@ -7,7 +7,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/bytes.h"
-#include "node/base/hash.h"
+#include "node/base/encoding/hash.h"
 
 // Returns NULL if header, AuxPoW and merkle root are valid, else what is wrong. `pow` is the proof
 // of work of the parent's header. Values and scripts are left to the daemon.

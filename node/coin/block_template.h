@@ -8,9 +8,9 @@
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/bytes.h"
-#include "node/base/codec.h"
-#include "node/base/hash.h"
-#include "node/base/json.h"
+#include "node/base/encoding/codec.h"
+#include "node/base/encoding/hash.h"
+#include "node/base/json/json.h"
 #include "node/coin/chain_params.h"
 #include "node/coin/header.h"
 

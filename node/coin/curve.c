@@ -4,7 +4,7 @@
 #include <secp256k1_schnorrsig.h>
 #include <sodium.h>
 #include <string.h>
-#include "node/base/u256.h"
+#include "node/base/encoding/u256.h"
 #include "node/coin/pow/sha256.h"
 
 static int copy_x(unsigned char *output, const unsigned char *x, const unsigned char *y, void *data)

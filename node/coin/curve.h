@@ -8,7 +8,7 @@
 
 #include <stdbool.h>
 #include "node/base/env.h"
-#include "node/base/hash.h"
+#include "node/base/encoding/hash.h"
 
 #define CURVE_SECRET_SIZE    32
 #define CURVE_SIGNATURE_SIZE 64

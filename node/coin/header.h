@@ -5,7 +5,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
-#include "node/base/hash.h"
+#include "node/base/encoding/hash.h"
 
 #define HEADER_SIZE 80
 

@@ -6,8 +6,8 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
-#include "node/base/codec.h"
-#include "node/base/hash.h"
+#include "node/base/encoding/codec.h"
+#include "node/base/encoding/hash.h"
 
 #define SCRIPT_SIZE_MAX 34
 
@@ -52,8 +52,8 @@ void codec_script(struct codec *codec, const char *name, struct script *script);
 // Like codec_script, but also accepts an empty script.
 void codec_script_or_none(struct codec *codec, const char *name, struct script *script);
 
-// Key of a worker for maps (node/base/map.h): its payout script and name. Not for stored data.
-// name: at most LIMIT_WORKER_NAME bytes count. "": the key of the payout script alone.
+// Key of a worker for maps (node/base/collections/map.h): its payout script and name. Not for
+// stored data. name: at most LIMIT_WORKER_NAME bytes count. "": the key of the payout script alone.
 struct hash256 worker_key(const struct script *payout, const char *name);
 
 #endif

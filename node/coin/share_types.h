@@ -6,10 +6,10 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
-#include "node/base/hash.h"
+#include "node/base/encoding/hash.h"
 
 struct mint;  // sharechain/sharechain.h
-struct share; // sharechain/share.h
+struct share; // sharechain/rules/share.h
 
 // The result of checking an object. Under the rules of consensus it depends only on the object and
 // what it refers to by hash (docs/protocol/protocol.md, section 5).

@@ -9,7 +9,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/bytes.h"
-#include "node/base/hash.h"
+#include "node/base/encoding/hash.h"
 
 struct tx_output {
     uint64_t amount;

@@ -1,4 +1,4 @@
-// The configuration of a node. One table (config_table.c) defines all keys; the INI file, the
+// The configuration of a node. One table (table.c) defines all keys; the INI file, the
 // environment variables, the flags and their help follow from it. Key "stratum-listen" is the flag
 // --stratum-listen, the variable SHOAL_STRATUM_LISTEN and `listen` in section [stratum] of the
 // file. Flags override the environment, which overrides the file. All override the answers of the
@@ -12,7 +12,7 @@
 #include <stdint.h>
 #include "node/base/bytes.h"
 #include "node/base/error.h"
-#include "node/base/log.h"
+#include "node/base/telemetry/log.h"
 #include "node/base/limits.h"
 
 #define CONFIG_TEXT_SIZE      1024
@@ -88,7 +88,7 @@ struct config {
     char secret[65];                       // 64 hex digits, or ""
     bool setup; // serve a page for the first start while pool or daemon are missing
     char setup_code[65];
-    char proxy[CONFIG_TEXT_SIZE]; // proxy_url.h; "" for none. It switches off keys: config_proxy.c
+    char proxy[CONFIG_TEXT_SIZE]; // proxy_url.h; "" for none. It switches off keys: proxy.c
     bool upnp;
     enum config_choice rendezvous;      // auto: on in built-in pools
     struct config_list rendezvous_node; // "host:port"; replaces the bootstrap hosts

@@ -2,11 +2,11 @@
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
-#include "node/base/hex.h"
-#include "node/base/plain_text.h"
-#include "node/base/url.h"
-#include "node/config/config_check.h"
-#include "node/config/daemon_setting.h"
+#include "node/base/encoding/hex.h"
+#include "node/base/encoding/plain_text.h"
+#include "node/base/addresses/url.h"
+#include "node/config/check.h"
+#include "node/config/values/daemon_setting.h"
 
 #define TOO_MANY_SEEDS "Enter eight seeds at most."
 

@@ -5,11 +5,11 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
-#include "node/io/pool/pool_carried.h"
-#include "node/io/pool/pool_earlier.h"
-#include "node/io/pool/pool_kept.h"
+#include "node/io/pool/carried.h"
+#include "node/io/pool/earlier.h"
+#include "node/io/pool/kept.h"
 #include "sharechain/store/record.h"
-#include "sharechain/stored_pool.h"
+#include "sharechain/history/stored_pool.h"
 
 #define SETTLE_MS 5000
 #define LOOK_MS   100

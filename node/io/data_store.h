@@ -32,8 +32,8 @@ struct data_store_options {
     struct net_loop *loop;
     struct log *log;
     const struct config *config; // its data directory is created if it is missing
-    // The store of another pool is put aside (pool/pool_earlier.h) if Settings has made the change,
-    // or if `leave-pool` confirms it. The records of pool/pool_carried.h move to the new one.
+    // The store of another pool is put aside (pool/earlier.h) if Settings has made the change,
+    // or if `leave-pool` confirms it. The records of pool/carried.h move to the new one.
     const struct pool *pool;
     int lock;              // see store_lmdb_options
     net_wake_woken *woken; // on the loop, after each commit

@@ -8,7 +8,7 @@
 #include <stddef.h>
 #include "node/base/bytes.h"
 #include "node/base/error.h"
-#include "node/base/log.h"
+#include "node/base/telemetry/log.h"
 
 #define PRIVATE_FILE_PATH_SIZE 2048
 

@@ -4,7 +4,7 @@
 #include <string.h>
 #include <unistd.h>
 #include "node/base/secret.h"
-#include "node/config/config_proxy.h"
+#include "node/config/proxy.h"
 #include "node/io/private_file.h"
 
 // Saves the usual start a write, for which miners would wait in a live upgrade.

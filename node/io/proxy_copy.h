@@ -1,4 +1,4 @@
-// Writes the copy of the saved proxy, which node/config/config_proxy.h explains and reads. Blocks
+// Writes the copy of the saved proxy, which node/config/proxy.h explains and reads. Blocks
 // on the disk, so it is for the start of a node and the moment before a restart.
 #ifndef SHOAL_NODE_IO_PROXY_COPY_H
 #define SHOAL_NODE_IO_PROXY_COPY_H

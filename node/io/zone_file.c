@@ -6,7 +6,7 @@
 #include <string.h>
 #include <strings.h>
 #include "node/base/text/calendar.h"
-#include "node/config/text_file.h"
+#include "node/config/values/text_file.h"
 #include "node/io/bundle.h"
 
 #define DATABASE      "/usr/share/zoneinfo"

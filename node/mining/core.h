@@ -3,7 +3,7 @@
 #define SHOAL_NODE_MINING_CORE_H
 
 #include "node/base/limits.h"
-#include "node/base/log.h"
+#include "node/base/telemetry/log.h"
 #include "node/event.h"
 #include "node/config/config.h"
 #include "node/io/net/loop.h"

@@ -8,7 +8,7 @@
 #ifndef SHOAL_NODE_MINING_CREDIT_WATCH_H
 #define SHOAL_NODE_MINING_CREDIT_WATCH_H
 
-#include "node/base/codec.h"
+#include "node/base/encoding/codec.h"
 #include "sharechain/sharechain.h"
 
 #define CREDIT_SLOT_LEVELS 6

@@ -3,7 +3,7 @@
 #ifndef SHOAL_NODE_MINING_FIRSTS_H
 #define SHOAL_NODE_MINING_FIRSTS_H
 
-#include "node/io/pool/pool_merge.h"
+#include "node/io/pool/merge.h"
 #include "node/mining/work/work.h"
 
 // The values are stored.

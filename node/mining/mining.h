@@ -9,7 +9,7 @@
 #include "node/base/error.h"
 #include "node/books/books.h"
 #include "node/mining/loans/borrower.h"
-#include "node/mining/chain_watch.h"
+#include "node/mining/chain_news.h"
 #include "node/mining/clock.h"
 #include "node/mining/tip_ages.h"
 #include "node/mining/work/coin_mining.h"

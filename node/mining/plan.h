@@ -16,7 +16,7 @@ enum daemon_offer {
     // With a template:
     DAEMON_OFFER_EXPIRED,  // no daemon has confirmed it for too long
     DAEMON_OFFER_DOUBTED,  // all daemons have failed since the template arrived
-    DAEMON_OFFER_BEHIND,   // its daemon does not get the coin's new blocks (chain_lag.h)
+    DAEMON_OFFER_BEHIND,   // its daemon does not get the coin's new blocks (daemons/chain_behind.h)
     DAEMON_OFFER_TRAILING, // it may be behind: the node cannot be sure yet
     DAEMON_OFFER_GOOD,
 };

@@ -10,8 +10,8 @@
 #ifndef SHOAL_NODE_MINING_STOPWATCH_H
 #define SHOAL_NODE_MINING_STOPWATCH_H
 
-#include "node/base/metrics.h"
-#include "node/base/trace.h"
+#include "node/base/telemetry/prometheus.h"
+#include "node/base/telemetry/trace.h"
 #include "sharechain/store/store.h"
 
 struct node_core;

@@ -7,7 +7,7 @@
 #define SHOAL_NODE_MINING_WASTE_H
 
 #include "node/books/books.h"
-#include "node/mining/daemons/lateness.h"
+#include "node/mining/daemons/block_delay.h"
 #include "node/mining/work/work.h"
 
 struct node_waste {

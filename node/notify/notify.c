@@ -3,20 +3,20 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include "node/base/hex.h"
-#include "node/base/url.h"
-#include "node/notify/backlog.h"
-#include "node/notify/compose.h"
-#include "node/notify/delivery.h"
-#include "node/notify/history.h"
-#include "node/notify/watch_node.h"
-#include "node/notify/watches.h"
+#include "node/base/encoding/hex.h"
+#include "node/base/addresses/url.h"
+#include "node/notify/messages/backlog.h"
+#include "node/notify/messages/compose.h"
+#include "node/notify/receivers/delivery.h"
+#include "node/notify/messages/history.h"
+#include "node/notify/detectors/node.h"
+#include "node/notify/detectors/detectors.h"
 #include "node/base/memory.h"
-#include "node/base/token_bucket.h"
+#include "node/base/pacing/token_bucket.h"
 #include "node/books/payments/ledger_block.h"
-#include "node/config/config_check.h"
-#include "node/io/pool/pool_coins.h"
-#include "node/view/view_problem_kinds.h"
+#include "node/config/check.h"
+#include "node/io/pool/coins.h"
+#include "node/view/problems/kinds.h"
 
 #define STATE_SIZE_MAX (8u << 20)
 #define TICK_MS        1000
@@ -245,8 +245,8 @@ static struct notify_fact fact_of_fork(const struct notify *notify, const struct
                                 .since = {now_of(notify).wall.ms - span_ms}};
 }
 
-// Blocks and payments are read from the books instead (watch_money.c), so that a restart neither
-// loses nor repeats one.
+// Blocks and payments are read from the books instead (detectors/money.c), so that a restart
+// neither loses nor repeats one.
 void notify_apply(struct notify *notify, const struct event *event)
 {
     if (event->kind == EVENT_SELF_CHECK ||

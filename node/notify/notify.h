@@ -19,9 +19,9 @@
 #include "node/base/limits.h"
 #include "node/event.h"
 #include "node/config/config.h"
-#include "node/notify/event.h"
+#include "node/notify/messages/event.h"
 #include "node/notify/options.h"
-#include "node/notify/receiver_row.h"
+#include "node/notify/receivers/row.h"
 
 struct notify;
 

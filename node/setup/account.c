@@ -5,8 +5,8 @@
 #include <sys/stat.h>
 #include "node/api/accounts/access.h"
 #include "node/api/accounts/password.h"
-#include "node/api/settings/settings_card.h"
-#include "node/base/json.h"
+#include "node/api/settings/card.h"
+#include "node/base/json/json.h"
 #include "node/client/access_client.h"
 
 // Creates the data directory if it is missing. NULL with an error.

@@ -7,7 +7,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 #include "node/base/memory.h"
-#include "node/base/url.h"
+#include "node/base/addresses/url.h"
 
 #define PATH_FORMAT "%s/setup-page"
 

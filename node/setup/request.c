@@ -1,7 +1,7 @@
 #include "node/setup/request.h"
 #include <stdlib.h>
 #include <string.h>
-#include "node/base/hex.h"
+#include "node/base/encoding/hex.h"
 #include "node/base/memory.h"
 
 // The rows of a card are together. `flat` is the member of the flat object, and `parameter` names

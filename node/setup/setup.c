@@ -6,14 +6,14 @@
 #include <string.h>
 #include <unistd.h>
 #include "node/api/routing/rate.h"
-#include "node/api/settings/settings_ports.h"
+#include "node/api/settings/ports.h"
 #include "node/base/memory.h"
-#include "node/io/pool/pool_value.h"
-#include "node/config/config_table.h"
+#include "node/io/pool/value.h"
+#include "node/config/table.h"
 #include "node/io/certificate.h"
 #include "node/api/server/web_files.h"
 #include "node/api/server/web_restore.h"
-#include "node/io/http/http_server.h"
+#include "node/io/http/server.h"
 #include "node/io/net/interfaces.h"
 #include "node/io/net/log_output.h"
 #include "node/io/net/service.h"
@@ -21,7 +21,7 @@
 #include "node/io/start_failure.h"
 #include "node/setup/notice.h"
 #include "node/setup/task.h"
-#include "sharechain/pool/pool_anchor.h"
+#include "sharechain/pool/anchor.h"
 
 #define BODY_SIZE_MAX  (2 * LIMIT_POOL_FILE_SIZE + 16384)
 #define REPLY_SIZE_MAX 65536

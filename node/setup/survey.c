@@ -1,14 +1,14 @@
 #include "node/setup/survey.h"
 #include <stdio.h>
 #include <string.h>
-#include "node/api/settings/settings_ports.h"
-#include "node/base/url.h"
+#include "node/api/settings/ports.h"
+#include "node/base/addresses/url.h"
 #include "node/coin/chain_names.h"
 #include "node/coin/pow/target.h"
-#include "node/config/config_table.h"
-#include "node/config/invitation_text.h"
-#include "node/config/proxy_url.h"
-#include "sharechain/pool/pool_built_in.h"
+#include "node/config/table.h"
+#include "node/config/values/invitation_text.h"
+#include "node/config/values/proxy_url.h"
+#include "sharechain/pool/built_in.h"
 
 #define HASHES_PER_DIFFICULTY 4294967296.0 // of the daemons' unit, for all algorithms
 

@@ -1,10 +1,10 @@
 #include "node/setup/task.h"
 #include <stdlib.h>
 #include <string.h>
-#include "node/api/settings/settings_card.h"
+#include "node/api/settings/card.h"
 #include "node/base/memory.h"
 #include "node/base/secret.h"
-#include "node/io/pool/pool_value.h"
+#include "node/io/pool/value.h"
 #include "node/io/private_file.h"
 #include "node/setup/account.h"
 #include "node/setup/request.h"

@@ -1,7 +1,7 @@
 #include "node/view/view.h"
 #include <stdlib.h>
 #include "node/base/memory.h"
-#include "node/view/view_state.h"
+#include "node/view/state.h"
 
 struct view *view_new(struct mining *mining, const struct node_upgrade *upgrade)
 {

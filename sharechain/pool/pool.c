@@ -4,8 +4,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include "node/base/hex.h"
-#include "node/base/plain_text.h"
+#include "node/base/encoding/hex.h"
+#include "node/base/encoding/plain_text.h"
 #include "node/base/limits.h"
 #include "node/coin/chain_names.h"
 #include "node/coin/pow/sha256.h"

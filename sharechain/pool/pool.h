@@ -8,7 +8,7 @@
 #include <stdint.h>
 #include "node/base/bytes.h"
 #include "node/base/error.h"
-#include "node/base/hash.h"
+#include "node/base/encoding/hash.h"
 #include "node/coin/chain_params.h"
 #include "node/coin/header.h"
 
@@ -47,8 +47,8 @@ struct pool_error {
     struct error cause; // the fault, the given value and the valid values
 };
 
-// Parses a pool file in any text encoding of node/base/plain_text.h. Returns false and sets *error
-// if it is not valid.
+// Parses a pool file in any text encoding of node/base/encoding/plain_text.h. Returns false and
+// sets *error if it is not valid.
 bool pool_parse(const char *text, size_t size, struct pool *pool, struct pool_error *error);
 // Checks the ranges of a pool built in memory and computes its id. Used by `shoal pool new` and the
 // test vectors.

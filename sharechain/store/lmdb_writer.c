@@ -3,7 +3,7 @@
 #include <errno.h>
 #include <stdlib.h>
 #include "node/base/memory.h"
-#include "node/base/ring.h"
+#include "node/base/collections/ring.h"
 #include "sharechain/store/lmdb_thread.h"
 
 // Minimum time between the starts of two batches. Puts that arrive meanwhile share the next batch:

@@ -8,21 +8,21 @@
 
 // The file named beside each kind has the format of its keys and values.
 enum record_kind {
-    RECORD_POOL,            // sharechain/load.c
-    RECORD_POOL_SPARE,      // sharechain/load.c
-    RECORD_ROOT,            // sharechain/root.c
-    RECORD_OTHER_CHAIN,     // sharechain/root.c
-    RECORD_SHARE,           // sharechain/persist.c
-    RECORD_BODY,            // sharechain/persist.c
-    RECORD_SKELETON,        // sharechain/persist.c
-    RECORD_OLD_LINK,        // sharechain/old.c
-    RECORD_PROOF,           // sharechain/old.c
-    RECORD_HEADER,          // sharechain/headers/header_store.c
-    RECORD_HEADER_INDEX,    // sharechain/headers/header_store.c
+    RECORD_POOL,            // sharechain/history/load.c
+    RECORD_POOL_SPARE,      // sharechain/history/load.c
+    RECORD_ROOT,            // sharechain/history/root.c
+    RECORD_OTHER_CHAIN,     // sharechain/history/root.c
+    RECORD_SHARE,           // sharechain/history/persist.c
+    RECORD_BODY,            // sharechain/history/persist.c
+    RECORD_SKELETON,        // sharechain/history/persist.c
+    RECORD_OLD_LINK,        // sharechain/history/old.c
+    RECORD_PROOF,           // sharechain/history/old.c
+    RECORD_HEADER,          // sharechain/headers/store.c
+    RECORD_HEADER_INDEX,    // sharechain/headers/store.c
     RECORD_NETWORK,         // mining/swarm/swarm.c
-    RECORD_CONTACT,         // mining/swarm/swarm_contact.c
-    RECORD_RULE_WARNING,    // mining/swarm/swarm_rules.c
-    RECORD_WORK_SALT,       // mining/swarm/swarm_identity.c
+    RECORD_CONTACT,         // mining/swarm/contact.c
+    RECORD_RULE_WARNING,    // mining/swarm/rules.c
+    RECORD_WORK_SALT,       // mining/swarm/identity.c
     RECORD_PEER_BAN,        // mining/swarm/bans.c
     RECORD_MINER_BAN,       // mining/swarm/bans.c
     RECORD_UPSTREAM_ROOM,   // mining/upstream/pool_logins.c
@@ -34,7 +34,7 @@ enum record_kind {
     RECORD_WORK_DAY,        // books/miners/work_records.h
     RECORD_WORK_REST,       // books/miners/work_records.h
     RECORD_WORK_RESTORED,   // books/miners/work_restored.h
-    RECORD_STANDINGS,       // books/standings/standings_store.c
+    RECORD_STANDINGS,       // books/standings/store.c
     RECORD_CREDITED_DAY,    // books/credited_days.c
     RECORD_FIND,            // books/payments/ledger_store.c
     RECORD_BLOCK,           // books/payments/ledger_store.c
@@ -54,12 +54,12 @@ enum record_kind {
     RECORD_BARRED,          // mining/loans/borrower_bars.c
     RECORD_FIRSTS,          // mining/firsts.c
     RECORD_HOME_ADDRESS,    // mining/miners/home_address.c
-    RECORD_RULES,           // io/pool/pool_kept.c
-    RECORD_RULES_SPARE,     // io/pool/pool_kept.c
+    RECORD_RULES,           // io/pool/kept.c
+    RECORD_RULES_SPARE,     // io/pool/kept.c
     RECORD_TAKEN,           // books/intake.c
-    RECORD_MINED_HERE,      // books/miners/miners_merge.c
-    RECORD_WORK_ADDED,      // books/miners/miners_merge.c
-    RECORD_EARLIER_WORK,    // books/miners/miners_merge.c
+    RECORD_MINED_HERE,      // books/miners/merge.c
+    RECORD_WORK_ADDED,      // books/miners/merge.c
+    RECORD_EARLIER_WORK,    // books/miners/merge.c
     RECORD_EARLIER_FIND,    // books/payments/ledger_merge.c
     RECORD_EARLIER_BLOCK,   // books/payments/ledger_merge.c
     RECORD_EARLIER_GAPS,    // books/payments/earlier_gaps.c
@@ -68,10 +68,10 @@ enum record_kind {
     RECORD_NOTIFY_STATE,    // notify/notify.c
     RECORD_NOTIFY_FAILURES, // notify/notify.c
     RECORD_NOTIFY_RECEIVER, // notify/notify.c
-    RECORD_NOTIFY_ROSTER,   // notify/roster.c
-    RECORD_NOTIFY_OUTBOX,   // notify/outbox.c
-    RECORD_NOTIFY_HISTORY,  // notify/history.c
-    RECORD_NOTIFY_PAID,     // notify/paid_marks.c
+    RECORD_NOTIFY_ROSTER,   // notify/receivers/roster.c
+    RECORD_NOTIFY_OUTBOX,   // notify/receivers/outbox.c
+    RECORD_NOTIFY_HISTORY,  // notify/messages/history.c
+    RECORD_NOTIFY_PAID,     // notify/detectors/paid_marks.c
     RECORD_RESTORED,        // io/data_store.c
     RECORD_FORGOTTEN,       // books/payments/forgotten.c
     RECORD_EFFICIENCY,      // books/efficiency.c
@@ -85,8 +85,8 @@ enum record_kind {
 enum record_carry {
     CARRY_NONE,    // they stay in the old pool's store, in case the node returns
     CARRY_RESET,   // they are removed if the node returns, as they are out of date by then
-    CARRY_REPLACE, // the records replace those of the next store (node/io/pool/pool_carried.h)
-    CARRY_ADD,     // the next store gets those that it lacks (node/io/pool/pool_merge.h)
+    CARRY_REPLACE, // the records replace those of the next store (node/io/pool/carried.h)
+    CARRY_ADD,     // the next store gets those that it lacks (node/io/pool/merge.h)
     CARRY_BY_COIN, // like CARRY_ADD, but keys begin with a coin number that depends on the pool
     CARRY_MERGE,   // its book merges the records of both stores (node/books/intake.h)
 };

@@ -38,10 +38,10 @@
 // changes several records therefore orders them so that a start can continue from each step.
 //
 // The store has no concept of chains, and never rolls back. After a reorganisation, the shares and
-// links of the abandoned branch stay until pruning removes them (sharechain/prune.c); a chain that
-// is replaced whole is removed sooner (sharechain/tidy.c). Coin headers stay permanently. An owner
-// whose records are no longer true changes them by ordinary puts and removals: the ledger removes
-// the payments of an orphaned block, and puts them if it returns.
+// links of the abandoned branch stay until pruning removes them (sharechain/history/prune.c); a
+// chain that is replaced whole is removed sooner (sharechain/history/tidy.c). Coin headers stay
+// permanently. An owner whose records are no longer true changes them by ordinary puts and
+// removals: the ledger removes the payments of an orphaned block, and puts them if it returns.
 //
 // Hand-over in a live upgrade. Two processes have the file open, and at most one of them writes:
 //

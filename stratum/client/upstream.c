@@ -33,10 +33,10 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/bytes.h"
-#include "node/base/hex.h"
-#include "node/base/json.h"
+#include "node/base/encoding/hex.h"
+#include "node/base/json/json.h"
 #include "node/base/memory.h"
-#include "node/base/ring.h"
+#include "node/base/collections/ring.h"
 #include "node/coin/pow/sha256.h"
 
 #define UPSTREAM_LINE_MAX   (4 * UPSTREAM_COINBASE_MAX + 8192) // a job with both parts as hex

@@ -11,7 +11,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/error.h"
-#include "node/base/hash.h"
+#include "node/base/encoding/hash.h"
 #include "node/base/time.h"
 #include "node/coin/header.h"
 

@@ -3,11 +3,11 @@
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
-#include "node/base/log.h"
+#include "node/base/telemetry/log.h"
 #include "node/base/memory.h"
-#include "stratum/admission_internal.h"
-#include "stratum/devices_internal.h"
-#include "stratum/jobs_internal.h"
+#include "stratum/admission/admission.h"
+#include "stratum/devices/devices.h"
+#include "stratum/jobs/jobs.h"
 #include "stratum/login/login.h"
 #include "stratum/login/option_text.h"
 

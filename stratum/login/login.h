@@ -3,7 +3,7 @@
 #define SHOAL_STRATUM_LOGIN_LOGIN_H
 
 #include "node/coin/address_typed.h"
-#include "stratum/login/login_fields.h"
+#include "stratum/login/fields.h"
 #include "stratum/engine.h"
 
 struct login {

@@ -4,7 +4,7 @@
 #define SHOAL_STRATUM_LOGIN_OPTION_GUESS_H
 
 #include <stdbool.h>
-#include "node/base/plain_text.h"
+#include "node/base/encoding/plain_text.h"
 
 // True if the text contains "solo", also as "S0LO", "sollo" or with a Cyrillic o.
 bool option_guess_has_solo(struct text_span text);

@@ -2,7 +2,7 @@
 
 #include <string.h>
 #include <strings.h>
-#include "node/base/hex.h"
+#include "node/base/encoding/hex.h"
 #include "node/coin/address_typed.h"
 
 #define IDEOGRAPHIC_COMMA 0x3001

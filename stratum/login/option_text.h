@@ -1,13 +1,13 @@
 // Splits a user name or password into items. It tolerates the changes that keyboards, firmware and
-// proxies make to the text. login_fields.c interprets the items.
+// proxies make to the text. fields.c interprets the items.
 #ifndef SHOAL_STRATUM_LOGIN_OPTION_TEXT_H
 #define SHOAL_STRATUM_LOGIN_OPTION_TEXT_H
 
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
-#include "node/base/plain_text.h"
-#include "stratum/line.h"
+#include "node/base/encoding/plain_text.h"
+#include "stratum/v1/line.h"
 
 #define OPTION_TEXT_MAX 1000 // bytes
 

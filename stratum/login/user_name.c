@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/bytes.h"
-#include "node/base/hex.h"
+#include "node/base/encoding/hex.h"
 #include "node/base/memory.h"
 #include "node/coin/address_typed.h"
 #include "node/coin/pow/sha256.h"

@@ -1,4 +1,4 @@
-// The name of a miner, address[.worker], and the set of names on a connection. login_fields.h
+// The name of a miner, address[.worker], and the set of names on a connection. fields.h
 // separates the name from the options.
 #ifndef SHOAL_STRATUM_LOGIN_USER_NAME_H
 #define SHOAL_STRATUM_LOGIN_USER_NAME_H
@@ -6,7 +6,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
-#include "node/base/plain_text.h"
+#include "node/base/encoding/plain_text.h"
 #include "node/coin/address.h"
 #include "node/base/limits.h"
 

@@ -8,7 +8,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/bytes.h"
-#include "node/base/hash.h"
+#include "node/base/encoding/hash.h"
 #include "testnet/devchain/tx_view.h"
 
 // A block version has the chain id in its upper 16 bits, then the flag of an AuxPoW.

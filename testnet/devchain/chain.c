@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include "node/base/map.h"
+#include "node/base/collections/map.h"
 #include "node/coin/coinbase.h"
 #include "node/coin/pow/target.h"
 #include "node/base/memory.h"

@@ -10,7 +10,7 @@
 #include <stdint.h>
 #include "node/base/env.h"
 #include "node/base/time.h"
-#include "node/base/u256.h"
+#include "node/base/encoding/u256.h"
 #include "node/coin/chain_params.h"
 #include "testnet/devchain/block.h"
 #include "testnet/devchain/coins.h"

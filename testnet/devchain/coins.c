@@ -2,7 +2,7 @@
 
 #include <assert.h>
 #include <stdlib.h>
-#include "node/base/map.h"
+#include "node/base/collections/map.h"
 #include "node/base/memory.h"
 #include "testnet/devchain/open_script.h"
 

@@ -3,8 +3,8 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
-#include "node/base/log.h"
-#include "node/base/u256.h"
+#include "node/base/telemetry/log.h"
+#include "node/base/encoding/u256.h"
 #include "node/coin/pow/target.h"
 #include "node/base/memory.h"
 #include "testnet/devchain/open_script.h"

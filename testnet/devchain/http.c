@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include "node/io/http/http_server.h"
+#include "node/io/http/server.h"
 #include "node/base/memory.h"
 #include "testnet/devchain/rpc.h"
 

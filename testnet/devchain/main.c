@@ -7,8 +7,8 @@
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
-#include "node/base/hex.h"
-#include "node/base/log.h"
+#include "node/base/encoding/hex.h"
+#include "node/base/telemetry/log.h"
 #include "testnet/common/clock.h"
 #include "testnet/common/random.h"
 #include "testnet/devchain/genesis.h"

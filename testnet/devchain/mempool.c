@@ -2,7 +2,7 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include "node/base/map.h"
+#include "node/base/collections/map.h"
 #include "node/coin/pow/sha256.h"
 #include "node/base/memory.h"
 #include "testnet/devchain/cash.h"

@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include "node/base/hex.h"
+#include "node/base/encoding/hex.h"
 #include "node/coin/pow/target.h"
 #include "node/base/memory.h"
 

@@ -6,7 +6,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
-#include "node/base/json.h"
+#include "node/base/json/json.h"
 #include "testnet/devchain/daemon.h"
 
 enum rpc_code {

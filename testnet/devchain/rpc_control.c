@@ -1,6 +1,6 @@
 #include <stdio.h>
 #include <string.h>
-#include "node/base/log.h"
+#include "node/base/telemetry/log.h"
 #include "node/coin/address.h"
 #include "testnet/devchain/cash.h"
 #include "testnet/devchain/open_script.h"

@@ -1,6 +1,6 @@
 #include <stdlib.h>
 #include <string.h>
-#include "node/base/log.h"
+#include "node/base/telemetry/log.h"
 #include "node/base/memory.h"
 #include "testnet/devchain/cash.h"
 #include "testnet/devchain/rpc_call.h"

@@ -2,7 +2,7 @@
 
 #include <stdio.h>
 #include <string.h>
-#include "node/base/hex.h"
+#include "node/base/encoding/hex.h"
 #include "node/coin/pow/target.h"
 #include "testnet/common/options.h"
 #include "testnet/devchain/cash.h"

@@ -7,7 +7,7 @@
 #include <stdint.h>
 #include "node/base/bytes.h"
 #include "node/base/error.h"
-#include "node/base/log.h"
+#include "node/base/telemetry/log.h"
 #include "testnet/common/options.h"
 #include "testnet/devchain/daemon.h"
 

@@ -2,7 +2,7 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include "node/base/hex.h"
+#include "node/base/encoding/hex.h"
 #include "node/base/memory.h"
 
 #define PARAMS_COUNT 9

@@ -6,8 +6,8 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
-#include "node/base/hash.h"
-#include "node/base/json.h"
+#include "node/base/encoding/hash.h"
+#include "node/base/json/json.h"
 #include "node/coin/header.h"
 #include "node/coin/pow/sha256.h"
 

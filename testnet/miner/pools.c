@@ -1,8 +1,8 @@
 #include "testnet/miner/pools.h"
 
 #include <string.h>
-#include "node/base/backoff.h"
-#include "stratum/v2/v2_url.h"
+#include "node/base/pacing/backoff.h"
+#include "stratum/v2/url.h"
 
 #define SCHEME        "stratum+tcp://"
 #define FOLLOW_ONE_IN 8

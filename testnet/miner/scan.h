@@ -7,8 +7,8 @@
 
 #include <stddef.h>
 #include <stdint.h>
-#include "node/base/hash.h"
-#include "node/base/u256.h"
+#include "node/base/encoding/hash.h"
+#include "node/base/encoding/u256.h"
 #include "node/coin/header.h"
 #include "node/coin/pow/pow.h"
 #include "node/coin/pow/sha256.h"

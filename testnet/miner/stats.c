@@ -3,7 +3,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
-#include "node/base/json.h"
+#include "node/base/json/json.h"
 
 #define OTHER_REASON "other reasons"
 

@@ -2,7 +2,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
-#include "node/base/json.h"
+#include "node/base/json/json.h"
 #include "node/coin/pow/target.h"
 #include "testnet/miner/client_internal.h"
 

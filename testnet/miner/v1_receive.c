@@ -2,8 +2,8 @@
 #include <math.h>
 #include <stdio.h>
 #include <string.h>
-#include "node/base/hex.h"
-#include "node/base/json.h"
+#include "node/base/encoding/hex.h"
+#include "node/base/json/json.h"
 #include "node/coin/pow/target.h"
 #include "testnet/miner/client_internal.h"
 

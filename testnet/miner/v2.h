@@ -4,7 +4,7 @@
 #define SHOAL_TESTNET_MINER_V2_H
 
 #include "node/base/time.h"
-#include "stratum/v2/v2_message.h"
+#include "stratum/v2/message.h"
 #include "testnet/miner/job.h"
 
 #define V2_FUTURE_JOBS_MAX 8 // more replace the oldest

@@ -4,7 +4,7 @@
 #include <math.h>
 #include <stdio.h>
 #include <string.h>
-#include "node/api/documents/report_table.h"
+#include "node/api/documents/table.h"
 #include "node/books/own_breakdowns.h"
 #include "node/books/payments/breakdowns.h"
 #include "tests/bench/bench.h"

@@ -4,8 +4,8 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include "node/base/hex.h"
-#include "node/base/log.h"
+#include "node/base/encoding/hex.h"
+#include "node/base/telemetry/log.h"
 #include "testnet/common/random.h"
 #include "testnet/devchain/daemon.h"
 #include "testnet/devchain/open_script.h"

@@ -6,7 +6,7 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
-#include "node/base/hex.h"
+#include "node/base/encoding/hex.h"
 #include "node/base/memory.h"
 #include "node/coin/pow/target.h"
 #include "node/books/standings/standings.h"

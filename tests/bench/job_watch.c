@@ -8,7 +8,7 @@
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
-#include "node/base/json.h"
+#include "node/base/json/json.h"
 #include "node/base/memory.h"
 #include "tests/bench/bench.h"
 #include "tests/bench/node_bench_process.h"

@@ -12,7 +12,7 @@
 #define PENDING_MAX   (8u << 20)
 #define SETTLE_MS     600000
 
-// As in sharechain/headers/header_store.c: height and id; the header, four numbers, Litecoin's work
+// As in sharechain/headers/store.c: height and id; the header, four numbers, Litecoin's work
 // of some years, and the header's part of the index.
 #define KEY_SIZE   (4 + sizeof(struct hash256))
 #define VALUE_SIZE (HEADER_SIZE + 4 * 4 + 10 + 8)

@@ -8,8 +8,8 @@
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/types.h>
-#include "node/base/hash.h"
-#include "node/base/json.h"
+#include "node/base/encoding/hash.h"
+#include "node/base/json/json.h"
 #include "tests/bench/node_bench_process.h"
 
 #define NODES_MAX 5

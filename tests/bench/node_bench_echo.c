@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include "node/base/log.h"
+#include "node/base/telemetry/log.h"
 #include "node/io/net/tcp.h"
 #include "tests/bench/node_bench_process.h"
 

@@ -10,7 +10,7 @@
 #include <sys/epoll.h>
 #include <sys/socket.h>
 #include <unistd.h>
-#include "node/base/json.h"
+#include "node/base/json/json.h"
 #include "node/coin/address.h"
 #include "node/base/memory.h"
 #include "tests/bench/bench.h"

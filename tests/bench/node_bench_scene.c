@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
-#include "node/base/json.h"
+#include "node/base/json/json.h"
 #include "node/coin/pow/target.h"
 #include "node/io/net/loop.h"
 #include "tests/bench/bench.h"

@@ -4,7 +4,7 @@
 #define SHOAL_TESTS_BENCH_NODE_BENCH_WORK_H
 
 #include <stddef.h>
-#include "node/base/u256.h"
+#include "node/base/encoding/u256.h"
 #include "testnet/miner/job.h"
 #include "testnet/miner/scan.h"
 

@@ -9,7 +9,7 @@
 #include <unistd.h>
 #include "node/coin/address.h"
 #include "node/books/payments/payments.h"
-#include "node/api/documents/report_table.h"
+#include "node/api/documents/table.h"
 #include "node/books/standings/standings.h"
 #include "tests/support/idle_node.h"
 #include "tests/bench/default_pool.h"

@@ -2,10 +2,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include "node/coin/address.h"
-#include "node/api/metrics/meter.h"
-#include "node/notify/watch_workers.h"
-#include "node/api/documents/report_table.h"
-#include "node/view/view_power.h"
+#include "node/api/metrics/metrics.h"
+#include "node/notify/detectors/workers.h"
+#include "node/api/documents/table.h"
+#include "node/view/miners/power.h"
 #include "tests/support/idle_node.h"
 #include "tests/bench/default_pool.h"
 #include "tests/support/share_maker.h"

@@ -20,7 +20,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/wait.h>
-#include "node/base/metrics.h"
+#include "node/base/telemetry/prometheus.h"
 #include "node/base/text/calendar.h"
 #include "node/io/net/loop.h"
 #include "tests/bench/site_load.h"
@@ -74,8 +74,9 @@ static void send_share(const struct site *site, const struct work_band *band)
     work_lines_clear(&lines);
 }
 
-// A miner that is silent on a longer coinbase than any before gets solo jobs (stratum/watch.h),
-// whose shares are no links. So the first connection mines, too, until the last link.
+// A miner that is silent on a longer coinbase than any before gets solo jobs
+// (stratum/devices/screening.h), whose shares are no links. So the first connection mines, too,
+// until the last link.
 static void step(struct site *site)
 {
     if (bench_now_ns() >= site->finder_ns) {

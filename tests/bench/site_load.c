@@ -11,7 +11,7 @@
 #include "node/coin/pow/target.h"
 #include "node/io/net/loop.h"
 #include "node/io/net/tcp.h"
-#include "stratum/v2/v2_message.h"
+#include "stratum/v2/message.h"
 #include "tests/bench/bench.h"
 
 #define BUFFER_MAX    (8u << 20)

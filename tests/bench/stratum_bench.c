@@ -8,12 +8,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include "node/base/hex.h"
-#include "node/base/json.h"
-#include "node/base/log.h"
+#include "node/base/encoding/hex.h"
+#include "node/base/json/json.h"
+#include "node/base/telemetry/log.h"
 #include "node/coin/pow/target.h"
-#include "stratum/line.h"
-#include "stratum/recording.h"
+#include "stratum/v1/line.h"
+#include "stratum/connections/recording.h"
 #include "tests/bench/stratum_bench.h"
 #include "tests/support/deaf_stratum.h"
 

@@ -3,7 +3,7 @@
 #ifndef SHOAL_TESTS_BENCH_STRATUM_BENCH_H
 #define SHOAL_TESTS_BENCH_STRATUM_BENCH_H
 
-#include "stratum/job.h"
+#include "stratum/jobs/job.h"
 #include "stratum/stratum.h"
 #include "tests/bench/bench.h"
 

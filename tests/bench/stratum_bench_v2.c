@@ -6,7 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include "stratum/v2/v2_message.h"
+#include "stratum/v2/message.h"
 #include "tests/bench/stratum_bench.h"
 
 #define SUBMITS   128 // in one turn; the node refuses too many shares of a job

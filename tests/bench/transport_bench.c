@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "dht/transport/transport.h"
-#include "node/base/log.h"
+#include "node/base/telemetry/log.h"
 #include "tests/bench/bench.h"
 
 #define ROUNDS     31

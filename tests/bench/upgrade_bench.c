@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include "node/base/json.h"
+#include "node/base/json/json.h"
 #include "tests/bench/node_bench_scene.h"
 #include "tests/bench/supervise.h"
 

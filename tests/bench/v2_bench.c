@@ -4,7 +4,7 @@
 #include <sodium.h>
 #include <stdio.h>
 #include <string.h>
-#include "stratum/v2/v2_message.h"
+#include "stratum/v2/message.h"
 #include "tests/bench/bench.h"
 #include "tests/support/seeded.h"
 

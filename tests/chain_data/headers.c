@@ -2,10 +2,10 @@
 
 #include <ctype.h>
 #include <stdlib.h>
-#include "node/base/hex.h"
+#include "node/base/encoding/hex.h"
 #include "node/coin/pow/target.h"
-#include "sharechain/headers/header_chain.h"
-#include "sharechain/pool/pool_built_in.h"
+#include "sharechain/headers/chain.h"
+#include "sharechain/pool/built_in.h"
 
 #define PERIOD             2016
 #define PERIODS_PER_WALK   8

@@ -7,7 +7,7 @@
 #include <regex.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include "node/base/log.h"
+#include "node/base/telemetry/log.h"
 #include "tests/chain_data/blocks.h"
 #include "tests/chain_data/headers.h"
 

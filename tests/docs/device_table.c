@@ -1,7 +1,7 @@
 // Prints a row of the table in docs/reference/devices.md for each kind of miner. devices.py joins
 // equal rows.
 #include <stdio.h>
-#include "stratum/miner_kind.h"
+#include "stratum/devices/miner_kind.h"
 
 // A coinbase on Bitcoin whose payouts all have the longest address.
 #define COINBASE_FRAME_SIZE 164

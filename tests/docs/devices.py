@@ -1,4 +1,4 @@
-"""The table of what devices need, from that in stratum/miner_kind.c."""
+"""The table of what devices need, from that in stratum/devices/miner_kind.c."""
 
 import pathlib
 import subprocess

@@ -9,7 +9,7 @@ ROW = re.compile(r'PROBLEM_ROW\((\w+),\s+"([^"]+)"(.*?)\);', re.DOTALL)
 
 def rows() -> list[tuple[str, str, str]]:
     """The code, the title and the other members of each kind."""
-    files = (ROOT / "node/view").glob("view_problems_*.c")
+    files = (ROOT / "node/view/problems/finders").glob("*.c")
     return sorted(row for file in files for row in ROW.findall(file.read_text(encoding="utf-8")))
 
 

@@ -1,5 +1,5 @@
 // The traces of a real node are valid by OpenTelemetry's own decoder, and have the times of its
-// metrics. tests/world/scenes/traces_test.c has the other cases.
+// metrics. tests/world/scenes/api/traces_test.c has the other cases.
 import { WAIT_S, check, checkEqual, part, script, waitFor } from './lib/checks.mjs';
 import { Scene } from './lib/devchain_scene.mjs';
 import { Collector, faultOfRequest } from './lib/otlp.mjs';

@@ -49,8 +49,8 @@ foreach(name gossip peer_message)
 endforeach()
 shoal_fuzzer(loans_fuzz SOURCES loans_fuzz.c LINKS shoal_dht)
 set(sync ${CMAKE_SOURCE_DIR}/tests/unit/dht/sync)
-shoal_fuzzer(sync_fuzz SOURCES sync_fuzz.c ${sync}/sync_toy.c ${sync}/sync_toy_make.c
-  ${sync}/sync_toy_table.c LINKS shoal_dht)
+shoal_fuzzer(sync_fuzz SOURCES sync_fuzz.c ${sync}/toy.c ${sync}/toy_make.c
+  ${sync}/toy_table.c LINKS shoal_dht)
 foreach(decoder proxy_header socks web_socket)
   shoal_fuzzer(${decoder}_fuzz SOURCES ${decoder}_fuzz.c LINKS shoal_io)
 endforeach()

@@ -4,7 +4,7 @@
 #include <assert.h>
 #include <string.h>
 #include "tests/support/seeded.h"
-#include "tests/unit/dht/gossip/gossip_fixture.h"
+#include "tests/unit/dht/gossip/fixture.h"
 
 #define PEERS          12
 #define SHARES         48

@@ -5,7 +5,7 @@
 #include <string.h>
 #include "node/api/routing/parameter.h"
 #include "node/base/memory.h"
-#include "node/io/http/http_guard.h"
+#include "node/io/http/guard.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

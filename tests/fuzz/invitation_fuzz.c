@@ -5,9 +5,9 @@
 #include <string.h>
 #include "node/base/memory.h"
 #include "node/coin/bech32.h"
-#include "node/config/config_check.h"
-#include "node/config/invitation_text.h"
-#include "sharechain/pool/pool_canonical.h"
+#include "node/config/check.h"
+#include "node/config/values/invitation_text.h"
+#include "sharechain/pool/canonical.h"
 
 #define FIELDS_SIZE_MAX 700 // more than an invitation holds
 

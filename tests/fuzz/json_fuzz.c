@@ -3,7 +3,7 @@
 // value: valid JSON.
 #include <stdlib.h>
 #include <string.h>
-#include "node/base/json.h"
+#include "node/base/json/json.h"
 
 #define TOKENS_MAX 4096
 

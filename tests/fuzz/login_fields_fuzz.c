@@ -2,8 +2,8 @@
 // appended "solo" is never lost, and the canonical text reads back as the same options.
 #include <assert.h>
 #include <string.h>
-#include "node/base/json.h"
-#include "stratum/login/login_fields.h"
+#include "node/base/json/json.h"
+#include "stratum/login/fields.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -6,8 +6,8 @@
 #include <assert.h>
 #include <string.h>
 #include "dht/mainline/mainline.h"
-#include "dht/mainline/mainline_found.h"
-#include "dht/mainline/mainline_lookup.h"
+#include "dht/mainline/found.h"
+#include "dht/mainline/lookup.h"
 #include "tests/support/mainline_model.h"
 #include "tests/support/seeded.h"
 

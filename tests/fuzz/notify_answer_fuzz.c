@@ -4,10 +4,10 @@
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
-#include "node/base/url.h"
-#include "node/notify/answer.h"
+#include "node/base/addresses/url.h"
+#include "node/notify/receivers/answer.h"
 #include "node/base/memory.h"
-#include "node/base/plain_text.h"
+#include "node/base/encoding/plain_text.h"
 
 #define SECRET      "s3cret-t0ken"
 #define WAIT_MS_MAX 1000000000

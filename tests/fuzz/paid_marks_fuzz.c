@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
-#include "node/notify/paid_marks.h"
+#include "node/notify/detectors/paid_marks.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

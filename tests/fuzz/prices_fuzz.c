@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
-#include "node/coin/coin_prices.h"
+#include "node/coin/prices.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -1,7 +1,7 @@
 // Any bytes as a share of each form and as a body: what decodes encodes to the same bytes.
 #include <assert.h>
 #include <string.h>
-#include "sharechain/share.h"
+#include "sharechain/rules/share.h"
 #include "tests/fuzz/pool_forms.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

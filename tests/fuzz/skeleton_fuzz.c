@@ -2,7 +2,7 @@
 // and extranonce of a skeleton that is then made right, and must read back.
 #include <assert.h>
 #include <string.h>
-#include "sharechain/skeleton.h"
+#include "sharechain/rules/skeleton.h"
 #include "tests/fuzz/pool_forms.h"
 
 #define COINBASE_SIZE_MAX 4096

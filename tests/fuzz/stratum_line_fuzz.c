@@ -6,9 +6,9 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/api/fault_report/conversation.h"
-#include "node/base/json.h"
-#include "node/base/log.h"
-#include "stratum/line.h"
+#include "node/base/json/json.h"
+#include "node/base/telemetry/log.h"
+#include "stratum/v1/line.h"
 #include "tests/support/deaf_stratum.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

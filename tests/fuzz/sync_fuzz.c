@@ -6,7 +6,7 @@
 #include <string.h>
 #include "dht/gossip/serve.h"
 #include "dht/sync/sync.h"
-#include "tests/unit/dht/sync/sync_toy.h"
+#include "tests/unit/dht/sync/toy.h"
 
 int LLVMFuzzerInitialize(int *argc, char ***argv);
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "dht/transport/transport.h"
-#include "node/base/log.h"
+#include "node/base/telemetry/log.h"
 
 #define MEMORY_MAX    (24u << 10)
 #define MESSAGE_TAKEN (1u << 20) // `admits` says no above

@@ -2,7 +2,7 @@
 // them, and what the client sends is whole lines of JSON.
 #include <assert.h>
 #include <string.h>
-#include "node/base/json.h"
+#include "node/base/json/json.h"
 #include "stratum/client/upstream.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
-#include "node/base/url.h"
+#include "node/base/addresses/url.h"
 
 #define TARGET_SIZE 512
 

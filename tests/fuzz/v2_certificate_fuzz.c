@@ -3,7 +3,7 @@
 #include <assert.h>
 #include <stdlib.h>
 #include "node/base/memory.h"
-#include "stratum/v2/v2_certificate_text.h"
+#include "stratum/v2/certificate_text.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -3,7 +3,7 @@
 #ifndef SHOAL_TESTS_FUZZ_V2_CLIENT_H
 #define SHOAL_TESTS_FUZZ_V2_CLIENT_H
 
-#include "stratum/v2/v2_message.h"
+#include "stratum/v2/message.h"
 
 #define V2_CLIENT_CHANNELS_MAX 32
 

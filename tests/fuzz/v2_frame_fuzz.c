@@ -3,8 +3,8 @@
 // sealed never become a frame.
 #include <assert.h>
 #include <string.h>
-#include "stratum/v2/v2_detect.h"
-#include "stratum/v2/v2_message.h"
+#include "stratum/v2/detect.h"
+#include "stratum/v2/message.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

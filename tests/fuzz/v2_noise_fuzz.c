@@ -2,7 +2,7 @@
 // an answer, and an answer that was not made for the client's hello is refused.
 #include <assert.h>
 #include <string.h>
-#include "stratum/v2/v2_noise.h"
+#include "stratum/v2/noise.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -4,9 +4,9 @@
 // receive, and after each step the engine's counters agree with its sessions.
 #include <assert.h>
 #include <string.h>
-#include "node/base/log.h"
-#include "stratum/save.h"
-#include "stratum/recording.h"
+#include "node/base/telemetry/log.h"
+#include "stratum/hand_over/save.h"
+#include "stratum/connections/recording.h"
 #include "tests/fuzz/v2_client.h"
 #include "tests/support/deaf_stratum.h"
 

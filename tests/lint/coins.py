@@ -12,8 +12,8 @@ TABLE = "node/coin/chain_params.c"
 PRODUCT = ("node/", "dht/", "sharechain/", "stratum/")
 EXEMPT = (
     "node/coin/chain_params.",
-    "sharechain/pool/pool_built_in.c",  # a pool names its chain
-    "node/config/daemon_setting.c",  # sections and options of a daemon's configuration file
+    "sharechain/pool/built_in.c",  # a pool names its chain
+    "node/config/values/daemon_setting.c",  # sections and options of a daemon's configuration file
     "node/packaging/",
 )
 # The texts by which code could recognise a row: name, unit, title, and the ids of its blocks.
@@ -55,7 +55,7 @@ RULES = [
         ],
         accepted=[
             ROW | {"node/a.c": '// as in "gold"\nputs("such as gold"); int gold = CHAIN_SIZE;'},
-            ROW | {"tests/a.c": 'find("gold");', "sharechain/pool/pool_built_in.c": '{"gold"}'},
+            ROW | {"tests/a.c": 'find("gold");', "sharechain/pool/built_in.c": '{"gold"}'},
         ],
     )
 ]

@@ -28,7 +28,7 @@ KNOWN["node/io"] += ["sharechain"]
 KNOWN["node/books"] += ["sharechain", "stratum"]
 for upper in LAYERS[LAYERS.index("node/mining") :]:
     KNOWN[upper] += ENGINES + ["node/web"]
-# The parts of dht/ that each of them may use. The loose files of dht/ use all.
+# The parts of dht/ that each of them may use. dht/network uses all.
 NETWORK: dict[str, list[str]] = {
     "dht/transport": [],
     "dht/kademlia": ["dht/transport"],
@@ -41,8 +41,7 @@ NETWORK: dict[str, list[str]] = {
 # These ask node/view. They get no header of node/mining, not even through another header.
 ASKERS = ("node/api/documents/", "node/api/metrics/", "node/notify/")
 # No I/O, threads or clocks.
-PURE = ["node/base", "node/coin", "node/coin/pow", *ENGINES, *NETWORK, "sharechain/headers",
-        "sharechain/pool", "stratum/client", "stratum/login", "stratum/v2"]
+PURE = [*BELOW_ENGINES, *ENGINES]
 
 # Headers of libraries and the paths (prefixes) in the node and the testnet that may include them.
 LIBRARIES = {
@@ -50,13 +49,13 @@ LIBRARIES = {
     "curl/": ["node/io/http/"],
     "miniupnpc/": ["node/io/net/"],
     "openssl/": ["node/io/http/", "node/api/accounts/totp", "node/coin/pow/sha256_openssl"],
-    "microhttpd.h": ["node/io/http/http_"],
-    "zlib.h": ["node/io/http/http_gzip"],
-    "gnutls/": ["node/io/http/http_accept", "node/io/net/tls"],
+    "microhttpd.h": ["node/io/http/"],
+    "zlib.h": ["node/io/http/gzip"],
+    "gnutls/": ["node/io/http/accept", "node/io/net/tls"],
     "lmdb.h": ["sharechain/store/lmdb"],
     "msgpack": ["dht/"],
     "secp256k1": ["node/coin/"],
-    "sodium.h": ["node/", "dht/", "stratum/job.c", "stratum/v2/", "testnet/"],
+    "sodium.h": ["node/", "dht/", "stratum/jobs/job.c", "stratum/v2/", "testnet/"],
 }
 # System headers that PURE may include: no files, no waiting, no clocks.
 PURE_SYSTEM = set(
@@ -64,8 +63,8 @@ PURE_SYSTEM = set(
     "inttypes.h limits.h math.h stdalign.h stdarg.h stdatomic.h stdbool.h stddef.h stdint.h "
     "stdio.h stdlib.h string.h strings.h sys/auxv.h sys/queue.h time.h".split()
 )
-IMPURE = re.compile(r"^(sharechain/store/lmdb\w*\.[ch]|node/base/(ip\.c|thread\.[ch]))$")
-# Private headers of a folder; tests may include them.
+IMPURE = re.compile(r"^(sharechain/store/lmdb\w*\.[ch]|node/base/(addresses/ip\.c|thread\.[ch]))$")
+# Private headers of a folder and those below it; tests may include them.
 PRIVATE = re.compile(r"^(internal|(\w+_)?state)\.h$")
 
 
@@ -99,7 +98,8 @@ def judge_own(tree: Tree, path: str, header: str) -> str | None:
     if header == "node/base/thread.h" and not (IMPURE.match(path) or path.startswith("node/io/")):
         return f"{header} is for node/io and the store: use a lane (node/io/net/lane.h)"
     is_in_io = folder.startswith("node/io/")  # libcurl and libmicrohttpd run on the loop
-    if target != folder and not is_in_io and PRIVATE.match(posixpath.basename(header)):
+    is_below = path.startswith(target + "/")
+    if not is_below and not is_in_io and PRIVATE.match(posixpath.basename(header)):
         return f"{header} is private to {target}"
     return None if may_use(path, header) else f"{folder} may not include {target}"
 
@@ -116,7 +116,7 @@ def judge_system(path: str, header: str) -> str | None:
             if path.endswith(".h") and not is_private:
                 return f"<{header}> in a header: include libraries in .c files only"
             return None
-    if folder in PURE and not IMPURE.match(path) and header not in PURE_SYSTEM:
+    if layer_of(path) in PURE and not IMPURE.match(path) and header not in PURE_SYSTEM:
         return f"<{header}> in base, coin or an engine, which use no I/O, threads or clocks"
     return None
 
@@ -182,40 +182,40 @@ RULES = [
             own("node/api/server/a.c", "node/node.h"),
             own("node/node.c", "node/cli/command/a.h"),
             own("node/setup/a.c", "node/cli/command/a.h"),
-            own("node/books/a.c", "dht/network.h"),
-            own("stratum/job.c", "sharechain/share.h"),
-            own("sharechain/share.c", "node/io/net/tcp.h"),
+            own("node/books/a.c", "dht/network/network.h"),
+            own("stratum/jobs/job.c", "sharechain/rules/share.h"),
+            own("sharechain/rules/share.c", "node/io/net/tcp.h"),
             own("node/main.c", "tests/support/rig.h"),
             own("node/node.c", "testnet/common/clock.h"),
             own("node/node.c", "sharechain/state.h"),
-            own("node/api/metrics/meter.c", "node/mining/swarm/swarm_state.h"),
-            own("node/api/documents/report.c", "node/mining/work.h"),
+            own("node/api/metrics/metrics.c", "node/mining/swarm/state.h"),
+            own("node/api/documents/document.c", "node/mining/work.h"),
             own("dht/transport/transport.c", "dht/gossip/gossip.h"),
-            own("node/other/a.c", "node/base/hex.h"),
-            {"node/base/hex.c": '#include "hex.h"\n', "node/base/hex.h": ""},
+            own("node/other/a.c", "node/base/encoding/hex.h"),
+            {"node/base/encoding/hex.c": '#include "hex.h"\n', "node/base/encoding/hex.h": ""},
             system("node/io/daemon/backend.c", "uv.h"),
             system("node/io/daemon/backend.c", "curl/curl.h"),
             system("sharechain/chain.c", "lmdb.h"),
             system("sharechain/chain.c", "pthread.h"),
             own("sharechain/chain.c", "node/base/thread.h"),
-            system("stratum/line.c", "sys/socket.h"),
-            system("node/base/log.c", "unistd.h"),
+            system("stratum/v1/line.c", "sys/socket.h"),
+            system("node/base/telemetry/log.c", "unistd.h"),
             system("node/io/net/tcp.h", "uv.h"),
         ],
         accepted=[
-            own("node/base/hex.c", "node/base/bytes.h"),
-            own("sharechain/share.c", "node/coin/header.h"),
-            own("sharechain/share.c", "sharechain/state.h"),
+            own("node/base/encoding/hex.c", "node/base/bytes.h"),
+            own("sharechain/rules/share.c", "node/coin/header.h"),
+            own("sharechain/rules/share.c", "sharechain/state.h"),
             own("dht/sync/sync.c", "dht/gossip/gossip.h"),
             own("node/node.c", "stratum/stratum.h"),
-            own("node/main.c", "node/cli/command/command_line.h"),
-            own("node/cli/command/command_node.c", "node/node.h"),
-            own("node/api/actions/operate.c", "node/mining/work.h"),
+            own("node/main.c", "node/cli/command/line.h"),
+            own("node/cli/command/node.c", "node/node.h"),
+            own("node/api/actions/action.c", "node/mining/work.h"),
             own("tests/unit/node/io/net/tcp_test.c", "node/io/net/uv_state.h"),
             system("node/io/net/uv_state.h", "uv.h"),
             system("sharechain/store/lmdb_writer.c", "pthread.h"),
             system("tests/bench/pow_bench.c", "openssl/sha.h"),
-            system("node/base/log.c", "string.h"),
+            system("node/base/telemetry/log.c", "string.h"),
         ],
     ),
     Rule(

@@ -8,7 +8,6 @@ name up in the documents that its file reads, and in the right object where the 
 import functools
 import json
 import operator
-import pathlib
 import re
 from collections import defaultdict
 from collections.abc import Iterator
@@ -19,37 +18,37 @@ from tree import Finding, Rule, Tree, code_of, line_of
 
 # The answers that each file of node/cli reads, by their operation in the description. "*": all.
 ANSWERS = {
-    "command_access.c": "accounts_totp tokens_create",
-    "command_block.c": "status blocks payouts_history",
-    "command_certificate.c": "status",
-    "command_invite.c": "invitation",
-    "command_notify.c": "notifications notify_secret",
-    "command_operate.c": "config_reload drain miners_ban peers_ban workers_remove",
-    "command_payouts.c": "payment_rows",
-    "command_prices.c": "status",
-    "command_query.c": "status addresses block breakdown workers",
-    "command_report.c": "report recording",
-    "command_statement.c": "statement",
-    "command_upgrade.c": "status",
-    "command_work.c": "work",
-    "command_worker.c": "miners workers",
-    "show.c": "status",
-    "show_access.c": "accounts tokens audit",
-    "show_address.c": "address payments statement",
-    "show_blocks.c": "blocks block payouts",
-    "show_breakdown.c": "breakdown",
-    "show_columns.c": "*",
-    "show_miners.c": "miners workers addresses",
-    "show_network.c": "peers dht chain",
-    "show_parts.c": "*",
-    "show_pool.c": "daemons template luck standings",
-    "show_efficiency.c": "status",
-    "show_status.c": "status",
-    "show_verdict.c": "status",
-    "top.c": "status payouts",
+    "command/access.c": "accounts_totp tokens_create",
+    "command/block.c": "status blocks payouts_history",
+    "command/certificate.c": "status",
+    "command/invite.c": "invitation",
+    "command/notify.c": "notifications notify_secret",
+    "command/operate.c": "config_reload drain miners_ban peers_ban workers_remove",
+    "command/payouts.c": "payment_rows",
+    "command/prices.c": "status",
+    "command/query.c": "status addresses block breakdown workers",
+    "command/report.c": "report recording",
+    "command/statement.c": "statement",
+    "command/upgrade.c": "status",
+    "command/work.c": "work",
+    "command/worker.c": "miners workers",
+    "show/show.c": "status",
+    "show/access.c": "accounts tokens audit",
+    "show/address.c": "address payments statement",
+    "show/blocks.c": "blocks block payouts",
+    "show/breakdown.c": "breakdown",
+    "show/columns.c": "*",
+    "show/miners.c": "miners workers addresses",
+    "show/network.c": "peers dht chain",
+    "show/parts.c": "*",
+    "show/pool.c": "daemons template luck standings",
+    "show/efficiency.c": "status",
+    "show/status.c": "status",
+    "show/verdict.c": "status",
+    "show/top.c": "status payouts",
 }
 # They read the format of backups, and fail if a member is missing.
-STRICT = ["command_backup.c", "backup_document.c"]
+STRICT = ["command/backup.c"]
 
 # A function that takes an object and the name of a member reads that member.
 READER = re.compile(r"\b(\w+)\(([^()]*)struct json_value \w+,\s*const char \*name\b")
@@ -131,7 +130,7 @@ def check_members(tree: Tree) -> Iterator[Finding]:
     for path in paths:
         readers |= {name: before.count(",") for name, before in READER.findall(tree.texts[path])}
     for path in paths:
-        file = pathlib.PurePath(path).name
+        file = path.removeprefix("node/cli/")
         found = [] if file in STRICT else list(look_ups(tree.texts[path], readers))
         if found and file not in ANSWERS:
             yield Finding(path, found[0][0], "has no row in tests/lint/members.py")
@@ -143,7 +142,7 @@ def check_members(tree: Tree) -> Iterator[Finding]:
                 yield Finding(path, line, f'no member "{name}"{where}; answers: {ANSWERS[file]}')
 
 
-def sample(body: str, file: str = "show_status.c") -> dict[str, str]:
+def sample(body: str, file: str = "show/status.c") -> dict[str, str]:
     status = {"properties": {"now": {}, "jobs": {"items": {"$ref": "#/components/schemas/Job"}}}}
     answer = {"200": {"content": {"application/json": {"schema": status}}}}
     api = {
@@ -152,7 +151,7 @@ def sample(body: str, file: str = "show_status.c") -> dict[str, str]:
     }
     reader = "void put(int a, struct json_value object, const char *name);\n"
     source = f"{reader}void f(void)\n{{\n{body}\n}}\n"
-    return {API: json.dumps(api), f"node/cli/show/{file}": source}
+    return {API: json.dumps(api), f"node/cli/{file}": source}
 
 
 RULES = [
@@ -164,7 +163,7 @@ RULES = [
             sample('put(g(1, ")"), status, is_low ? "height" : "depth");'),
             sample('put(1, json_get(status, "jobs"), "now");'),
             sample('job = json_first(json_get(status, "jobs")); put(1, job, "now");'),
-            sample('json_get(status, "now");', "show_pool.c"),
+            sample('json_get(status, "now");', "show/pool.c"),
             sample('json_get(status, "now");', "show_new.c"),
         ],
         accepted=[

@@ -1,8 +1,8 @@
 """The parts of node/, and circles among them.
 
-A part is a subfolder of a layer, or a loose file together with its header and the files that are
-named after that header: miners.h, miners.c and miners_reports.c. The subfolders in GROUPS hold
-several parts of the second kind, and form no circle as a whole either.
+A part is a subfolder of a layer, or a loose file together with its header. The subfolders in GROUPS
+hold several parts of the second kind, and form no circle as a whole either. There, a file without a
+header belongs to the header that its name begins with, or else to that of the folder's name.
 """
 
 import graphlib
@@ -11,6 +11,9 @@ from collections.abc import Callable, Container, Iterable, Iterator
 from typing import NamedTuple
 
 GROUPS = [f"node/mining/{name}" for name in ("daemons", "loans", "miners", "self_check", "work")]
+GROUPS += [f"node/notify/{name}" for name in ("detectors", "messages", "receivers")]
+# Layers whose loose files are one part.
+WHOLE = ["node/config", "node/view"]
 
 
 class Use(NamedTuple):
@@ -24,9 +27,14 @@ def part_of(path: str, paths: Container[str]) -> str:
     names = path.split("/")
     if len(names) > 3 and posixpath.dirname(path) not in GROUPS:
         return "/".join(names[:3])
+    if posixpath.dirname(path) in WHOLE:
+        return posixpath.dirname(path)
     stem = posixpath.splitext(path)[0]
     beginnings = (stem[:i] for i, letter in enumerate(stem) if letter == "_")
-    return next((begin for begin in beginnings if f"{begin}.h" in paths), stem)
+    owners = [*beginnings, stem]
+    if posixpath.dirname(path) in GROUPS:
+        owners.append(f"{posixpath.dirname(path)}/{names[-2]}")
+    return next((owner for owner in owners if f"{owner}.h" in paths), stem)
 
 
 def group_of(path: str, paths: Container[str]) -> str:

@@ -5,9 +5,9 @@ from collections.abc import Iterator
 
 from tree import Finding, Rule, Tree, line_of
 
-LIST = "node/view/view_problem_kinds.h"
+LIST = "node/view/problems/kinds.h"
 SCENES = "tests/world/scenes/"
-SCENE = re.compile(SCENES + r"\w+_test\.c")
+SCENE = re.compile(SCENES + r"[\w/]+_test\.c")
 CODE = re.compile(r"^ +X\(\w+, (\w+)\)", re.MULTILINE)
 # The kinds that cannot outlast a restart, or are never notified.
 PASSING = {
@@ -25,7 +25,7 @@ def check_scenes(tree: Tree) -> Iterator[Finding]:
         if code not in PASSING and not all(
             f'{call}("{code}"' in scenes for call in ("lasting_keep", "lasting_end")
         ):
-            message = f"no scene calls lasting_keep and lasting_end for {code} ({SCENES}lasting.h)"
+            message = f"no scene calls lasting_keep and lasting_end for {code} (lasting.h)"
             yield Finding(LIST, line_of(text, match.end()), message)
 
 

@@ -14,7 +14,7 @@ from collections.abc import Iterator
 from tree import LITERALS, Finding, Rule, Tree, blank, line_of
 
 TABLE = "node/web/widgets/remedies.js"
-KEYS = "node/config/config_table.c"
+KEYS = "node/config/table.c"
 SOURCES = ("node/", "stratum/", "sharechain/", "dht/")
 
 # Files whose texts are for a terminal, or are about a file that the operator has edited by hand.
@@ -24,23 +24,24 @@ OTHER_READERS = (
     "node/client/",
     "node/main.c",
     "node/packaging/",
-    "node/config/config_file.c",
-    "node/config/config_table.c",
-    "node/config/config_topic.c",
-    "node/config/daemon_setting.c",
+    "node/config/file.c",
+    "node/config/table.c",
+    "node/config/topic.c",
+    "node/config/values/daemon_setting.c",
     "node/web/settings/daemon_service.js",
 )
 # Files that word banners.
 BANNERS = (
-    "node/view/view_problems",
-    "node/view/view_alerts.c",
-    "node/view/view_checklist.c",
-    "node/view/view_borrowing.c",
-    "node/view/view_proxy.c",
-    "node/api/documents/report_problems.c",
+    "node/view/problems/",
+    "node/view/work/borrowing.c",
+    "node/view/node/proxy.c",
+    "node/api/documents/problems.c",
     "node/io/daemon/",
     "node/mining/clock.c",
-    "node/mining/swarm/swarm_",
+    "node/mining/swarm/problem.c",
+    "node/mining/swarm/rendezvous.c",
+    "node/mining/swarm/rules.c",
+    "node/mining/swarm/seeds",
 )
 # Texts in the arguments of these go to the log, or describe the API.
 OTHER_CALLS = re.compile(r"\b(?:log_\w+|LOG_\w+|COLUMN|CARD|TEXT|SWITCH)\(")
@@ -57,19 +58,19 @@ EXEMPT = {
         "; set %s in",
         "%s: missing; TLS needs",
     ],
-    "node/io/pool/pool_earlier.c": ["set %s%s, remove", "leave-pool = "],
+    "node/io/pool/earlier.c": ["set %s%s, remove", "leave-pool = "],
     # They end the start, so no page shows them.
     "node/api/accounts/access_file.c": ["accounts: "],
     "node/mining/swarm/swarm.c": ["seed: missing", "or --rendezvous", "--rendezvous"],
-    "node/mining/swarm/swarm_identity.c": ["the salt of"],
+    "node/mining/swarm/identity.c": ["the salt of"],
     "sharechain/pool/pool.c": ["unknown key"],
     # Only a command names a folder.
-    "node/api/backup/backup_document.c": ['"%.300s" has no complete backup'],
+    "node/api/backup/document.c": ['"%.300s" has no complete backup'],
     # They reach only the log.
     "node/setup/setup.c": ["that of setup-code", "setup-code has", "another process already"],
-    "node/mining/miners/miners_tls.c": ["the miner "],
+    "node/mining/miners/tls.c": ["the miner "],
     # A browser that is refused, or has no account, must not be able to change that.
-    "node/io/http/http_guard.c": ["Without TLS", "The host name"],
+    "node/io/http/guard.c": ["Without TLS", "The host name"],
     "node/web/pages/settings.js": ["To set a new password"],
     "node/web/setup.html": ["The code proves"],
     # A node that does not run has no page.
@@ -221,10 +222,10 @@ RULES = [
             sample('f("set upnp");', row="'set upnp', 'a', '#/settings/upnp'"),
             sample('f("other words");', row="'set upnp', 'a'"),
             sample("setText(a, sentence(problem.detail));", "node/web/a.js"),
-            sample('f("set upnp");', "node/view/view_problems.c"),
+            sample('f("set upnp");', "node/view/problems/problems.c"),
         ],
         accepted=[
-            sample('f("forward it (set upnp)");', "node/view/view_problems.c"),
+            sample('f("forward it (set upnp)");', "node/view/problems/problems.c"),
             sample('f("set peer-listen");', row="'peer-listen', 'a', '#/settings/peer-listen'"),
             sample('f("peer-listen: no upnp, update shoal now"); g("peer-listen"); // set upnp'),
             sample('log_event(log, f(1), LOG_TEXT("a", "set upnp")); x = {.doc = "set upnp"};'),

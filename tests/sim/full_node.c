@@ -2,8 +2,8 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include "node/mining/chain_port/chain_port_state.h"
-#include "sharechain/pool/pool_built_in.h"
+#include "node/mining/chain_port/state.h"
+#include "sharechain/pool/built_in.h"
 #include "sharechain/state.h"
 #include "tests/sim/miner.h"
 #include "tests/sim/node_daemon.h"

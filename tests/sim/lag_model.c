@@ -2,7 +2,7 @@
 
 #include "node/base/memory.h"
 #include "node/books/payments/ledger.h"
-#include "node/mining/daemons/chain_lag.h"
+#include "node/mining/daemons/chain_behind.h"
 #include "sharechain/state.h"
 
 #define STILL_MS 600000

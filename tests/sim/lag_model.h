@@ -1,5 +1,5 @@
-// Wraps node/mining/daemons/chain_lag.h for a daemon on a coin without forks or pool blocks. It is
-// separate from node_daemon.c because the node and the simulation both define `event`.
+// Wraps node/mining/daemons/chain_behind.h for a daemon on a coin without forks or pool blocks. It
+// is separate from node_daemon.c because the node and the simulation both define `event`.
 #ifndef SHOAL_TESTS_SIM_LAG_MODEL_H
 #define SHOAL_TESTS_SIM_LAG_MODEL_H
 

@@ -1,7 +1,7 @@
 #include "tests/sim/mix.h"
 
 #include <string.h>
-#include "node/base/u256.h"
+#include "node/base/encoding/u256.h"
 
 #define FACTOR 0x9fb21c651e98df25u
 #define OFFSET 0xd6e8feb86659fd93u

@@ -6,7 +6,7 @@
 #include "tests/sim/miner.h"
 
 #define LOOK_US 10000000
-#define POLL_MS MINUTE_MS // as in node/mining/swarm/swarm_loans.c
+#define POLL_MS MINUTE_MS // as in node/mining/swarm/loans.c
 
 struct stalled_daemon {
     size_t count;          // of the coin's blocks that it has

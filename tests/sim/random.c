@@ -2,7 +2,7 @@
 
 #include <math.h>
 #include <string.h>
-#include "node/base/u256.h"
+#include "node/base/encoding/u256.h"
 
 static uint64_t rotate(uint64_t value, unsigned by)
 {

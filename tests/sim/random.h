@@ -6,7 +6,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
-#include "node/base/hash.h"
+#include "node/base/encoding/hash.h"
 
 struct random {
     uint64_t state[4];

@@ -6,7 +6,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
-#include "dht/network.h"
+#include "dht/network/network.h"
 #include "tests/sim/sim.h"
 
 #define SWARM_SEEDS 4

@@ -1,7 +1,7 @@
 #include "tests/sim/wire_tap.h"
 
-#include "dht/network_state.h"
-#include "dht/transport/transport_state.h"
+#include "dht/network/state.h"
+#include "dht/transport/state.h"
 
 // An inbound connection comes from any port.
 static const struct host *host_of(const struct swarm_node *node, const struct stream *stream)

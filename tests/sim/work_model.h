@@ -6,7 +6,7 @@
 #define SHOAL_TESTS_SIM_WORK_MODEL_H
 
 #include <stdint.h>
-#include "node/base/u256.h"
+#include "node/base/encoding/u256.h"
 #include "node/coin/header.h"
 
 // Sets version and nonce so that the hash meets `target`, and is uniform within it. If `missed` is

@@ -11,8 +11,8 @@
 #include <sys/resource.h>
 #include <sys/socket.h>
 #include <unistd.h>
-#include "node/base/hex.h"
-#include "node/base/log.h"
+#include "node/base/encoding/hex.h"
+#include "node/base/telemetry/log.h"
 #include "testnet/common/clock.h"
 #include "testnet/common/options.h"
 #include "testnet/common/random.h"

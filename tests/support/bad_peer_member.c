@@ -5,7 +5,7 @@
 #include <unistd.h>
 #include "dht/gossip/peer_message.h"
 #include "dht/transport/transport.h"
-#include "node/base/log.h"
+#include "node/base/telemetry/log.h"
 #include "testnet/common/clock.h"
 #include "node/base/memory.h"
 #include "tests/support/bad_peer.h"

@@ -4,8 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/bytes.h"
-#include "node/base/hex.h"
-#include "node/base/json.h"
+#include "node/base/encoding/hex.h"
+#include "node/base/json/json.h"
 
 #define LONGPOLLS_MAX 16
 #define ANSWER_MAX    (8u << 20)

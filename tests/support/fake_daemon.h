@@ -11,7 +11,7 @@
 #ifndef SHOAL_TESTS_SUPPORT_FAKE_DAEMON_H
 #define SHOAL_TESTS_SUPPORT_FAKE_DAEMON_H
 
-#include "node/base/hash.h"
+#include "node/base/encoding/hash.h"
 #include "node/coin/header.h"
 #include "tests/support/fake_daemon_http.h"
 

@@ -2,7 +2,7 @@
 #ifndef SHOAL_TESTS_SUPPORT_HEADER_COUNTS_H
 #define SHOAL_TESTS_SUPPORT_HEADER_COUNTS_H
 
-#include "sharechain/headers/header_state.h"
+#include "sharechain/headers/state.h"
 
 // The good headers that are in memory.
 static inline size_t header_chain_memory_count(const struct header_chain *chain)

@@ -1,8 +1,8 @@
 #include "tests/support/idle_node.h"
 
 #include <assert.h>
-#include "node/api/documents/report_table.h"
-#include "node/api/metrics/meter.h"
+#include "node/api/documents/table.h"
+#include "node/api/metrics/metrics.h"
 #include "tests/support/share_maker.h"
 
 static void publish(void *context, const struct event *event)

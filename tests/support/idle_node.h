@@ -4,8 +4,8 @@
 #define SHOAL_TESTS_SUPPORT_IDLE_NODE_H
 
 #include "node/api/actions/http_port.h"
-#include "node/api/actions/operate.h"
-#include "node/api/documents/report.h"
+#include "node/api/actions/action.h"
+#include "node/api/documents/document.h"
 #include "node/mining/mining.h"
 #include "node/mining/upgrade/upgrade.h"
 

@@ -4,7 +4,7 @@
 #include <string.h>
 #include "dht/mainline/bencode.h"
 #include "node/base/memory.h"
-#include "node/base/sorted.h"
+#include "node/base/collections/sorted.h"
 
 #define BUCKET       8
 #define SPY_BITS     120 // that a spy's id shares with its key

@@ -11,7 +11,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include "dht/transport/transport.h"
-#include "dht/network.h"
+#include "dht/network/network.h"
 #include "tests/support/flights.h"
 #include "tests/support/plain_chain.h"
 #include "tests/support/seeded.h"

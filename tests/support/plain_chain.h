@@ -13,7 +13,7 @@
 #include <stdint.h>
 #include "dht/gossip/chain.h"
 #include "dht/gossip/gossip.h"
-#include "node/base/hash.h"
+#include "node/base/encoding/hash.h"
 
 #define PLAIN_SHARE_SIZE 81
 #define PLAIN_SHARES_MAX 4096

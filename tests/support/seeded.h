@@ -7,8 +7,8 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/env.h"
-#include "node/base/hash.h"
-#include "node/base/log.h"
+#include "node/base/encoding/hash.h"
+#include "node/base/telemetry/log.h"
 
 struct seeded {
     uint64_t state;

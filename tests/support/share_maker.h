@@ -4,7 +4,7 @@
 #define SHOAL_TESTS_SUPPORT_SHARE_MAKER_H
 
 #include "node/base/env.h"
-#include "node/base/log.h"
+#include "node/base/telemetry/log.h"
 #include "node/base/team.h"
 #include "sharechain/sharechain.h"
 

@@ -3,7 +3,7 @@
 #define SHOAL_TESTS_SUPPORT_TEST_LOG_H
 
 #include <stddef.h>
-#include "node/base/log.h"
+#include "node/base/telemetry/log.h"
 
 #define TEST_LOG_SIZE (1u << 18) // the test program ends if more is logged
 

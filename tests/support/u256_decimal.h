@@ -3,7 +3,7 @@
 #define SHOAL_TESTS_SUPPORT_U256_DECIMAL_H
 
 #include <string.h>
-#include "node/base/u256.h"
+#include "node/base/encoding/u256.h"
 
 // False unless the text has the form that u256_to_decimal writes.
 static inline bool u256_from_decimal(struct u256 *out, const char *text)

@@ -15,6 +15,23 @@ function(shoal_test name)
   shoal_label_test(${name} ${name})
 endfunction()
 
+# shoal_test_tree(PREFIX FOLDER libraries...): a program for each *_test.c below the folder, named
+# after its path, like stratum_shares_submit_test. A folder with a CMakeLists.txt has its own.
+function(shoal_test_tree prefix folder)
+  get_filename_component(top ${folder} ABSOLUTE)
+  file(GLOB_RECURSE tests CONFIGURE_DEPENDS RELATIVE ${top} ${top}/*_test.c)
+  foreach(test IN LISTS tests)
+    get_filename_component(below ${prefix}/${test} DIRECTORY)
+    get_filename_component(part ${below} NAME)
+    get_filename_component(name ${test} NAME_WE)
+    string(REGEX REPLACE "^${part}_" "" name ${name})
+    string(REPLACE / _ name ${below}/${name})
+    if(NOT EXISTS ${top}/${part}/CMakeLists.txt)
+      shoal_test(${name} SOURCES ${top}/${test} LINKS ${ARGN})
+    endif()
+  endforeach()
+endfunction()
+
 # Programs with tests/support/heap.c count what they allocate.
 set(HEAP_LINK_OPTIONS -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc,--wrap=free)
 # Any test may use test_folder.h and test_log.h. test_loop.h needs the library test_loop.

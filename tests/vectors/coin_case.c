@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 #include "node/coin/chain_params.h"
-#include "sharechain/headers/header_chain.h"
+#include "sharechain/headers/chain.h"
 #include "tests/support/u256_decimal.h"
 #include "tests/vectors/vectors.h"
 

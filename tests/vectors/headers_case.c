@@ -1,7 +1,7 @@
 // headers.json: valid headers, independent of their order of arrival (protocol section 6).
 #include <stdlib.h>
 #include <string.h>
-#include "sharechain/headers/header_chain.h"
+#include "sharechain/headers/chain.h"
 #include "tests/vectors/vectors.h"
 
 struct header_set {

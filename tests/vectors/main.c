@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include "node/base/log.h"
+#include "node/base/telemetry/log.h"
 #include "tests/vectors/vectors.h"
 
 #define FILE_SIZE_MAX (512u << 20)

@@ -3,9 +3,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include "node/base/hex.h"
+#include "node/base/encoding/hex.h"
 #include "node/coin/pow/sha256.h"
-#include "sharechain/payout.h"
+#include "sharechain/rules/payout.h"
 #include "tests/vectors/vectors.h"
 
 #define PAYEES_MAX 5000000u

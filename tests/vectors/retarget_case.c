@@ -1,6 +1,6 @@
 // retarget.json: link bits (protocol section 4).
 #include "node/coin/pow/target.h"
-#include "sharechain/retarget.h"
+#include "sharechain/rules/retarget.h"
 #include "tests/vectors/vectors.h"
 
 enum case_outcome vector_retarget_case(const struct vector_case *c)

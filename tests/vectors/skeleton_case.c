@@ -1,8 +1,8 @@
 // skeleton.json: skeletons and walks along them (protocol section 9).
-#include "sharechain/skeleton.h"
+#include "sharechain/rules/skeleton.h"
 #include <string.h>
 #include "node/coin/pow/pow.h"
-#include "sharechain/trail.h"
+#include "sharechain/rules/trail.h"
 #include "tests/vectors/vectors.h"
 
 #define BLOB_MAX 1000000u

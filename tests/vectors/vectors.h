@@ -12,15 +12,15 @@
 #include <stdint.h>
 #include "node/base/bytes.h"
 #include "node/base/env.h"
-#include "node/base/hash.h"
-#include "node/base/json.h"
-#include "node/base/u256.h"
+#include "node/base/encoding/hash.h"
+#include "node/base/json/json.h"
+#include "node/base/encoding/u256.h"
 #include "node/coin/coinbase.h"
 #include "node/coin/header.h"
 #include "node/coin/script.h"
 #include "node/coin/share_types.h"
 #include "sharechain/pool/pool.h"
-#include "sharechain/share.h"
+#include "sharechain/rules/share.h"
 
 enum case_outcome { CASE_PASSED, CASE_FAILED };
 

@@ -15,7 +15,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include "node/base/hex.h"
+#include "node/base/encoding/hex.h"
 #include "tests/support/toy_loans.h"
 
 #define NODES         6 // one more than are pushed shares: some are choked

@@ -1,10 +1,10 @@
-# One program, world_test, with all scenes. Each scenes/NAME_test.c is the test world_NAME.
+# One program, world_test, with all scenes. Each NAME_test.c in scenes/ is the test world_NAME.
 # The program world_search draws its stories from seeds.
 file(GLOB sources CONFIGURE_DEPENDS *.c io/*.c actors/*.c)
 list(REMOVE_ITEM sources ${CMAKE_CURRENT_SOURCE_DIR}/main.c)
 file(GLOB search_sources CONFIGURE_DEPENDS search/*.c)
-file(GLOB scenes CONFIGURE_DEPENDS scenes/*_test.c)
-file(GLOB scene_sources CONFIGURE_DEPENDS scenes/*.c)
+file(GLOB_RECURSE scenes CONFIGURE_DEPENDS scenes/*_test.c)
+file(GLOB_RECURSE scene_sources CONFIGURE_DEPENDS scenes/*.c)
 
 # The linker takes a file from a library only for a symbol that is still missing. So the files of
 # io/ replace those of node/io, and a function that they lack shows as a duplicate symbol.
@@ -65,7 +65,7 @@ add_test(NAME world_repeats COMMAND sh -c [[
     test "$first" != "$(export WORLD_SEED=0; run "$@")"
   ]] sh ${CMAKE_CROSSCOMPILING_EMULATOR} $<TARGET_FILE:world_test>)
 shoal_label_test(world_repeats world_test)
-set_source_files_properties(scenes/pool_change_test.c actors/machine_room.c
+set_source_files_properties(scenes/sharechain/pool_change_test.c actors/machine_room.c
   PROPERTIES COMPILE_DEFINITIONS SHOAL_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
 
 # The kept seeds, each with the fault that it finds. `tests/run --all` runs 1 to 1000.

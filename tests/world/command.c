@@ -5,8 +5,8 @@
 #include <sys/mman.h>
 #include <unistd.h>
 #include "node/base/memory.h"
-#include "node/cli/command/command_line.h"
-#include "node/cli/command/command_table.h"
+#include "node/cli/command/line.h"
+#include "node/cli/command/table.h"
 
 #define LINE_SIZE 1024
 #define WORDS_MAX 32

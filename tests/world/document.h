@@ -2,7 +2,7 @@
 #ifndef SHOAL_TESTS_WORLD_DOCUMENT_H
 #define SHOAL_TESTS_WORLD_DOCUMENT_H
 
-#include "node/base/json.h"
+#include "node/base/json/json.h"
 #include "tests/world/world.h"
 
 // Parses a copy of the text, which lasts as long as the world.

@@ -1,4 +1,4 @@
-// world_test [SCENE [TEST]]: runs the tests of scenes/SCENE_test.c, or of all scenes. TEST may
+// world_test [SCENE [TEST]]: runs the tests of scenes/*/SCENE_test.c, or of all scenes. TEST may
 // contain "*". WORLD_SEED selects another run, and WORLD_LOG=1 prints every line that a node logs.
 // With WORLD_STRATUM=standard or extended, miners use that kind of channel of Stratum V2.
 //

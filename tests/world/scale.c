@@ -1,7 +1,7 @@
 #include "tests/world/scale.h"
 
 #include "node/coin/pow/pow.h"
-#include "stratum/miner_kind.h"
+#include "stratum/devices/miner_kind.h"
 #include "tests/world/io/internal.h"
 
 #define KINDS_MAX 128

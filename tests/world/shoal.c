@@ -6,12 +6,12 @@
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
-#include "node/api/backup/backup_upload.h"
+#include "node/api/backup/upload.h"
 #include "node/io/private_file.h"
-#include "node/base/hex.h"
+#include "node/base/encoding/hex.h"
 #include "node/base/memory.h"
-#include "node/io/pool/pool_value.h"
-#include "node/config/config_setup.h"
+#include "node/io/pool/value.h"
+#include "node/config/setup.h"
 #include "node/mining/upgrade/takeover.h"
 #include "node/node.h"
 #include "tests/world/document.h"

@@ -2,7 +2,7 @@
 #ifndef SHOAL_TESTS_WORLD_SHOAL_H
 #define SHOAL_TESTS_WORLD_SHOAL_H
 
-#include "node/base/json.h"
+#include "node/base/json/json.h"
 #include "sharechain/pool/pool.h"
 #include "tests/world/world.h"
 

@@ -1,11 +1,11 @@
 // An HTTP request with header fields, and its answer or stream: what a browser can do beyond
-// http_client.h. Both reach any node or actor of the world that has called http_server_open. The
+// http/client.h. Both reach any node or actor of the world that has called http_server_open. The
 // request is passed as a struct; HTTP on the wire and TLS have unit tests of their own.
 #ifndef SHOAL_TESTS_WORLD_VISIT_H
 #define SHOAL_TESTS_WORLD_VISIT_H
 
-#include "node/io/http/http_client.h"
-#include "node/io/http/http_server.h"
+#include "node/io/http/client.h"
+#include "node/io/http/server.h"
 
 struct visit;
 

@@ -3,7 +3,7 @@
 // run depends on its seed only. How to write and debug a test: docs/development/testing.md.
 //
 // The world implements the headers of node/io that do I/O (loop.h, tcp.h, udp.h, resolve.h,
-// http_client.h, http_server.h, ...). An actor uses them like the product does, on a loop of its
+// http/client.h, http/server.h, ...). An actor uses them like the product does, on a loop of its
 // own from host_loop. Functions that cannot do what they are asked fail the test.
 #ifndef SHOAL_TESTS_WORLD_WORLD_H
 #define SHOAL_TESTS_WORLD_WORLD_H

@@ -7,7 +7,7 @@
 #include <string.h>
 #include "node/api/accounts/access_state.h"
 #include "node/io/private_file.h"
-#include "node/base/hex.h"
+#include "node/base/encoding/hex.h"
 #include "node/base/memory.h"
 #include "node/base/secret.h"
 

@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 #include "node/api/accounts/access_state.h"
-#include "node/base/hex.h"
+#include "node/base/encoding/hex.h"
 
 #define UNKNOWN_LINES 100 // limit of audit lines for unknown names
 #define UNKNOWN_MS    3600000

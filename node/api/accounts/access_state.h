@@ -9,7 +9,7 @@
 #include "node/api/accounts/access_task.h"
 #include "node/api/accounts/lockout.h"
 #include "node/base/error.h"
-#include "node/base/ring.h"
+#include "node/base/collections/ring.h"
 #include "node/io/net/lane.h"
 
 #define ACCESS_HASH_SIZE     32

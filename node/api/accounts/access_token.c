@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 #include "node/api/accounts/access_state.h"
-#include "node/base/hex.h"
+#include "node/base/encoding/hex.h"
 
 static bool check_wish(const struct api_identity *who, const struct access_token_wish *wish,
                        struct api_problem *problem)

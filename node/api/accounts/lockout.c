@@ -3,10 +3,10 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/api/routing/customer.h"
-#include "node/base/backoff.h"
-#include "node/base/codec.h"
+#include "node/base/pacing/backoff.h"
+#include "node/base/encoding/codec.h"
 #include "node/base/memory.h"
-#include "node/base/ring.h"
+#include "node/base/collections/ring.h"
 
 #define NAMES_MAX       4096
 #define FORGET_MS       ((int64_t)900 * 1000)

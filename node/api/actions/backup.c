@@ -6,8 +6,8 @@
 #include "node/base/limits.h"
 #include "node/base/secret.h"
 #include "node/api/actions/backup_archive.h"
-#include "node/api/actions/operate.h"
-#include "node/api/documents/report.h"
+#include "node/api/actions/action.h"
+#include "node/api/documents/document.h"
 #include "node/mining/upgrade/upgrade.h"
 #include "sharechain/store/copy.h"
 

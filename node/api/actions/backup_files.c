@@ -6,15 +6,15 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include "node/base/json.h"
+#include "node/base/json/json.h"
 #include "node/base/memory.h"
-#include "node/config/config_proxy.h"
-#include "node/config/config_setup.h"
+#include "node/config/proxy.h"
+#include "node/config/setup.h"
 #include "node/io/data_store.h"
 #include "node/io/net/loop.h"
 #include "node/io/start_failure.h"
 #include "node/mining/miners/v2_keys.h"
-#include "node/mining/miners/miners_tls.h"
+#include "node/mining/miners/tls.h"
 #include "node/mining/swarm/identity_file.h"
 
 struct backup_file *backup_files_add(struct backup_files *files, const char *name)

@@ -6,7 +6,7 @@
 #include <dirent.h>
 #include <stdbool.h>
 #include "node/base/bytes.h"
-#include "node/base/hash.h"
+#include "node/base/encoding/hash.h"
 #include "sharechain/pool/pool.h"
 #include "sharechain/store/store.h"
 

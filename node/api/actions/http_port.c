@@ -2,7 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
-#include "node/io/http/http_server.h"
+#include "node/io/http/server.h"
 #include "node/io/net/tcp.h"
 #include "node/mining/miners/miners.h"
 

@@ -12,7 +12,7 @@
 #define SHOAL_NODE_API_BACKUP_REPLACEMENT_H
 
 #include "node/base/error.h"
-#include "node/api/backup/backup_folder.h"
+#include "node/api/backup/folder.h"
 
 struct replacement;
 

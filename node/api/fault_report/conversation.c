@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <time.h>
 #include "node/base/text/text.h"
-#include "stratum/line.h"
+#include "stratum/v1/line.h"
 
 #define LINE_SIZE_MAX 1000  // in the report
 #define SIZE_MAX_ALL  40000 // the same

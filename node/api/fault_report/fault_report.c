@@ -5,10 +5,10 @@
 #include <unistd.h>
 #include "node/api/fault_report/conversation.h"
 #include "node/base/commit.h"
-#include "node/base/json.h"
+#include "node/base/json/json.h"
 #include "node/base/secret.h"
-#include "node/config/config_table.h"
-#include "sharechain/pool/pool_built_in.h"
+#include "node/config/table.h"
+#include "sharechain/pool/built_in.h"
 
 #define WIDTH             100
 #define SECTION_SIZE_MAX  12000 // no further row of a list begins after these

@@ -4,7 +4,7 @@
 #define SHOAL_NODE_API_FAULT_REPORT_FAULT_REPORT_H
 
 #include "node/config/config.h"
-#include "stratum/recording.h"
+#include "stratum/connections/recording.h"
 
 // Writes at most 200 KB into the empty buffer. `facts` is a JSON object of documents by their
 // names, of which any may be missing. `recording` may be NULL.

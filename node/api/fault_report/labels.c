@@ -4,10 +4,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <strings.h>
-#include "node/base/home_network.h"
-#include "node/base/ip.h"
+#include "node/base/addresses/home_network.h"
+#include "node/base/addresses/ip.h"
 #include "node/base/memory.h"
-#include "node/base/url.h"
+#include "node/base/addresses/url.h"
 #include "node/coin/address.h"
 
 #define SEPARATORS  " \n\t\"'`,;()[]{}<>=+*"

@@ -5,7 +5,7 @@
 #ifndef SHOAL_NODE_API_FAULT_REPORT_LABELS_H
 #define SHOAL_NODE_API_FAULT_REPORT_LABELS_H
 
-#include "node/base/plain_text.h"
+#include "node/base/encoding/plain_text.h"
 
 // In lower case and sorted; made by node/vocabulary.cmake.
 extern const char *const vocabulary[];

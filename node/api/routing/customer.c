@@ -2,7 +2,7 @@
 #include <assert.h>
 #include <sodium.h>
 #include <string.h>
-#include "node/base/ip.h"
+#include "node/base/addresses/ip.h"
 
 #define ADDRESS_TEXT_SIZE 64
 

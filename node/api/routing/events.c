@@ -2,7 +2,7 @@
 #include <assert.h>
 #include <stdlib.h>
 #include "node/base/memory.h"
-#include "node/base/ring.h"
+#include "node/base/collections/ring.h"
 
 #define LIMIT_WINDOW_MS 1000
 

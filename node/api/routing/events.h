@@ -15,9 +15,9 @@
 
 #include <stdint.h>
 #include "node/base/bytes.h"
-#include "node/base/sink.h"
+#include "node/base/schema/sink.h"
 #include "node/base/time.h"
-#include "node/io/http/http_server.h"
+#include "node/io/http/server.h"
 
 // node/api/server/web_event_kinds.c has the schema of each.
 enum api_event_kind {

@@ -1,10 +1,10 @@
-// Writes schemas (node/base/schema.h) as JSON Schema 2020-12, for openapi.c. Whatever has a name is
-// written as a reference, and noted for the components of the description.
+// Writes schemas (node/base/schema/schema.h) as JSON Schema 2020-12, for openapi.c. Whatever has a
+// name is written as a reference, and noted for the components of the description.
 #ifndef SHOAL_NODE_API_ROUTING_JSON_SCHEMA_H
 #define SHOAL_NODE_API_ROUTING_JSON_SCHEMA_H
 
-#include "node/base/json.h"
-#include "node/base/schema.h"
+#include "node/base/json/json.h"
+#include "node/base/schema/schema.h"
 
 // What precedes the columns of an answer or an event: a member with a constant text, such as
 // "document": "status", and the columns of `head`.

@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include "node/base/hex.h"
+#include "node/base/encoding/hex.h"
 #include "node/base/memory.h"
 
 #define GIVEN_SHOWN_MAX 40

@@ -4,8 +4,8 @@
 #define SHOAL_NODE_API_ROUTING_PARAMETER_H
 
 #include "node/base/error.h"
-#include "node/base/json.h"
-#include "node/io/http/http_reply.h"
+#include "node/base/json/json.h"
+#include "node/io/http/reply.h"
 
 #define API_PARAMETERS_MAX 14
 #define API_TEXT_SIZE      256

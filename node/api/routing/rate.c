@@ -4,7 +4,7 @@
 #include <string.h>
 #include "node/api/routing/customer.h"
 #include "node/base/memory.h"
-#include "node/base/token_bucket.h"
+#include "node/base/pacing/token_bucket.h"
 
 #define SETS 1024
 #define WAYS 4 // entries of a set

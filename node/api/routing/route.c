@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
-#include "node/base/hex.h"
+#include "node/base/encoding/hex.h"
 #include "node/base/memory.h"
 
 #define BODY_TOKENS_MAX 128

@@ -11,10 +11,10 @@
 #include <stddef.h>
 #include <stdint.h>
 #include "node/api/routing/parameter.h"
-#include "node/base/sink.h"
+#include "node/base/schema/sink.h"
 #include "node/base/time.h"
-#include "node/io/http/http_reply.h"
-#include "node/io/http/http_request.h"
+#include "node/io/http/reply.h"
+#include "node/io/http/request.h"
 
 #define API_PREFIX        "/api/v1/"
 #define API_BODY_SIZE_MAX 16384 // size limit of a request body

@@ -10,8 +10,8 @@
 #include "node/base/memory.h"
 #include "node/io/net/tcp.h"
 #include "node/api/actions/backup.h"
-#include "node/api/actions/operate.h"
-#include "node/api/documents/report_queue.h"
+#include "node/api/actions/action.h"
+#include "node/api/documents/queue.h"
 #include "node/api/server/control_documents.h"
 
 #define LINE_SIZE_MAX   4096

@@ -1,7 +1,7 @@
 // The local control socket DATA/control.sock (mode 0600). Each request is a line and is answered by
-// one JSON document: the documents of report.h, the actions of operate.h and those of
-// access_action.h. Clients have the rights of an admin, because only the owner of the node can open
-// the socket. Created by node.c.
+// one JSON document: the documents of documents/document.h, the actions of actions/action.h and
+// those of actions/access.h. Clients have the rights of an admin, because only the owner of the
+// node can open the socket. Created by node.c.
 #ifndef SHOAL_NODE_API_SERVER_CONTROL_H
 #define SHOAL_NODE_API_SERVER_CONTROL_H
 

@@ -1,7 +1,7 @@
 #include "node/api/server/control_documents.h"
 #include <stdio.h>
 #include <string.h>
-#include "node/api/documents/report_table.h"
+#include "node/api/documents/table.h"
 #include "node/api/server/web_routes.h"
 #include "node/config/config.h"
 

@@ -1,10 +1,10 @@
 // The documents on the control socket: reads a request line, and writes the document that it names.
-// These are those of report_table.h, and "routes", which lists what the HTTP API accepts. Called by
-// control.c.
+// These are those of documents/table.h, and "routes", which lists what the HTTP API accepts. Called
+// by control.c.
 #ifndef SHOAL_NODE_API_SERVER_CONTROL_DOCUMENTS_H
 #define SHOAL_NODE_API_SERVER_CONTROL_DOCUMENTS_H
 
-#include "node/api/documents/report.h"
+#include "node/api/documents/document.h"
 
 // Answers a JSON request such as {"command":"blocks","from":7}: the name of a document and its
 // parameters, with the rights of an admin. Writes the document without a newline, or

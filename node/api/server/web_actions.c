@@ -1,8 +1,8 @@
 #include "node/api/server/web_actions.h"
 #include <string.h>
 #include "node/api/accounts/access_task.h"
-#include "node/api/actions/access_action.h"
-#include "node/api/actions/operate.h"
+#include "node/api/actions/access.h"
+#include "node/api/actions/action.h"
 #include "node/api/routing/route.h"
 #include "node/api/server/dashboard.h"
 #include "node/api/server/web_server.h"

@@ -1,6 +1,6 @@
-// The routes of the two tables of actions: accounts, tokens and the audit log (access_action.h),
-// and the operator's actions (operate.h). Each request runs as a task and is answered when its
-// change is on the disk. Called by dashboard.c.
+// The routes of the two tables of actions: accounts, tokens and the audit log (actions/access.h),
+// and the operator's actions (actions/action.h). Each request runs as a task and is answered when
+// its change is on the disk. Called by dashboard.c.
 #ifndef SHOAL_NODE_API_SERVER_WEB_ACTIONS_H
 #define SHOAL_NODE_API_SERVER_WEB_ACTIONS_H
 

@@ -4,7 +4,7 @@
 #define SHOAL_NODE_API_SERVER_WEB_BACKUP_H
 
 #include "node/api/routing/route.h"
-#include "node/io/http/http_server.h"
+#include "node/io/http/server.h"
 
 struct node_dashboard;
 

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/api/accounts/access.h"
-#include "node/api/documents/report.h"
+#include "node/api/documents/document.h"
 #include "node/api/server/dashboard.h"
 #include "node/api/server/web_documents.h"
 #include "node/api/server/web_held.h"

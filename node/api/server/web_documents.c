@@ -6,11 +6,11 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
-#include "node/api/documents/report_table.h"
+#include "node/api/documents/table.h"
 #include "node/api/server/web_held.h"
 #include "node/api/server/web_versions.h"
 #include "node/config/config.h"
-#include "node/io/http/http_server.h"
+#include "node/io/http/server.h"
 
 #define CACHE_MAX       64
 #define CACHE_BYTES_MAX (32u << 20)

@@ -1,4 +1,4 @@
-// API routes for the documents of report_table.h, with a cache for their answers. Created by
+// API routes for the documents of documents/table.h, with a cache for their answers. Created by
 // web_server.c.
 #ifndef SHOAL_NODE_API_SERVER_WEB_DOCUMENTS_H
 #define SHOAL_NODE_API_SERVER_WEB_DOCUMENTS_H

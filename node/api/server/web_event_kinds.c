@@ -1,9 +1,9 @@
 #include "node/api/server/web_event_kinds.h"
 
-#include "node/api/documents/report_problems.h"
-#include "node/api/documents/report_parts.h"
-#include "node/view/view_network.h"
-#include "node/view/view_stratum.h"
+#include "node/api/documents/problems.h"
+#include "node/api/documents/parts.h"
+#include "node/view/node/network.h"
+#include "node/view/miners/stratum.h"
 
 struct event_address {
     char text[ADDRESS_SIZE_MAX];

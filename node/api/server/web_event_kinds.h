@@ -3,7 +3,7 @@
 #ifndef SHOAL_NODE_API_SERVER_WEB_EVENT_KINDS_H
 #define SHOAL_NODE_API_SERVER_WEB_EVENT_KINDS_H
 
-#include "node/api/documents/report.h"
+#include "node/api/documents/document.h"
 #include "node/api/routing/events.h"
 #include "node/event.h"
 

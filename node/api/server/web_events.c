@@ -5,7 +5,7 @@
 #include "node/api/server/dashboard.h"
 #include "node/api/server/web_event_kinds.h"
 #include "node/base/memory.h"
-#include "node/view/view_daemons.h"
+#include "node/view/work/daemons.h"
 
 #define HISTORY_MAX       4096
 #define HISTORY_BYTES_MAX (2u << 20)

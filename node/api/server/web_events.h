@@ -5,7 +5,7 @@
 
 #include "node/api/routing/route.h"
 #include "node/event.h"
-#include "node/io/http/http_server.h"
+#include "node/io/http/server.h"
 
 struct node_dashboard;
 struct web_events;

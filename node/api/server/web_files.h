@@ -4,7 +4,7 @@
 #define SHOAL_NODE_API_SERVER_WEB_FILES_H
 
 #include <stdbool.h>
-#include "node/io/http/http_server.h"
+#include "node/io/http/server.h"
 
 struct web_files;
 

@@ -1,7 +1,7 @@
 #include "node/api/server/web_held.h"
 #include <stdlib.h>
 #include "node/base/memory.h"
-#include "node/io/http/http_server.h"
+#include "node/io/http/server.h"
 
 struct held_request {
     struct web_held *held;

@@ -4,7 +4,7 @@
 #ifndef SHOAL_NODE_API_SERVER_WEB_HELD_H
 #define SHOAL_NODE_API_SERVER_WEB_HELD_H
 
-#include "node/api/documents/report_queue.h"
+#include "node/api/documents/queue.h"
 
 struct http_server;
 struct web_held;

@@ -3,11 +3,11 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/api/accounts/access_task.h"
-#include "node/api/actions/access_action.h"
+#include "node/api/actions/access.h"
 #include "node/api/server/dashboard.h"
 #include "node/api/server/web_server.h"
 #include "node/base/memory.h"
-#include "node/base/url.h"
+#include "node/base/addresses/url.h"
 #include "node/io/net/lane.h"
 
 // Waiting and running. One at a time is hashed: each takes 50 to 100 ms and 64 MiB.

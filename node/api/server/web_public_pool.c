@@ -8,10 +8,10 @@
 #include "node/coin/address_typed.h"
 #include "node/coin/pow/sha256.h"
 #include "node/coin/pow/target.h"
-#include "node/api/documents/report_parts.h"
+#include "node/api/documents/parts.h"
 #include "node/base/text/calendar.h"
-#include "node/view/view_stratum.h"
-#include "node/view/view_work.h"
+#include "node/view/miners/stratum.h"
+#include "node/view/work/work.h"
 
 #define LIFE_MS     1000 // of an answer in the cache
 #define WORKERS_MAX 2000 // of a farm; workersCount counts all

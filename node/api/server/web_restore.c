@@ -4,9 +4,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include "node/api/backup/backup_upload.h"
+#include "node/api/backup/upload.h"
 #include "node/base/memory.h"
-#include "node/config/config_setup.h"
+#include "node/config/setup.h"
 #include "node/io/net/lane.h"
 
 #define GIGABYTE       UINT64_C(1000000000)

@@ -1,12 +1,12 @@
 // The route that receives a backup from a browser, for Settings and for the setup page. The file
 // comes in pieces of one request each: memory stays bounded, and proxies with their limits on size
-// and time let it pass. A lane does all work on files (api/backup/backup_upload.h).
+// and time let it pass. A lane does all work on files (api/backup/upload.h).
 #ifndef SHOAL_NODE_API_SERVER_WEB_RESTORE_H
 #define SHOAL_NODE_API_SERVER_WEB_RESTORE_H
 
 #include "node/api/routing/route.h"
 #include "node/config/config.h"
-#include "node/io/http/http_server.h"
+#include "node/io/http/server.h"
 
 struct web_restore;
 

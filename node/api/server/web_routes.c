@@ -1,8 +1,8 @@
 #include "node/api/server/web_routes.h"
 
-#include "node/api/actions/access_action.h"
-#include "node/api/actions/operate.h"
-#include "node/api/documents/report_table.h"
+#include "node/api/actions/access.h"
+#include "node/api/actions/action.h"
+#include "node/api/documents/table.h"
 #include "node/api/routing/openapi.h"
 #include "node/api/server/web_backup.h"
 #include "node/api/server/web_changes.h"

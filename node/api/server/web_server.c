@@ -2,9 +2,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include "node/api/documents/report_problems.h"
+#include "node/api/documents/problems.h"
 #include "node/api/actions/http_port.h"
-#include "node/api/actions/operate.h"
+#include "node/api/actions/action.h"
 #include "node/api/routing/openapi.h"
 #include "node/api/routing/rate.h"
 #include "node/base/memory.h"
@@ -19,11 +19,11 @@
 #include "node/api/server/web_restore.h"
 #include "node/api/server/web_routes.h"
 #include "node/api/server/web_workers.h"
-#include "node/api/metrics/meter.h"
-#include "node/api/documents/report_parts.h"
+#include "node/api/metrics/metrics.h"
+#include "node/api/documents/parts.h"
 #include "stratum/stratum.h"
-#include "node/view/view_stratum.h"
-#include "node/view/view_choice.h"
+#include "node/view/miners/stratum.h"
+#include "node/view/work/choice.h"
 
 struct web_server {
     struct node_dashboard *dashboard;

@@ -1,7 +1,7 @@
-// The HTTP server of the node: the files of node/web; under /api/v1 the documents of report.h, the
-// events, and routes added by other modules; /livez, /readyz and /healthz for monitoring. It
-// connects node/io/http/http_server with node/api and authenticates requests with
-// dashboard->access.
+// The HTTP server of the node: the files of node/web; under /api/v1 the documents of
+// documents/document.h, the events, and routes added by other modules; /livez, /readyz and /healthz
+// for monitoring. It connects node/io/http/http_server with node/api and authenticates requests
+// with dashboard->access.
 //
 // Created by dashboard.c if http-listen is set; otherwise dashboard->server is NULL.
 #ifndef SHOAL_NODE_API_SERVER_WEB_SERVER_H
@@ -12,7 +12,7 @@
 #include "node/api/accounts/access.h"
 #include "node/api/routing/route.h"
 #include "node/base/error.h"
-#include "node/io/http/http_server.h"
+#include "node/io/http/server.h"
 
 struct node_dashboard;
 struct web_server;

@@ -3,8 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/queue.h>
-#include "node/base/hex.h"
-#include "node/base/json_patch.h"
+#include "node/base/encoding/hex.h"
+#include "node/base/json/patch.h"
 #include "node/base/memory.h"
 
 #define KEPT_MS       15000

@@ -4,7 +4,7 @@
 #ifndef SHOAL_NODE_API_SERVER_WEB_VERSIONS_H
 #define SHOAL_NODE_API_SERVER_WEB_VERSIONS_H
 
-#include "node/api/documents/report.h"
+#include "node/api/documents/document.h"
 
 struct web_versions;
 

@@ -1,5 +1,5 @@
 #include "node/api/server/web_workers.h"
-#include "node/api/documents/report.h"
+#include "node/api/documents/document.h"
 #include "node/view/view.h"
 
 #define FIRST_LIFE_MS 1000

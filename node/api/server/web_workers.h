@@ -4,7 +4,7 @@
 #ifndef SHOAL_NODE_API_SERVER_WEB_WORKERS_H
 #define SHOAL_NODE_API_SERVER_WEB_WORKERS_H
 
-#include "node/api/metrics/meter.h"
+#include "node/api/metrics/metrics.h"
 
 #define WEB_WORKERS_SCRAPES_MAX 4 // multi-part answers in progress
 

@@ -1,4 +1,4 @@
-#include "node/api/settings/settings_card.h"
+#include "node/api/settings/card.h"
 #include <assert.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -7,9 +7,9 @@
 #include <sys/stat.h>
 #include "node/base/memory.h"
 #include "node/base/secret.h"
-#include "node/config/config_proxy.h"
-#include "node/config/config_table.h"
-#include "node/io/pool/pool_earlier.h"
+#include "node/config/proxy.h"
+#include "node/config/table.h"
+#include "node/io/pool/earlier.h"
 #include "node/io/private_file.h"
 #include "node/io/proxy_copy.h"
 

@@ -1,7 +1,7 @@
 // A change of the configuration from a browser. A card edits some keys of CONFIG_SETUP_FILE, and
 // leaves the others as they are. The result is written beside that file, read as a start would read
 // it, and tested against daemons, seeds, pools or ports. The caller then puts the file in place:
-// actions/operate_settings.c for one card of the page Settings, node/setup for all cards of the
+// actions/settings.c for one card of the page Settings, node/setup for all cards of the
 // first start at once.
 //
 // Flags, environment and the configuration file override the browser, so their keys are locked.
@@ -10,11 +10,11 @@
 
 #include "node/api/routing/parameter.h"
 #include "node/base/error.h"
-#include "node/base/plain_text.h"
-#include "node/config/config_setup.h"
+#include "node/base/encoding/plain_text.h"
+#include "node/config/setup.h"
 #include "node/io/certificate.h"
-#include "node/io/http/http_request.h"
-#include "node/mining/trial/trial_daemon.h"
+#include "node/io/http/request.h"
+#include "node/mining/trial/daemon.h"
 #include "sharechain/pool/pool.h"
 
 #define SETTINGS_TEXT_MAX     8192 // bytes of a member of the request

@@ -2,13 +2,13 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/api/traces/otlp.h"
-#include "node/base/backoff.h"
-#include "node/base/log_limit.h"
+#include "node/base/pacing/backoff.h"
+#include "node/base/telemetry/log_limit.h"
 #include "node/base/memory.h"
-#include "node/base/ring.h"
-#include "node/base/url.h"
+#include "node/base/collections/ring.h"
+#include "node/base/addresses/url.h"
 #include "node/config/config.h"
-#include "node/view/view_network.h"
+#include "node/view/node/network.h"
 #include "sharechain/pool/pool.h"
 
 #define QUEUE_MAX      32

@@ -2,7 +2,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
-#include "node/base/json.h"
+#include "node/base/json/json.h"
 
 // Values of SpanKind and StatusCode in trace.proto. OTLP forbids their names in JSON.
 enum span_kind { SPAN_INTERNAL = 1, SPAN_CLIENT = 3 };

@@ -6,8 +6,8 @@
 
 #include "node/base/env.h"
 #include "node/base/error.h"
-#include "node/base/trace.h"
-#include "node/io/http/http_client.h"
+#include "node/base/telemetry/trace.h"
+#include "node/io/http/client.h"
 
 #define OTLP_REQUEST_SIZE_MAX 32768 // a trace with all daemons and their longest reasons fits
 

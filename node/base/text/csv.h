@@ -6,7 +6,7 @@
 
 #include <stdbool.h>
 #include "node/base/bytes.h"
-#include "node/base/sink.h"
+#include "node/base/schema/sink.h"
 #include "node/base/text/zone.h"
 
 enum csv_form {

@@ -2,7 +2,7 @@
 #ifndef SHOAL_NODE_BASE_TEXT_CURRENCY_H
 #define SHOAL_NODE_BASE_TEXT_CURRENCY_H
 
-#include "node/base/plain_text.h"
+#include "node/base/encoding/plain_text.h"
 
 // The ISO 4217 code that matches the word, as an upper-case literal; NULL if none does.
 const char *currency_of_word(struct text_span word);

@@ -1,5 +1,5 @@
 // Payments as a CSV file, for tax records. It collects rows and notes, and then sorts, prices and
-// writes them. Only node/api/documents/report_payments_file.c decides what they are. `shoal payouts
+// writes them. Only node/api/documents/payments_file.c decides what they are. `shoal payouts
 // --csv` gets them from there in pages, and adds only the prices. Both a price table and the file
 // of a whole pool are too large for one request.
 #ifndef SHOAL_NODE_BASE_TEXT_PAYMENT_CSV_H

@@ -2,7 +2,7 @@
 #ifndef SHOAL_NODE_BASE_TEXT_PRICE_HEADING_H
 #define SHOAL_NODE_BASE_TEXT_PRICE_HEADING_H
 
-#include "node/base/plain_text.h"
+#include "node/base/encoding/plain_text.h"
 
 struct price_heading {
     char separator;

@@ -2,7 +2,7 @@
 #include <ctype.h>
 #include <stdint.h>
 #include <string.h>
-#include "node/base/plain_text.h"
+#include "node/base/encoding/plain_text.h"
 
 #define ACCENTS_MAX  2 // per character; more would cover neighbouring lines
 #define DISTANCE_MAX 48

@@ -5,7 +5,7 @@
 #define SHOAL_NODE_BASE_TEXT_TYPED_NUMBER_H
 
 #include "node/base/error.h"
-#include "node/base/plain_text.h"
+#include "node/base/encoding/plain_text.h"
 
 #define TYPED_NUMBER_SIZE 48
 

@@ -2,7 +2,7 @@
 #ifndef SHOAL_NODE_BOOKS_MINERS_BEST_SHARES_H
 #define SHOAL_NODE_BOOKS_MINERS_BEST_SHARES_H
 
-#include "node/base/codec.h"
+#include "node/base/encoding/codec.h"
 #include "node/base/limits.h"
 #include "node/base/time.h"
 

@@ -15,7 +15,7 @@
 #include "node/books/miners/best_shares.h"
 #include "node/books/miners/worker_pace.h"
 #include "sharechain/store/record.h"
-#include "stratum/rate.h"
+#include "stratum/difficulty/rate.h"
 #include "stratum/stratum.h"
 
 #define MINER_NAME_SIZE (LIMIT_WORKER_NAME + 1)

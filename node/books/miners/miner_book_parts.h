@@ -3,7 +3,7 @@
 #define SHOAL_NODE_BOOKS_MINERS_MINER_BOOK_PARTS_H
 
 #include <sys/queue.h>
-#include "node/base/map.h"
+#include "node/base/collections/map.h"
 #include "node/base/team.h"
 #include "node/books/miners/miner_book.h"
 #include "node/books/miners/work_days_parts.h"

@@ -4,7 +4,7 @@
 #ifndef SHOAL_NODE_BOOKS_MINERS_STEPS_H
 #define SHOAL_NODE_BOOKS_MINERS_STEPS_H
 
-#include "node/base/codec.h"
+#include "node/base/encoding/codec.h"
 
 struct bucket {
     double work; // in shares of difficulty 1

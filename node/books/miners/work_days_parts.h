@@ -9,7 +9,7 @@
 #ifndef SHOAL_NODE_BOOKS_MINERS_WORK_DAYS_PARTS_H
 #define SHOAL_NODE_BOOKS_MINERS_WORK_DAYS_PARTS_H
 
-#include "node/base/token_bucket.h"
+#include "node/base/pacing/token_bucket.h"
 #include "node/books/book_clock.h"
 #include "node/books/miners/work_days.h"
 #include "node/books/miners/work_table.h"

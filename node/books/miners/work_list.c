@@ -1,7 +1,7 @@
 #include "node/books/miners/work_list.h"
 #include <stdlib.h>
 #include <string.h>
-#include "node/base/codec.h"
+#include "node/base/encoding/codec.h"
 #include "node/base/memory.h"
 
 #define VERSION 1

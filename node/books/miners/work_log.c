@@ -1,7 +1,7 @@
 #include "node/books/miners/work_log.h"
 #include <float.h>
 #include <string.h>
-#include "node/base/codec.h"
+#include "node/base/encoding/codec.h"
 
 #define VERSION 1
 // With one more row, a record still fits a page of the store. Larger ones need adjacent free pages.

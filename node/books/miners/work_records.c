@@ -1,7 +1,7 @@
 #include "node/books/miners/work_records.h"
 #include <stdlib.h>
 #include <string.h>
-#include "node/base/map.h"
+#include "node/base/collections/map.h"
 #include "node/base/memory.h"
 #include "node/coin/pow/sha256.h"
 

@@ -2,7 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
-#include "node/base/sorted.h"
+#include "node/base/collections/sorted.h"
 
 void work_table_init(struct work_table *table, const struct env *env)
 {

@@ -6,7 +6,7 @@
 #define SHOAL_NODE_BOOKS_MINERS_WORK_TABLE_H
 
 #include <sys/queue.h>
-#include "node/base/map.h"
+#include "node/base/collections/map.h"
 #include "node/books/miners/work_chart.h"
 
 // Around midnight, the log has rows of two days. A day's index is its number % OPEN_DAYS.

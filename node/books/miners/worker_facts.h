@@ -3,7 +3,7 @@
 #ifndef SHOAL_NODE_BOOKS_MINERS_WORKER_FACTS_H
 #define SHOAL_NODE_BOOKS_MINERS_WORKER_FACTS_H
 
-#include "node/base/map.h"
+#include "node/base/collections/map.h"
 #include "node/books/miners/miner_book.h"
 
 // Sets *shared, which may be NULL, to the shared copy of `facts`, or to NULL if `facts` is NULL.

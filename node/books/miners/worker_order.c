@@ -2,7 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
-#include "node/base/sorted.h"
+#include "node/base/collections/sorted.h"
 #include "node/books/miners/miner_book_parts.h"
 
 struct order_key {

@@ -10,7 +10,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 #include "node/books/miners/worker_trend.h"
-#include "stratum/rate.h"
+#include "stratum/difficulty/rate.h"
 
 // A worker without accepted shares for this long is away. Before that it may be reconnecting.
 #define WORKER_AWAY_MS (INT64_C(10) * 60 * 1000)

@@ -1,8 +1,8 @@
 #include "node/books/payments/aux_book.h"
 #include <stdlib.h>
-#include "node/base/map.h"
+#include "node/base/collections/map.h"
 #include "node/base/memory.h"
-#include "node/base/ring.h"
+#include "node/base/collections/ring.h"
 #include "node/books/payments/payments.h"
 #include "node/coin/pow/sha256.h"
 

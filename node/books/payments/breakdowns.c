@@ -3,8 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
-#include "node/base/ring.h"
-#include "node/base/token_bucket.h"
+#include "node/base/collections/ring.h"
+#include "node/base/pacing/token_bucket.h"
 
 #define RECENT_MAX      8
 #define VERSION         1

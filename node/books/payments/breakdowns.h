@@ -1,9 +1,9 @@
-// The breakdowns of blocks (sharechain/breakdown.h) that a node keeps. The last few requested ones
-// are cached in memory. The lines of the node's own addresses are stored permanently.
+// The breakdowns of blocks (sharechain/chain/breakdown.h) that a node keeps. The last few requested
+// ones are cached in memory. The lines of the node's own addresses are stored permanently.
 #ifndef SHOAL_NODE_BOOKS_PAYMENTS_BREAKDOWNS_H
 #define SHOAL_NODE_BOOKS_PAYMENTS_BREAKDOWNS_H
 
-#include "sharechain/breakdown.h"
+#include "sharechain/chain/breakdown.h"
 
 #define BREAKDOWN_SAVED_MAX 8192 // lines of one block
 

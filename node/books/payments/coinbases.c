@@ -1,6 +1,6 @@
 #include "node/books/payments/coinbases.h"
 #include <string.h>
-#include "node/base/codec.h"
+#include "node/base/encoding/codec.h"
 
 #define VERSION         1
 #define HEIGHT_KEY_SIZE (1 + 4)

@@ -2,7 +2,7 @@
 #include <stdlib.h>
 #include "node/base/memory.h"
 #include "node/books/payments/payments.h"
-#include "node/io/pool/pool_coins.h"
+#include "node/io/pool/coins.h"
 
 static bool load_miner(void *context, struct bytes_view key, struct bytes_view value)
 {

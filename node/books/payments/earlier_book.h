@@ -10,7 +10,7 @@
 #include "sharechain/store/record.h"
 
 struct earlier_book {
-    // Indexed by the coin numbers of node/io/pool/pool_coins.h
+    // Indexed by the coin numbers of node/io/pool/coins.h
     bool has_coin[COINS_RECORDED_MAX]; // the pool pays it, or it has payments or gaps
     struct gaps gaps[COINS_RECORDED_MAX];
     struct gaps forgotten; // as in forgotten.h, for the stores that are to be imported again

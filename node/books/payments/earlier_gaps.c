@@ -9,7 +9,7 @@
 // a pool's payments together with the only record that shows them to be missing.
 #include "node/books/payments/earlier_gaps.h"
 #include <string.h>
-#include "node/books/miners/miners_merge.h"
+#include "node/books/miners/merge.h"
 #include "node/books/payments/forgotten.h"
 #include "node/books/payments/ledger_state.h"
 

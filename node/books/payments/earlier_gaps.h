@@ -4,8 +4,8 @@
 #define SHOAL_NODE_BOOKS_PAYMENTS_EARLIER_GAPS_H
 
 #include "node/books/payments/gaps.h"
-#include "node/io/pool/pool_kept.h"
-#include "node/io/pool/pool_merge.h"
+#include "node/io/pool/kept.h"
+#include "node/io/pool/merge.h"
 
 struct ledger;
 

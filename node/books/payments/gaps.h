@@ -4,7 +4,7 @@
 #ifndef SHOAL_NODE_BOOKS_PAYMENTS_GAPS_H
 #define SHOAL_NODE_BOOKS_PAYMENTS_GAPS_H
 
-#include "node/base/codec.h"
+#include "node/base/encoding/codec.h"
 
 #define GAPS_MAX 32 // per coin; beyond that, the two closest gaps are merged
 

@@ -86,7 +86,7 @@
 #include "node/books/payments/gaps.h"
 #include "node/books/payments/ledger_block.h"
 #include "node/books/payments/payments.h"
-#include "node/io/daemon/watch.h"
+#include "node/io/daemon/chain_query.h"
 #include "sharechain/sharechain.h"
 
 #define LEDGER_OWN_MAX     2000 // blocks of the pool whose outputs stay in memory

@@ -2,7 +2,7 @@
 // arrive several times, and each source adds the facts that its record lacks.
 #include <string.h>
 #include "node/base/memory.h"
-#include "node/base/sorted.h"
+#include "node/base/collections/sorted.h"
 #include "node/books/payments/ledger_state.h"
 #include "node/coin/pow/target.h"
 

@@ -28,7 +28,7 @@
 // - A verdict changes no state and no payment. It can only prolong a dispute.
 #include <stdio.h>
 #include <stdlib.h>
-#include "node/base/log.h"
+#include "node/base/telemetry/log.h"
 #include "node/books/payments/ledger_state.h"
 
 // A block crosses the coin's network in seconds. A rival that comes later than this has won no

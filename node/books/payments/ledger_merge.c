@@ -5,7 +5,7 @@
 #include "node/books/payments/ledger_merge.h"
 #include <stdlib.h>
 #include <string.h>
-#include "node/base/codec.h"
+#include "node/base/encoding/codec.h"
 #include "node/base/memory.h"
 #include "node/books/payments/coinbases.h"
 #include "node/books/payments/ledger_state.h"

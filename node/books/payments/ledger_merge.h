@@ -7,7 +7,7 @@
 #define SHOAL_NODE_BOOKS_PAYMENTS_LEDGER_MERGE_H
 
 #include "node/books/payments/ledger_block.h"
-#include "node/io/pool/pool_merge.h"
+#include "node/io/pool/merge.h"
 
 // Call it after the payments have been merged, because it removes those of orphaned blocks.
 void ledger_merge(struct pool_merge *merge);

@@ -2,8 +2,8 @@
 #ifndef SHOAL_NODE_BOOKS_PAYMENTS_LEDGER_STATE_H
 #define SHOAL_NODE_BOOKS_PAYMENTS_LEDGER_STATE_H
 
-#include "node/base/codec.h"
-#include "node/base/map.h"
+#include "node/base/encoding/codec.h"
+#include "node/base/collections/map.h"
 #include "node/books/payments/coinbases.h"
 #include "node/books/payments/ledger.h"
 #include "node/books/payments/tip_trail.h"

@@ -12,8 +12,8 @@
 //   RECORD_GAPS                      coin          -> the gaps that no unread range explains
 #include <stdlib.h>
 #include <string.h>
-#include "node/base/codec.h"
-#include "node/base/log.h"
+#include "node/base/encoding/codec.h"
+#include "node/base/telemetry/log.h"
 #include "node/base/memory.h"
 #include "node/books/payments/ledger_state.h"
 

@@ -1,7 +1,7 @@
 #include "node/books/payments/payment_walk.h"
 #include <stdlib.h>
 #include <string.h>
-#include "node/base/hex.h"
+#include "node/base/encoding/hex.h"
 #include "node/base/memory.h"
 #include "node/books/payments/coinbases.h"
 

@@ -1,6 +1,6 @@
 #include "node/books/payments/payments.h"
 #include <string.h>
-#include "node/base/codec.h"
+#include "node/base/encoding/codec.h"
 #include "node/base/memory.h"
 #include "node/books/payments/coinbases.h"
 

@@ -3,8 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
-#include "node/base/sorted.h"
-#include "node/base/u256.h"
+#include "node/base/collections/sorted.h"
+#include "node/base/encoding/u256.h"
 #include "node/books/miners/worker_group.h"
 
 #define AMOUNT_MAX  9e18

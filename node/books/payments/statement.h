@@ -1,5 +1,5 @@
 // Divides a sum among the workers of one address, for sites that mine for several owners. Computes
-// only; report_statement.c reads the work.
+// only; documents/statement.c reads the work.
 #ifndef SHOAL_NODE_BOOKS_PAYMENTS_STATEMENT_H
 #define SHOAL_NODE_BOOKS_PAYMENTS_STATEMENT_H
 

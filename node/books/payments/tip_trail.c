@@ -1,6 +1,6 @@
 #include "node/books/payments/tip_trail.h"
 #include <string.h>
-#include "node/base/sorted.h"
+#include "node/base/collections/sorted.h"
 #include "node/coin/pow/target.h"
 
 static bool is_lower(const void *tip, const void *height)

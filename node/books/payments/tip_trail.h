@@ -3,7 +3,7 @@
 #ifndef SHOAL_NODE_BOOKS_PAYMENTS_TIP_TRAIL_H
 #define SHOAL_NODE_BOOKS_PAYMENTS_TIP_TRAIL_H
 
-#include "node/base/hash.h"
+#include "node/base/encoding/hash.h"
 #include "node/base/time.h"
 
 #define TIP_TRAIL_MAX 256

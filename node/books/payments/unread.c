@@ -1,6 +1,6 @@
 #include "node/books/payments/unread.h"
 #include <string.h>
-#include "node/base/codec.h"
+#include "node/base/encoding/codec.h"
 
 #define VERSION 1
 

@@ -4,9 +4,9 @@
 #include "node/books/standings/standings.h"
 #include <stdlib.h>
 #include <string.h>
-#include "node/base/log.h"
+#include "node/base/telemetry/log.h"
 #include "node/base/memory.h"
-#include "node/books/standings/standings_state.h"
+#include "node/books/standings/state.h"
 
 #define SETTLED_LINKS  240u // between the settled state and the tip: two hours
 #define READ_COUNT     256u // of the newest links: more than SETTLED_LINKS

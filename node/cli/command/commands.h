@@ -1,5 +1,5 @@
 // The commands of `shoal`, one function each. They receive their parsed arguments and return the
-// exit status. command_table.c has their rows; command_line_run calls them.
+// exit status. table.c has their rows; command_line_run calls them.
 #ifndef SHOAL_NODE_CLI_COMMAND_COMMANDS_H
 #define SHOAL_NODE_CLI_COMMAND_COMMANDS_H
 
@@ -13,7 +13,7 @@ struct command_line;
 typedef int command_run(struct command_line *line);
 
 command_run command_node, command_config, command_pool;
-// status, miners, blocks and the other documents of report.h.
+// status, miners, blocks and the other documents of documents/document.h.
 command_run command_query;
 command_run command_top;
 command_run command_invite;

@@ -4,7 +4,7 @@
 #include <string.h>
 #include <termios.h>
 #include <unistd.h>
-#include "node/base/plain_text.h"
+#include "node/base/encoding/plain_text.h"
 
 #define BREAK     '\x03'
 #define BYTES_MAX (2 * PASSWORD_PROMPT_SIZE)

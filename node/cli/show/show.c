@@ -1,7 +1,7 @@
 #include "node/cli/show/show.h"
 #include <stdio.h>
 #include <string.h>
-#include "node/cli/show/show_parts.h"
+#include "node/cli/show/parts.h"
 #include "node/coin/chain_names.h"
 #include "node/coin/chain_params.h"
 

@@ -1,10 +1,10 @@
-// Formats the documents of a node (report.h) as text for terminals. Called by the query commands
-// (node/cli/command) and by top.c.
+// Formats the documents of a node (documents/document.h) as text for terminals. Called by the query
+// commands (node/cli/command) and by top.c.
 #ifndef SHOAL_NODE_CLI_SHOW_SHOW_H
 #define SHOAL_NODE_CLI_SHOW_SHOW_H
 
-#include "node/base/json.h"
-#include "node/base/text/text_table.h"
+#include "node/base/json/json.h"
+#include "node/base/text/table.h"
 
 struct show_out {
     struct buffer *text;

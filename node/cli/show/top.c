@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
-#include "node/cli/show/show_parts.h"
+#include "node/cli/show/parts.h"
 #include "node/cli/show/top_parts.h"
 #include "node/base/text/text.h"
 #include "node/base/text/units.h"

@@ -1,5 +1,5 @@
 // The screen of `shoal top`: draws views of a node's documents for a terminal of any size and
-// handles the keys. It does no I/O: command_top.c fetches the documents, reads the keys and writes
+// handles the keys. It does no I/O: command/top.c fetches the documents, reads the keys and writes
 // the drawing.
 #ifndef SHOAL_NODE_CLI_SHOW_TOP_H
 #define SHOAL_NODE_CLI_SHOW_TOP_H

@@ -3,9 +3,9 @@
 #define SHOAL_NODE_CLI_SHOW_TOP_PARTS_H
 
 #include "node/base/error.h"
-#include "node/base/json.h"
+#include "node/base/json/json.h"
 #include "node/cli/show/top.h"
-#include "node/base/text/text_table.h"
+#include "node/base/text/table.h"
 
 #define RATES_MAX 120 // samples of the hashrate, one per second
 #define WANTS_MAX 2

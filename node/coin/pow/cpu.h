@@ -6,7 +6,7 @@
 
 #include <stddef.h>
 #include <stdint.h>
-#include "node/base/hash.h"
+#include "node/base/encoding/hash.h"
 
 enum cpu_feature {
     CPU_SHA_NI = 1, // implies SSE4.1

@@ -5,8 +5,8 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
-#include "node/base/hash.h"
-#include "node/base/u256.h"
+#include "node/base/encoding/hash.h"
+#include "node/base/encoding/u256.h"
 
 enum pow_kind { POW_SHA256D, POW_SCRYPT };
 

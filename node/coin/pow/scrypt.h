@@ -7,7 +7,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
-#include "node/base/hash.h"
+#include "node/base/encoding/hash.h"
 
 // Working memory for one thread: 128 KB for each lane.
 struct scrypt_memory;

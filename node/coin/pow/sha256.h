@@ -6,7 +6,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
-#include "node/base/hash.h"
+#include "node/base/encoding/hash.h"
 
 // The state after a whole number of 64-byte blocks.
 struct sha256_midstate {

@@ -4,8 +4,8 @@
 
 #include <stdbool.h>
 #include <stdint.h>
-#include "node/base/hash.h"
-#include "node/base/u256.h"
+#include "node/base/encoding/hash.h"
+#include "node/base/encoding/u256.h"
 #include "node/coin/pow/pow.h"
 
 // expand(bits): false for negative, zero and overflowing values.

@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include "node/base/backoff.h"
+#include "node/base/pacing/backoff.h"
 #include "node/base/memory.h"
 
 #define CALL_BODY_MAX           65536

@@ -12,7 +12,7 @@
 #include <stdint.h>
 #include "node/base/env.h"
 #include "node/base/error.h"
-#include "node/base/hash.h"
+#include "node/base/encoding/hash.h"
 #include "node/coin/block_template.h"
 #include "node/coin/chain_params.h"
 #include "node/base/limits.h"

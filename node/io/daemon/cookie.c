@@ -6,7 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 #include "node/base/memory.h"
-#include "node/io/daemon/daemon_conf.h"
+#include "node/io/daemon/conf.h"
 #include "node/io/daemon/local.h"
 
 #define FILE_SIZE_MAX 384

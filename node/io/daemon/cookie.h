@@ -7,7 +7,7 @@
 
 #include "node/base/error.h"
 #include "node/io/daemon/backend.h"
-#include "node/io/http/http_client.h"
+#include "node/io/http/client.h"
 
 #define COOKIE_PATH_SIZE 512
 

@@ -5,7 +5,7 @@
 #include <string.h>
 #include "node/base/limits.h"
 #include "node/base/memory.h"
-#include "node/io/daemon/daemon_conf.h"
+#include "node/io/daemon/conf.h"
 #include "node/io/daemon/local.h"
 
 bool daemon_client_init(struct daemon_client *client, const struct backend_daemon_config *config,

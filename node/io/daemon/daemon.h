@@ -10,7 +10,7 @@
 #include "node/io/daemon/cookie.h"
 #include "node/io/daemon/rpc.h"
 #include "node/io/net/lane.h"
-#include "node/io/http/http_client.h"
+#include "node/io/http/client.h"
 
 struct daemon_client {
     struct http_client *http;

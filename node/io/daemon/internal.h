@@ -11,8 +11,8 @@
 #include "node/io/daemon/daemon.h"
 #include "node/io/daemon/lineage.h"
 #include "node/io/daemon/many.h"
-#include "node/io/daemon/watch.h"
-#include "node/base/log.h"
+#include "node/io/daemon/chain_query.h"
+#include "node/base/telemetry/log.h"
 #include "node/io/net/lane.h"
 
 #define NO_DAEMON SIZE_MAX

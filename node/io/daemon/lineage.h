@@ -9,8 +9,8 @@
 #define SHOAL_NODE_IO_DAEMON_LINEAGE_H
 
 #include "node/base/error.h"
-#include "node/base/hash.h"
-#include "node/base/json.h"
+#include "node/base/encoding/hash.h"
+#include "node/base/json/json.h"
 #include "node/coin/chain_params.h"
 
 enum lineage_step { LINEAGE_FIRST_BLOCK, LINEAGE_FORKS, LINEAGE_ANCHOR, LINEAGE_DONE };

@@ -4,8 +4,8 @@
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
-#include "node/base/hex.h"
-#include "node/config/proxy_url.h"
+#include "node/base/encoding/hex.h"
+#include "node/config/values/proxy_url.h"
 #include "node/io/daemon/cookie.h"
 #include "node/io/daemon/local.h"
 #include "node/io/private_file.h"

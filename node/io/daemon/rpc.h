@@ -5,7 +5,7 @@
 
 #include <stdbool.h>
 #include <stdint.h>
-#include "node/base/json.h"
+#include "node/base/json/json.h"
 
 // Writes {"jsonrpc":"1.0","id":..,"method":..,"params":[ ; the caller writes the parameters without
 // names and ends the call. For a batch, the caller puts the calls into a JSON array.

@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include "node/base/backoff.h"
+#include "node/base/pacing/backoff.h"
 #include "node/io/daemon/internal.h"
 #include "node/io/daemon/proposal.h"
 #include "node/base/memory.h"

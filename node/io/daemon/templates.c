@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/io/daemon/internal.h"
-#include "node/base/backoff.h"
+#include "node/base/pacing/backoff.h"
 #include "node/base/memory.h"
 
 #define LONGPOLL_USELESS_MAX 3

@@ -2,8 +2,8 @@
 #include <curl/curl.h>
 #include <stdio.h>
 #include <string.h>
-#include "node/base/hex.h"
-#include "node/base/url.h"
+#include "node/base/encoding/hex.h"
+#include "node/base/addresses/url.h"
 #include "node/io/net/socks.h"
 #include "node/io/net/uv_state.h"
 

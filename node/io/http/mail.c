@@ -3,8 +3,8 @@
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
-#include "node/base/ip.h"
-#include "node/base/url.h"
+#include "node/base/addresses/ip.h"
+#include "node/base/addresses/url.h"
 #include "node/io/http/authorities.h"
 
 #define URL_SIZE 1024 // more than any receiver has

@@ -3,7 +3,7 @@
 #define SHOAL_NODE_IO_NET_INTERFACES_H
 
 #include <stddef.h>
-#include "node/base/ip.h"
+#include "node/base/addresses/ip.h"
 #include "node/io/net/loop.h"
 
 // The address that other devices most likely reach: IPv4, of the home network if there is one.

@@ -9,7 +9,7 @@
 #include "node/io/net/uv_state.h"
 #include "node/base/thread.h"
 
-#define NICENESS 4 // of low priority: after the event loop, before web pages (http_server.c)
+#define NICENESS 4 // of low priority: after the event loop, before web pages (http/server.c)
 
 enum call_state { CALL_WAITING, CALL_RUNNING, CALL_ENDED, CALL_STATES_COUNT };
 

@@ -5,7 +5,7 @@
 #ifndef SHOAL_NODE_IO_NET_LOG_OUTPUT_H
 #define SHOAL_NODE_IO_NET_LOG_OUTPUT_H
 
-#include "node/base/log.h"
+#include "node/base/telemetry/log.h"
 
 struct log_output;
 

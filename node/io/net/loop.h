@@ -9,7 +9,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/env.h"
-#include "node/base/log.h"
+#include "node/base/telemetry/log.h"
 #include "node/base/time.h"
 
 struct net_loop;

@@ -3,8 +3,8 @@
 #include <sodium.h>
 #include <stdio.h>
 #include <string.h>
-#include "node/base/hex.h"
-#include "node/base/home_network.h"
+#include "node/base/encoding/hex.h"
+#include "node/base/addresses/home_network.h"
 
 #define LOGIN_SIZE 16 // random bytes of a user name
 

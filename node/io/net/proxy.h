@@ -7,8 +7,8 @@
 #ifndef SHOAL_NODE_IO_NET_PROXY_H
 #define SHOAL_NODE_IO_NET_PROXY_H
 
-#include "node/base/log_limit.h"
-#include "node/config/proxy_url.h"
+#include "node/base/telemetry/log_limit.h"
+#include "node/config/values/proxy_url.h"
 #include "node/io/net/tcp.h"
 
 // Added to the time limit of a connection through the proxy: Tor may have to build a circuit.

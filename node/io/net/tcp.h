@@ -9,8 +9,8 @@
 #include <stddef.h>
 #include <stdint.h>
 #include "node/base/error.h"
-#include "node/base/ip.h"
-#include "node/base/log.h"
+#include "node/base/addresses/ip.h"
+#include "node/base/telemetry/log.h"
 #include "node/io/net/loop.h"
 
 struct net_address {

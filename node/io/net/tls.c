@@ -7,7 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include "node/base/plain_text.h"
+#include "node/base/encoding/plain_text.h"
 #include "node/base/memory.h"
 
 #define FILE_SIZE_MAX 65536

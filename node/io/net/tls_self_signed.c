@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <uv.h>
-#include "node/base/ip.h"
+#include "node/base/addresses/ip.h"
 #include "node/io/net/tls.h"
 
 #define NAME_SIZE    256

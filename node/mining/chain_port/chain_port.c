@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
-#include "node/mining/chain_port/chain_port_state.h"
+#include "node/mining/chain_port/state.h"
 #include "node/coin/pow/target.h"
 
 #define TIDY_MS 5 // between two steps of sharechain_tidy

@@ -2,7 +2,7 @@
 //                   coin || 1 || id -> its bytes
 #include "node/mining/daemons/blocks_handed.h"
 #include <string.h>
-#include "node/base/codec.h"
+#include "node/base/encoding/codec.h"
 #include "node/books/payments/ledger_block.h"
 #include "sharechain/store/record.h"
 

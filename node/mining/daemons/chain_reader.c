@@ -1,5 +1,5 @@
 #include "node/mining/daemons/chain_reader.h"
-#include "node/base/backoff.h"
+#include "node/base/pacing/backoff.h"
 #include "node/mining/daemons/daemons.h"
 
 // A request that has ended without all its answers is repeated this long after its beginning.

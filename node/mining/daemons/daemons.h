@@ -11,7 +11,7 @@
 
 #include "node/base/error.h"
 #include "node/io/daemon/backend.h"
-#include "node/mining/daemons/chain_lag.h"
+#include "node/mining/daemons/chain_behind.h"
 
 #define NODE_DAEMONS_LEFT_MAX 8
 // Work for the pool's own chain continues, so the last template of the auxiliary chain may serve

@@ -3,11 +3,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include "node/base/backoff.h"
-#include "node/base/map.h"
+#include "node/base/pacing/backoff.h"
+#include "node/base/collections/map.h"
 #include "node/base/memory.h"
 #include "node/coin/script.h"
-#include "node/io/http/http_client.h"
+#include "node/io/http/client.h"
 #include "node/io/net/interfaces.h"
 
 #define INTERVAL_MS      60000 // between two attempts at a device

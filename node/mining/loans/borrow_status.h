@@ -4,7 +4,7 @@
 
 #include <stdint.h>
 #include "dht/transport/endpoint.h"
-#include "node/base/hash.h"
+#include "node/base/encoding/hash.h"
 #include "node/base/time.h"
 
 enum borrow_state {

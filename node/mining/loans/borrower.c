@@ -1,6 +1,6 @@
 #include "node/mining/loans/borrower.h"
 #include <stdlib.h>
-#include "node/base/log_limit.h"
+#include "node/base/telemetry/log_limit.h"
 #include "node/base/memory.h"
 #include "node/mining/loans/borrower_check.h"
 #include "node/mining/loans/borrower_empty.h"

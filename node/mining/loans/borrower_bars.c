@@ -2,7 +2,7 @@
 #include "node/mining/loans/borrower_bars.h"
 #include <stdlib.h>
 #include <string.h>
-#include "node/base/codec.h"
+#include "node/base/encoding/codec.h"
 #include "node/mining/swarm/swarm.h"
 #include "sharechain/store/record.h"
 

@@ -17,7 +17,7 @@
 #define SHOAL_NODE_MINING_LOANS_BORROWER_HANDED_H
 
 #include "dht/loans/loan.h"
-#include "node/base/ring.h"
+#include "node/base/collections/ring.h"
 #include "node/mining/loans/borrower_bars.h"
 
 #define HANDED_MAX 16 // blocks that wait for their verdict

@@ -2,7 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
-#include "node/base/ring.h"
+#include "node/base/collections/ring.h"
 #include "node/coin/aux_check.h"
 #include "node/coin/handed_block.h"
 #include "node/coin/pow/target.h"
@@ -130,7 +130,7 @@ void lender_template_lent(struct lender *lender)
     lent_templates_mark(&lender->lent);
 }
 
-// Peers ban the sender of a block that differs from its share (chain_port_block.c). The daemon's
+// Peers ban the sender of a block that differs from its share (chain_port/block.c). The daemon's
 // verdict would come too late for a relay.
 static bool is_block_of(const struct share *share, enum coin coin,
                         const struct block_template *block_template)

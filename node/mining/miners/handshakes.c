@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
-#include "node/base/ring.h"
+#include "node/base/collections/ring.h"
 #include "node/io/net/lane.h"
 
 #define KEYS_PER_RUN 8 // made in advance while no handshake waits

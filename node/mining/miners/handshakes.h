@@ -11,7 +11,7 @@
 
 #include "node/io/net/loop.h"
 #include "node/mining/miners/v2_keys.h"
-#include "stratum/v2/v2_noise.h"
+#include "stratum/v2/noise.h"
 
 // The engine admits 4000 connections at once, then 1000 a second; one thread answers more than
 // that.

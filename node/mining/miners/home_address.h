@@ -3,7 +3,7 @@
 #ifndef SHOAL_NODE_MINING_MINERS_HOME_ADDRESS_H
 #define SHOAL_NODE_MINING_MINERS_HOME_ADDRESS_H
 
-#include "node/base/ip.h"
+#include "node/base/addresses/ip.h"
 #include "node/mining/core.h"
 
 // Zeroed at first.

@@ -8,9 +8,9 @@
 #include "node/mining/devices/devices.h"
 #include "node/mining/miners/handshakes.h"
 #include "node/mining/hasher.h"
-#include "node/base/log_limit.h"
+#include "node/base/telemetry/log_limit.h"
 #include "node/mining/work/jobs.h"
-#include "node/mining/miners/miners_tls.h"
+#include "node/mining/miners/tls.h"
 #include "node/io/net/tls_stream.h"
 #include "node/io/net/turn.h"
 #include "node/mining/miners/own_shares.h"
@@ -19,9 +19,9 @@
 #include "node/mining/swarm/swarm.h"
 #include "node/mining/upstream/feeds.h"
 #include "node/mining/work/work.h"
-#include "stratum/gather.h"
-#include "stratum/save.h"
-#include "stratum/v2/v2_detect.h"
+#include "stratum/shares/gather.h"
+#include "stratum/hand_over/save.h"
+#include "stratum/v2/detect.h"
 
 // A listener passes so many connections beyond the limit to the engine, which counts and logs their
 // refusal.

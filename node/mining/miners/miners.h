@@ -3,7 +3,7 @@
 #define SHOAL_NODE_MINING_MINERS_MINERS_H
 
 #include "node/base/error.h"
-#include "node/base/map.h"
+#include "node/base/collections/map.h"
 #include "node/books/miners/mined_scripts.h"
 #include "node/io/net/interfaces.h"
 #include "node/io/net/tcp.h"
@@ -100,7 +100,7 @@ bool miners_take_over(struct node_miners *miners, const struct miners_connection
 // Starts or stops reading power and temperature of the miners, as configured.
 void miners_configure_devices(struct node_miners *miners);
 void miners_fill_events(struct node_miners *miners, struct stratum_events *events);
-// miners_reports.c: sets the events that only report what miners do.
+// reports.c: sets the events that only report what miners do.
 void miners_fill_reports(struct stratum_events *events);
 // Passes a result of the hasher to the Stratum engine.
 void miners_hashed(void *context, uint64_t token, const struct hash256 *pow, struct now now);

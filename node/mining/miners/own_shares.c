@@ -7,7 +7,7 @@
 #include "node/mining/loans/borrower.h"
 #include "node/mining/work/coin_mining.h"
 #include "node/base/limits.h"
-#include "node/base/log_limit.h"
+#include "node/base/telemetry/log_limit.h"
 #include "node/mining/work/jobs.h"
 #include "node/mining/work/share_block.h"
 #include "node/mining/stopwatch.h"

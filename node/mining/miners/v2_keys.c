@@ -4,10 +4,10 @@
 #include <sodium.h>
 #include <stdio.h>
 #include <sys/stat.h>
-#include "node/base/log.h"
+#include "node/base/telemetry/log.h"
 #include "node/base/text/calendar.h"
 #include "node/coin/base58.h"
-#include "node/config/text_file.h"
+#include "node/config/values/text_file.h"
 
 #define FILE_SIZE_MAX 256 // a secret takes 51 characters
 

@@ -17,7 +17,7 @@
 #include "node/base/env.h"
 #include "node/base/error.h"
 #include "node/io/private_file.h"
-#include "stratum/v2/v2_certificate_text.h"
+#include "stratum/v2/certificate_text.h"
 
 #define AUTHORITY_FILE_NAME      "authority.key"
 #define V2_SERVER_KEY_FILE_NAME  "miners-v2.key"

@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include "node/base/backoff.h"
+#include "node/base/pacing/backoff.h"
 #include "node/base/limits.h"
 #include "node/base/memory.h"
 #include "node/coin/aux_check.h"
@@ -11,7 +11,7 @@
 #include "node/io/net/lane.h"
 #include "node/mining/daemons/daemons.h"
 #include "node/mining/work/merged.h"
-#include "node/mining/self_check/self_check_sample.h"
+#include "node/mining/self_check/sample.h"
 #include "node/mining/work/share_block.h"
 
 #define EVERY_MS         3600000

@@ -1,6 +1,6 @@
 #include "node/mining/swarm/bans.h"
 #include <stdlib.h>
-#include "node/base/codec.h"
+#include "node/base/encoding/codec.h"
 #include "node/base/memory.h"
 
 #define VALUE_SIZE (8 + 1 + 16)

@@ -3,7 +3,7 @@
 #ifndef SHOAL_NODE_MINING_SWARM_BANS_H
 #define SHOAL_NODE_MINING_SWARM_BANS_H
 
-#include "dht/network.h"
+#include "dht/network/network.h"
 #include "sharechain/store/record.h"
 #include "stratum/stratum.h"
 

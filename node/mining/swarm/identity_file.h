@@ -6,7 +6,7 @@
 #include <stdbool.h>
 #include "dht/transport/identity.h"
 #include "node/base/error.h"
-#include "node/base/log.h"
+#include "node/base/telemetry/log.h"
 
 #define IDENTITY_FILE_NAME "identity.key"
 // A node behind a proxy uses a separate identity: peers can link the usual one to its address.

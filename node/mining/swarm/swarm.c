@@ -2,10 +2,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include "node/base/map.h"
+#include "node/base/collections/map.h"
 #include "node/base/memory.h"
 #include "node/io/net/proxy.h"
-#include "node/mining/swarm/swarm_state.h"
+#include "node/mining/swarm/state.h"
 
 #define STRANGERS_LOG_MS 60000             // between two log lines about refused connections
 #define SWITCH_AHEAD_S   (2 * 365 * 86400) // longest notice of a change of rules

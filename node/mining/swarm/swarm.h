@@ -1,11 +1,11 @@
-// Connects this node to the other nodes of the pool: drives the network engine (dht/network.h) with
-// sockets and timers, resolves seeds, maps a port on the router, and keeps the node's identity and
-// saved peers. Decides with the engine whether mining may start (docs/protocol/protocol.md, section
-// 9).
+// Connects this node to the other nodes of the pool: drives the network engine
+// (dht/network/network.h) with sockets and timers, resolves seeds, maps a port on the router, and
+// keeps the node's identity and saved peers. Decides with the engine whether mining may start
+// (docs/protocol/protocol.md, section 9).
 //
-// Files: swarm.c (life cycle), swarm_streams.c (sockets), swarm_seeds.c (seeds), swarm_rendezvous.c
-// (mainline DHT), swarm_identity.c (keys), swarm_chain.c (share-chain), swarm_loans.c (borrowed
-// templates), swarm_contact.c (the last peer), swarm_*problem.c (problems and advice). mining.c
+// Files: swarm.c (life cycle), streams.c (sockets), seeds.c (seeds), rendezvous.c
+// (mainline DHT), identity.c (keys), chain.c (share-chain), loans.c (borrowed
+// templates), contact.c (the last peer), swarm_*problem.c (problems and advice). mining.c
 // connects it with the other parts.
 #ifndef SHOAL_NODE_MINING_SWARM_SWARM_H
 #define SHOAL_NODE_MINING_SWARM_SWARM_H
@@ -13,7 +13,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
-#include "dht/network.h"
+#include "dht/network/network.h"
 #include "node/base/error.h"
 #include "node/io/net/tcp.h"
 #include "node/mining/chain_port/chain_port.h"
@@ -149,8 +149,8 @@ void swarm_aux_tip(struct swarm *swarm, const struct hash256 *id, uint32_t bits)
 void swarm_block_found(struct swarm *swarm, const struct hash256 *id,
                        const struct chain_block *block);
 
-// Borrowed templates. These wrap the functions of dht/network.h, and may be called at any time
-// after swarm_new. A block is handed over at once, or when the network starts. The others take
+// Borrowed templates. These wrap the functions of dht/network/network.h, and may be called at any
+// time after swarm_new. A block is handed over at once, or when the network starts. The others take
 // effect at the end of the turn.
 void swarm_trust(struct swarm *swarm, const struct loan_trust *trust);
 void swarm_borrow(struct swarm *swarm, enum coin coin, bool is_wanted);

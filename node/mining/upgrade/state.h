@@ -1,11 +1,11 @@
 // The messages and the state that pass between the two processes of an upgrade (upgrade.h). Later
-// versions read what this one writes: they may add fields (node/base/codec.h), but must not change
-// the meaning of existing ones.
+// versions read what this one writes: they may add fields (node/base/encoding/codec.h), but must
+// not change the meaning of existing ones.
 #ifndef SHOAL_NODE_MINING_UPGRADE_STATE_H
 #define SHOAL_NODE_MINING_UPGRADE_STATE_H
 
-#include "node/base/codec.h"
-#include "node/mining/daemons/chain_lag.h"
+#include "node/base/encoding/codec.h"
+#include "node/mining/daemons/chain_behind.h"
 #include "node/mining/miners/miners.h"
 #include "node/mining/upstream/upstreams.h"
 #include "node/mining/work/work.h"

@@ -24,7 +24,7 @@
 #include "node/mining/upgrade/state.h"
 #include "node/mining/upgrade/upgrade.h"
 #include "node/mining/upstream/feeds.h"
-#include "stratum/save.h"
+#include "stratum/hand_over/save.h"
 
 #define STATE_MS 60000 // longer than the old process may take for pending work and commits
 #define GO_MS    20000

@@ -16,7 +16,7 @@
 #include "node/mining/upgrade/state.h"
 #include "node/mining/upstream/feeds.h"
 #include "sharechain/store/record.h"
-#include "stratum/save.h"
+#include "stratum/hand_over/save.h"
 
 #define LOOK_MS    20      // between two polls of the store or of the new process
 #define LOAD_MS    1800000 // enough for the largest share-chain on a slow disk

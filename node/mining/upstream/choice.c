@@ -1,6 +1,6 @@
 #include "node/mining/upstream/choice.h"
 #include <assert.h>
-#include "node/base/backoff.h"
+#include "node/base/pacing/backoff.h"
 
 void choice_init(struct pool_choice *choice, size_t count, struct now now)
 {

@@ -19,7 +19,7 @@
 // - Miners move a few at a time, so that neither a pool nor this node gets all of them at once.
 #include "node/mining/upstream/feeds.h"
 #include <stdlib.h>
-#include "node/base/log.h"
+#include "node/base/telemetry/log.h"
 #include "node/base/memory.h"
 #include "node/mining/upstream/fallback.h"
 

@@ -3,8 +3,8 @@
 #ifndef SHOAL_NODE_MINING_UPSTREAM_POOL_CLIENT_H
 #define SHOAL_NODE_MINING_UPSTREAM_POOL_CLIENT_H
 
-#include "node/base/log.h"
-#include "node/config/pool_url.h"
+#include "node/base/telemetry/log.h"
+#include "node/config/values/pool_url.h"
 #include "node/io/net/loop.h"
 #include "stratum/client/upstream.h"
 

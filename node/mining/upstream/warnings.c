@@ -1,6 +1,6 @@
 #include "node/mining/upstream/warnings.h"
 #include <string.h>
-#include "node/base/log_limit.h"
+#include "node/base/telemetry/log_limit.h"
 
 #define SUSPICION_MS 600000 // The status shows so long that a pool rejects a single miner.
 #define TERMS_MS     660000 // longer than a miner waits before it tries an unsuitable pool again

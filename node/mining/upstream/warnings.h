@@ -3,8 +3,8 @@
 #ifndef SHOAL_NODE_MINING_UPSTREAM_WARNINGS_H
 #define SHOAL_NODE_MINING_UPSTREAM_WARNINGS_H
 
-#include "node/base/log.h"
-#include "node/config/pool_url.h"
+#include "node/base/telemetry/log.h"
+#include "node/config/values/pool_url.h"
 #include "node/mining/upstream/credentials.h"
 #include "stratum/client/upstream.h"
 

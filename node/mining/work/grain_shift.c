@@ -1,10 +1,10 @@
 #include "node/mining/work/grain_shift.h"
 #include <math.h>
 #include <stdlib.h>
-#include "node/base/map.h"
+#include "node/base/collections/map.h"
 #include "node/base/memory.h"
 #include "node/coin/pow/target.h"
-#include "sharechain/trail.h"
+#include "sharechain/rules/trail.h"
 
 // The aim for an address: one grain in this many links, ten minutes at the default spacing.
 #define LINKS_PER_GRAIN 20.0

@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include "node/mining/daemons/daemons.h"
 #include "node/base/limits.h"
-#include "node/base/log_limit.h"
+#include "node/base/telemetry/log_limit.h"
 #include "node/coin/pow/target.h"
 #include "node/mining/swarm/swarm.h"
 #include "stratum/stratum.h"

@@ -11,7 +11,7 @@
 #ifndef SHOAL_NODE_MINING_WORK_SURGE_H
 #define SHOAL_NODE_MINING_WORK_SURGE_H
 
-#include "node/base/token_bucket.h"
+#include "node/base/pacing/token_bucket.h"
 #include "sharechain/sharechain.h"
 
 // All zero: no surge.

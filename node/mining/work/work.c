@@ -4,10 +4,10 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
-#include "node/config/config_setup.h"
+#include "node/config/setup.h"
 #include "node/mining/clock.h"
 #include "node/mining/work/coin_mining.h"
-#include "node/base/log_limit.h"
+#include "node/base/telemetry/log_limit.h"
 #include "node/mining/work/merged.h"
 #include "node/mining/work/daemon_mint.h"
 #include "node/coin/pow/target.h"

@@ -11,7 +11,7 @@
 #ifndef SHOAL_NODE_MINING_WORK_WORK_H
 #define SHOAL_NODE_MINING_WORK_WORK_H
 
-#include "node/base/trace.h"
+#include "node/base/telemetry/trace.h"
 #include "node/io/daemon/backend.h"
 #include "node/io/daemon/proposal.h"
 #include "node/mining/core.h"

@@ -163,5 +163,5 @@ export function* cellChildren(content) {
 }
 
 // For requests that change the node. Behind a proxy, it shows that the request comes from this page,
-// and sets the path of the session cookie (node/io/http/http_guard.c).
+// and sets the path of the session cookie (node/io/http/guard.c).
 export const BASE_HEADER = { 'X-Shoal-Base': location.pathname.replace(/[^/]*$/, '') };

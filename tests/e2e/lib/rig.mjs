@@ -13,7 +13,8 @@ import { StratumMiner } from './stratum.mjs';
 const EASIEST = 'd=0.000000001';
 
 // Flags for the nodes of a pool whose coinbase exceeds 500 bytes. At the default share rate, a rig
-// that rests for 30 s gets a solo job as a test (stratum/watch.h); at this one, after 75 minutes.
+// that rests for 30 s gets a solo job as a test (stratum/devices/screening.h); at this one, after
+// 75 minutes.
 export const FOR_RESTING_RIGS = { 'stratum-shares-per-minute': 0.1 };
 
 /** @param {object} keys of `shoal pool new`, with `easiest-bits` */

@@ -4,7 +4,7 @@
 #include <string.h>
 #include "dht/gossip/peer_message.h"
 #include "node/base/memory.h"
-#include "sharechain/share.h"
+#include "sharechain/rules/share.h"
 #include "tests/sim/work_model.h"
 
 #define LIST_MAX (2 * PEER_ANSWER_BYTES_MAX)

@@ -3,7 +3,7 @@
 // share follows the rules, and the savings pay for it and for those that were discarded.
 #include <math.h>
 #include "node/coin/pow/target.h"
-#include "sharechain/retarget.h"
+#include "sharechain/rules/retarget.h"
 #include "tests/sim/miner.h"
 #include "tests/sim/search/search.h"
 

@@ -3,7 +3,7 @@
 #include <math.h>
 #include <stdlib.h>
 #include "node/coin/pow/target.h"
-#include "sharechain/retarget.h"
+#include "sharechain/rules/retarget.h"
 #include "tests/sim/miner.h"
 #include "tests/sim/search/search.h"
 

@@ -8,9 +8,10 @@ add_subdirectory(loans)
 foreach(name network network_clock network_flood network_hostile network_join network_knock
     network_mend network_punch network_relay network_seeds network_twin network_switch
     network_upload)
-  shoal_test(dht_${name}_test SOURCES ${name}_test.c LINKS network_toynet)
+  string(REPLACE network_ "" file ${name})
+  shoal_test(dht_${name}_test SOURCES network/${file}_test.c LINKS network_toynet)
 endforeach()
-shoal_test(dht_network_rendezvous_test SOURCES network_rendezvous_test.c
+shoal_test(dht_network_rendezvous_test SOURCES network/rendezvous_test.c
   LINKS network_toynet mainline_model)
 target_link_libraries(dht_network_mend_test PRIVATE crypto_model)
 target_link_libraries(dht_network_seeds_test PRIVATE crypto_model)

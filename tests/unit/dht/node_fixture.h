@@ -7,7 +7,7 @@
 #include <string.h>
 #include "dht/transport/identity.h"
 #include "dht/transport/record.h"
-#include "node/base/hex.h"
+#include "node/base/encoding/hex.h"
 #include "tests/support/seeded.h"
 
 #define NODE_START_SECONDS 1700000000

@@ -1,4 +1,4 @@
-#include "stratum/feeds_internal.h"
+#include "stratum/feeds/feeds.h"
 #include "tests/unit/node/stratum_era.h"
 
 uint64_t stratum_era(const struct stratum *stratum)

@@ -6,7 +6,7 @@
 #include <stddef.h>
 #include <stdint.h>
 #include <cmocka.h>
-#include "sharechain/retarget.h"
+#include "sharechain/rules/retarget.h"
 
 // The CHIP's schedule "activation_1M".
 static const struct pace fast_above_a_million = {.fast_above = 1000000};

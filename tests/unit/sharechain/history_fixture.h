@@ -1,9 +1,9 @@
-// Two nodes of chain_port_fixture.h with a long history: `a` mines, and `b` catches up with it.
+// Two nodes of chain_port/fixture.h with a long history: `a` mines, and `b` catches up with it.
 #ifndef SHOAL_TESTS_UNIT_SHARECHAIN_HISTORY_FIXTURE_H
 #define SHOAL_TESTS_UNIT_SHARECHAIN_HISTORY_FIXTURE_H
 
 #include "tests/support/unit.h"
-#include "tests/unit/node/mining/chain_port/chain_port_fixture.h"
+#include "tests/unit/node/mining/chain_port/fixture.h"
 
 #define PAIR_BLOCK_LINKS 11
 #define PAIR_KEPT_S      (25 * 3600) // after this time, an unfinished competing chain is deleted

@@ -7,7 +7,7 @@
 #include <string.h>
 #include <cmocka.h>
 #include "stratum/engine.h"
-#include "stratum/save.h"
+#include "stratum/hand_over/save.h"
 #include "tests/support/heap.h"
 #include "tests/unit/stratum/rig_v2.h"
 

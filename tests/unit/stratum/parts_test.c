@@ -7,12 +7,12 @@
 #include <stdlib.h>
 #include <string.h>
 #include <cmocka.h>
-#include "node/base/json.h"
-#include "stratum/login/login_fields.h"
+#include "node/base/json/json.h"
+#include "stratum/login/fields.h"
 #include "node/coin/pow/cpu.h"
 #include "node/coin/pow/roots.h"
-#include "stratum/sent_jobs.h"
-#include "stratum/rate.h"
+#include "stratum/shares/sent_jobs.h"
+#include "stratum/difficulty/rate.h"
 #include "stratum/schedule.h"
 #include "stratum/stratum.h"
 

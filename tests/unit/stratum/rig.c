@@ -8,7 +8,7 @@
 #include <cmocka.h>
 #include "node/base/env.h"
 #include "node/coin/pow/target.h"
-#include "stratum/save.h"
+#include "stratum/hand_over/save.h"
 
 static void seeded_random(void *context, void *out, size_t size)
 {

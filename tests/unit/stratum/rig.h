@@ -7,7 +7,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
-#include "node/base/log.h"
+#include "node/base/telemetry/log.h"
 #include "stratum/stratum.h"
 
 #define RIG_SCRIPT_SIG_AT 41 // offset of the size of the scriptSig in a coinbase

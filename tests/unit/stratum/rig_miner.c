@@ -8,8 +8,8 @@
 #include <string.h>
 #include <cmocka.h>
 #include <sodium.h>
-#include "node/base/hex.h"
-#include "node/base/json.h"
+#include "node/base/encoding/hex.h"
+#include "node/base/json/json.h"
 
 // Not the SHA-256 of the node, which is under test.
 void rig_sha256d(const void *data, size_t size, uint8_t hash[32])

@@ -3,7 +3,7 @@
 #ifndef SHOAL_TESTS_UNIT_STRATUM_RIG_V2_H
 #define SHOAL_TESTS_UNIT_STRATUM_RIG_V2_H
 
-#include "stratum/v2/v2_message.h"
+#include "stratum/v2/message.h"
 #include "tests/unit/stratum/rig.h"
 
 struct rig_v2 {

@@ -7,7 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <cmocka.h>
-#include "stratum/feeds_internal.h"
+#include "stratum/feeds/feeds.h"
 #include "tests/unit/stratum/rig_feed.h"
 #include "tests/unit/stratum/rig_v2.h"
 

@@ -3,8 +3,8 @@
 #include <stdarg.h>
 #include <stddef.h>
 #include <cmocka.h>
-#include "stratum/feeds_internal.h"
-#include "stratum/jobs_internal.h"
+#include "stratum/feeds/feeds.h"
+#include "stratum/jobs/jobs.h"
 #include "tests/unit/stratum/rig_feed.h"
 
 #define PROXIES  5

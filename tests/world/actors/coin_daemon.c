@@ -5,7 +5,7 @@
 #include <string.h>
 #include "node/base/memory.h"
 #include "node/coin/address.h"
-#include "sharechain/pool/pool_built_in.h"
+#include "sharechain/pool/built_in.h"
 #include "testnet/devchain/genesis.h"
 #include "testnet/devchain/http.h"
 #include "testnet/devchain/open_script.h"

@@ -2,7 +2,7 @@
 
 #include <stdlib.h>
 #include "node/base/memory.h"
-#include "sharechain/headers/header_chain.h"
+#include "sharechain/headers/chain.h"
 #include "tests/world/io/internal.h"
 
 void coin_retarget_set(struct world *world, uint32_t bits)

@@ -5,9 +5,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include "node/base/hex.h"
-#include "node/base/json.h"
-#include "node/base/map.h"
+#include "node/base/encoding/hex.h"
+#include "node/base/json/json.h"
+#include "node/base/collections/map.h"
 #include "node/base/memory.h"
 #include "node/coin/address.h"
 #include "node/coin/header.h"

@@ -4,7 +4,7 @@
 #ifndef SHOAL_TESTS_WORLD_ACTORS_FOREIGN_POOL_H
 #define SHOAL_TESTS_WORLD_ACTORS_FOREIGN_POOL_H
 
-#include "node/base/hash.h"
+#include "node/base/encoding/hash.h"
 #include "node/coin/chain_params.h"
 #include "node/coin/pow/pow.h"
 #include "tests/world/world.h"

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
-#include "node/io/http/http_server.h"
+#include "node/io/http/server.h"
 
 #define MESSAGE_SIZE 65536
 #define TEXT_MAX     (16u << 20)

@@ -7,7 +7,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 #include "node/base/memory.h"
-#include "node/io/http/http_server.h"
+#include "node/io/http/server.h"
 #include "node/io/net/tcp.h"
 #include "tests/unit/node/mining/devices/recorded_replies.h"
 #include "tests/world/actors/inbox.h"

@@ -7,7 +7,7 @@
 #include "node/coin/address.h"
 #include "node/coin/pow/target.h"
 #include "node/io/net/tcp.h"
-#include "sharechain/retarget.h"
+#include "sharechain/rules/retarget.h"
 #include "testnet/miner/client.h"
 #include "tests/world/actors/coin_daemon.h"
 #include "tests/world/actors/foreign_pool.h"

@@ -1,4 +1,4 @@
-// node/io/http/http_client.h: a visit with time limits.
+// node/io/http/client.h: a visit with time limits.
 #include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,9 +1,9 @@
-// node/io/http/http_server.h. It refuses the same hosts and origins as the real one, and has
+// node/io/http/server.h. It refuses the same hosts and origins as the real one, and has
 // neither its cache nor its limits for slow or many clients.
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
-#include "node/io/http/http_guard.h"
+#include "node/io/http/guard.h"
 #include "tests/world/io/http.h"
 
 #define HELD_MS 20000

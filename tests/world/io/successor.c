@@ -18,7 +18,7 @@
 #include "sharechain/sharechain.h"
 #include "tests/world/io/internal.h"
 #include "tests/world/shoal.h"
-#include "sharechain/headers/header_state.h"
+#include "sharechain/headers/state.h"
 
 #define LOAD_MS SECOND // until the first message of the successor arrives
 

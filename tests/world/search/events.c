@@ -1,7 +1,7 @@
 #include "tests/world/search/events.h"
 #include <stdlib.h>
 #include <string.h>
-#include "node/io/pool/pool_earlier.h"
+#include "node/io/pool/earlier.h"
 #include "node/io/private_file.h"
 #include "tests/world/client.h"
 #include "tests/world/command.h"

@@ -3,7 +3,7 @@
 #ifndef SHOAL_TESTS_WORLD_SEARCH_SHRINK_H
 #define SHOAL_TESTS_WORLD_SEARCH_SHRINK_H
 
-#include "node/base/u256.h"
+#include "node/base/encoding/u256.h"
 #include "tests/world/search/judge.h"
 
 // The plan of the seed after these cuts.

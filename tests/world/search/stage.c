@@ -6,7 +6,7 @@
 #include "node/base/memory.h"
 #include "node/coin/pow/target.h"
 #include "node/io/private_file.h"
-#include "sharechain/pool/pool_built_in.h"
+#include "sharechain/pool/built_in.h"
 #include "tests/world/actors/coin_retarget.h"
 #include "tests/world/actors/mainline_dht.h"
 #include "tests/world/scale.h"

@@ -1,5 +1,5 @@
 // What gossip relays and to which peers, choking, and its limits.
-#include "tests/unit/dht/gossip/gossip_bench.h"
+#include "tests/unit/dht/gossip/bench.h"
 
 static void own_share_goes_to_all_even_if_they_choke_us(void **state)
 {

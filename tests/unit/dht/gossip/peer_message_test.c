@@ -8,7 +8,7 @@
 #include <msgpack.h>
 #include "dht/gossip/peer_message.h"
 #include "dht/transport/transport.h"
-#include "node/base/hex.h"
+#include "node/base/encoding/hex.h"
 #include "node/coin/pow/sha256.h"
 
 static const uint8_t hash_11[32] = {0x11, 1, 2, 3};

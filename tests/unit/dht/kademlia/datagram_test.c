@@ -7,7 +7,7 @@
 #include <cmocka.h>
 #include <sodium.h>
 #include "dht/kademlia/datagram.h"
-#include "node/base/hex.h"
+#include "node/base/encoding/hex.h"
 #include "tests/support/seeded.h"
 
 static struct identity make_identity(uint8_t byte)

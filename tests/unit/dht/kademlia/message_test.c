@@ -6,7 +6,7 @@
 #include <string.h>
 #include <cmocka.h>
 #include "dht/kademlia/message.h"
-#include "node/base/hex.h"
+#include "node/base/encoding/hex.h"
 
 static size_t encode_request(const struct dht_request *request, uint8_t out[MESSAGE_SIZE_MAX])
 {

@@ -1,5 +1,5 @@
 // The hand-over of found blocks.
-#include "tests/unit/dht/loans/loans_fixture.h"
+#include "tests/unit/dht/loans/fixture.h"
 
 static void largest_block_is_handed_over_once(void **state)
 {

@@ -1,5 +1,5 @@
 // The headers that borrowed templates build on.
-#include "tests/unit/dht/loans/loans_fixture.h"
+#include "tests/unit/dht/loans/fixture.h"
 
 static void new_block_costs_one_more_round_trip(void **state)
 {

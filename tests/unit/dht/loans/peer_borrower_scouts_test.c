@@ -1,6 +1,6 @@
 // Strangers as scouts, named lenders, and the offers of empty blocks.
 #include "node/coin/pow/sha256.h"
-#include "tests/unit/dht/loans/loans_fixture.h"
+#include "tests/unit/dht/loans/fixture.h"
 
 // named: NULL for no lender.
 static void scout(const struct loans *loans, const struct toy_party *named)

@@ -1,5 +1,5 @@
 // The choice of lenders, on whole network engines.
-#include "tests/unit/dht/loans/loans_fixture.h"
+#include "tests/unit/dht/loans/fixture.h"
 
 static void borrower_gets_each_template_of_one_lender_once(void **state)
 {

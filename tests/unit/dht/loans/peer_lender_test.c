@@ -1,5 +1,5 @@
 // The lender's bounds, against bare connections.
-#include "tests/unit/dht/loans/loans_fixture.h"
+#include "tests/unit/dht/loans/fixture.h"
 
 static void request(struct net_attacker *attacker, uint32_t coin)
 {

@@ -1,3 +1,4 @@
 foreach(name bencode krpc mainline mainline_found mainline_lookup mainline_node mainline_saved)
-  shoal_test(dht_${name}_test SOURCES ${name}_test.c LINKS mainline_model)
+  string(REPLACE mainline_ "" file ${name})
+  shoal_test(dht_${name}_test SOURCES ${file}_test.c LINKS mainline_model)
 endforeach()

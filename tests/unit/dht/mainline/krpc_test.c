@@ -5,7 +5,7 @@
 #include <string.h>
 #include <cmocka.h>
 #include "dht/mainline/krpc.h"
-#include "tests/unit/dht/mainline/mainline_fixture.h"
+#include "tests/unit/dht/mainline/fixture.h"
 
 #define RESULT "d1:rd2:id20:abcdefghij0123456789"
 #define END    "e1:t4:wxyz1:y1:re"

@@ -5,12 +5,12 @@
 #include <string.h>
 #include <cmocka.h>
 #include "dht/mainline/mainline.h"
-#include "node/base/hex.h"
+#include "node/base/encoding/hex.h"
 #include "node/base/memory.h"
-#include "dht/mainline/mainline_lookup.h"
+#include "dht/mainline/lookup.h"
 #include "tests/support/mainline_model.h"
 #include "tests/support/seeded.h"
-#include "tests/unit/dht/mainline/mainline_fixture.h"
+#include "tests/unit/dht/mainline/fixture.h"
 
 #define SECOND  1000ll
 #define MINUTE  (60 * SECOND)

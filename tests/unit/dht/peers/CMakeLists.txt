@@ -1,3 +1,4 @@
 foreach(name peers peers_bans peers_book peers_inbound peers_outbound peers_public peers_saved)
-  shoal_test(dht_${name}_test SOURCES ${name}_test.c LINKS shoal_peers)
+  string(REPLACE peers_ "" file ${name})
+  shoal_test(dht_${name}_test SOURCES ${file}_test.c LINKS shoal_peers)
 endforeach()

@@ -1,5 +1,5 @@
 // Connections: admission, duplicates, identification of peers.
-#include "tests/unit/dht/peers/peers_fixture.h"
+#include "tests/unit/dht/peers/fixture.h"
 
 // Opens connection 1 or 2 with node n at the node under test, which dialled connection `own`.
 static enum peers_admission open_at(struct pool *pool, unsigned n, uint32_t peer, uint32_t own,

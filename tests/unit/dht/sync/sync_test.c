@@ -5,7 +5,7 @@
 #include <stddef.h>
 #include <cmocka.h>
 #include <string.h>
-#include "tests/unit/dht/sync/sync_toynet.h"
+#include "tests/unit/dht/sync/toynet.h"
 
 #define REQUESTS(node, type) ((node)->requests[(type) - PEER_HELLO])
 

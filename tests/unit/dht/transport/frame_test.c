@@ -8,7 +8,7 @@
 #include <sodium.h>
 #include "dht/transport/frame.h"
 #include "dht/transport/noise.h"
-#include "node/base/hex.h"
+#include "node/base/encoding/hex.h"
 
 #define FRAMES_COUNT 600
 

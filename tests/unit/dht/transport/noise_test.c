@@ -7,7 +7,7 @@
 #include <cmocka.h>
 #include <sodium.h>
 #include "dht/transport/noise.h"
-#include "node/base/hex.h"
+#include "node/base/encoding/hex.h"
 
 #define MESSAGES_MAX 6
 

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <cmocka.h>
-#include "tests/unit/dht/transport/transport_fixture.h"
+#include "tests/unit/dht/transport/fixture.h"
 
 static void fill(uint8_t *data, size_t size)
 {

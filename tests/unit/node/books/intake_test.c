@@ -15,7 +15,7 @@
 #include "node/books/miners/work_list.h"
 #include "node/books/payments/earlier_gaps.h"
 #include "node/books/payments/ledger.h"
-#include "node/io/pool/pool_file.h"
+#include "node/io/pool/file.h"
 #include "tests/support/hanging_store.h"
 #include "tests/support/test_folder.h"
 #include "tests/support/test_log.h"

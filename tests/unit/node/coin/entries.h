@@ -4,7 +4,7 @@
 #define SHOAL_TESTS_UNIT_NODE_COIN_ENTRIES_H
 
 #include "node/base/bytes.h"
-#include "node/base/json.h"
+#include "node/base/json/json.h"
 #include "tests/unit/node/coin/support.h"
 
 #define ENTRY(data, more) "{'data':'" data "'," more "}"

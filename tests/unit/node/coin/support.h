@@ -8,8 +8,8 @@
 #include <stdint.h>
 #include <string.h>
 #include <cmocka.h>
-#include "node/base/hash.h"
-#include "node/base/hex.h"
+#include "node/base/encoding/hash.h"
+#include "node/base/encoding/hex.h"
 
 // Decodes a hex literal and returns the number of bytes.
 static inline size_t unhex(const char *hex, uint8_t *out, size_t capacity)

@@ -10,9 +10,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 #include <cmocka.h>
-#include "node/config/config_table.h"
+#include "node/config/table.h"
 #include "tests/support/test_folder.h"
-#include "tests/unit/node/config/config_fixture.h"
+#include "tests/unit/node/config/fixture.h"
 
 #define KEY "0123456789abcdef0123456789abcdef0123456789ABCDEF0123456789ABCDEF"
 

@@ -10,7 +10,7 @@
 #include <time.h>
 #include <cmocka.h>
 #include "node/base/text/calendar.h"
-#include "node/config/text_file.h"
+#include "node/config/values/text_file.h"
 
 #define DATABASE "/usr/share/zoneinfo"
 #define DAY_S    INT64_C(86400)

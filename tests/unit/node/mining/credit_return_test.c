@@ -6,7 +6,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 #include "node/mining/credit_watch.h"
-#include "sharechain/pool/pool_built_in.h"
+#include "sharechain/pool/built_in.h"
 #include "tests/support/share_maker.h"
 
 static bool rests_again(const char *name, double erased_windows)

@@ -1,4 +1,4 @@
-// The traces of the stopwatch, with a clock that moves between its stages. meter_test.c
+// The traces of the stopwatch, with a clock that moves between its stages. metrics/metrics_test.c
 // has the histograms.
 #include "node/mining/stopwatch.h"
 #include <setjmp.h>

@@ -1,12 +1,12 @@
 // The view of a small farm. The linker takes these functions in place of those of node/view, so the
 // watches run without a node. A program that calls farm_look gets all of them.
 #include <math.h>
-#include "node/view/view_alerts.h"
-#include "node/view/view_borrowing.h"
-#include "node/view/view_earnings.h"
-#include "node/view/view_own_miners.h"
-#include "node/view/view_power.h"
-#include "node/view/view_stratum.h"
+#include "node/view/problems/alerts.h"
+#include "node/view/work/borrowing.h"
+#include "node/view/money/earnings.h"
+#include "node/view/miners/own_miners.h"
+#include "node/view/miners/power.h"
+#include "node/view/miners/stratum.h"
 #include "tests/unit/node/notify/small_farm.h"
 
 struct look farm_look(struct farm *farm)
@@ -195,7 +195,8 @@ int64_t view_each_new_payment(const struct view *view, enum coin coin, int64_t a
     return height;
 }
 
-// The farm has daemons. tests/world/scenes/no_daemon_test.c has the notifications of a borrower.
+// The farm has daemons. tests/world/scenes/full_nodes/no_daemon_test.c has the notifications of a
+// borrower.
 bool view_is_borrowing(const struct view *view, enum coin coin)
 {
     (void)view;
@@ -209,7 +210,7 @@ int64_t view_each_new_unconfirmed(const struct view *view, enum coin coin, int64
     return view_is_borrowing(view, coin) ? view_each_new_payment(view, coin, above, reader) : -1;
 }
 
-// A farm loses no blocks; tests/world/scenes/lost_blocks_test.c does.
+// A farm loses no blocks; tests/world/scenes/payments/lost_blocks_test.c does.
 uint64_t view_each_find(const struct view *view, enum coin coin, uint64_t after,
                         view_news_visit *visit, void *context)
 {

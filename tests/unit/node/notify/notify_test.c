@@ -1,8 +1,8 @@
 // Events of mining become waiting messages. The loop never runs, so nothing is sent; the world
 // tests cover delivery.
 #include "node/notify/notify.h"
-#include "node/notify/outbox.h"
-#include "node/base/hex.h"
+#include "node/notify/receivers/outbox.h"
+#include "node/base/encoding/hex.h"
 #include "node/event.h"
 #include "tests/unit/node/notify/small_farm.h"
 

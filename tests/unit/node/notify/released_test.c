@@ -1,7 +1,7 @@
 // The records that release 7abf79fc wrote stay readable. They have numbers for kinds.
-#include "node/notify/outbox.h"
-#include "node/notify/watches.h"
-#include "node/base/hex.h"
+#include "node/notify/receivers/outbox.h"
+#include "node/notify/detectors/detectors.h"
+#include "node/base/encoding/hex.h"
 #include "tests/unit/node/notify/small_farm.h"
 
 #define KIND_AT 16 // after version, receiver and topic

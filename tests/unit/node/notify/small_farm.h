@@ -11,10 +11,10 @@
 #include <string.h>
 #include <cmocka.h>
 #include "node/books/miners/worker_trend.h"
-#include "node/notify/event.h"
-#include "node/notify/look.h"
-#include "node/view/view_news.h"
-#include "node/view/view_problems.h"
+#include "node/notify/messages/event.h"
+#include "node/notify/detectors/look.h"
+#include "node/view/money/news.h"
+#include "node/view/problems/problems.h"
 #include "tests/support/share_maker.h"
 
 #define FARM_MAX    4200 // more workers than a single turn can visit

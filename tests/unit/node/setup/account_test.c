@@ -10,7 +10,7 @@
 #include <unistd.h>
 #include <cmocka.h>
 #include "node/api/accounts/password.h"
-#include "node/base/json.h"
+#include "node/base/json/json.h"
 #include "tests/support/test_folder.h"
 
 // Whether accounts.json has one account, with this name and password.

@@ -1,7 +1,7 @@
 // The proxy in the tasks of the first start.
 #include "node/setup/task.h"
 #include "tests/support/test_folder.h"
-#include "tests/unit/node/config/config_fixture.h"
+#include "tests/unit/node/config/fixture.h"
 
 static void proxy_that_an_empty_flag_would_override_is_refused(void **state)
 {

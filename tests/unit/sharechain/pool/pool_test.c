@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <cmocka.h>
-#include "node/base/hex.h"
+#include "node/base/encoding/hex.h"
 #include "node/base/limits.h"
 #include "sharechain/pool/pool.h"
 #include "tests/support/seeded.h"

@@ -9,7 +9,7 @@
 #include <string.h>
 #include <cmocka.h>
 #include "node/base/bytes.h"
-#include "node/base/hex.h"
+#include "node/base/encoding/hex.h"
 
 #define ANSWER_MS    30000
 #define FIRST_JOB_MS 60000

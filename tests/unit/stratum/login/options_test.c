@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <cmocka.h>
-#include "stratum/login/login_fields.h"
+#include "stratum/login/fields.h"
 #include "tests/sim/random.h"
 #include "tests/unit/stratum/rig_v2.h"
 

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <cmocka.h>
-#include "node/base/hex.h"
+#include "node/base/encoding/hex.h"
 
 // Bitcoin's block 170, the first one with a payment.
 static const char block_170[] =

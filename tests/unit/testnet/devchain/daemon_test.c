@@ -7,7 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 #include <cmocka.h>
-#include "node/base/log.h"
+#include "node/base/telemetry/log.h"
 #include "tests/support/test_folder.h"
 #include "tests/unit/testnet/devchain/block_maker.h"
 

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <cmocka.h>
-#include "node/base/log.h"
+#include "node/base/telemetry/log.h"
 #include "testnet/devchain/settings.h"
 
 static void set_up(struct rpc_fixture *f, const struct daemon_options *options)

@@ -2,7 +2,7 @@
 #ifndef SHOAL_TESTS_UNIT_TESTNET_DEVCHAIN_RPC_FIXTURE_H
 #define SHOAL_TESTS_UNIT_TESTNET_DEVCHAIN_RPC_FIXTURE_H
 
-#include "node/base/json.h"
+#include "node/base/json/json.h"
 #include "testnet/devchain/rpc.h"
 #include "tests/support/test_log.h"
 #include "tests/unit/testnet/devchain/block_maker.h"

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <cmocka.h>
-#include "node/base/hex.h"
+#include "node/base/encoding/hex.h"
 #include "tests/unit/testnet/devchain/rpc_fixture.h"
 
 static void errors_have_the_codes_of_bitcoind(void **state)

@@ -4,7 +4,7 @@
 #include <stdarg.h>
 #include <string.h>
 #include <cmocka.h>
-#include "node/base/hex.h"
+#include "node/base/encoding/hex.h"
 
 // The second transaction of the first example in BIP 143 (native P2WPKH), signed: two inputs, one
 // with a witness.

@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <cmocka.h>
-#include "node/base/json.h"
+#include "node/base/json/json.h"
 
 static void reasons_are_counted_by_their_text(void **state)
 {

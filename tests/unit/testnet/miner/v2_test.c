@@ -6,7 +6,7 @@
 #include <string.h>
 #include <cmocka.h>
 #include "node/coin/pow/target.h"
-#include "stratum/v2/v2_message.h"
+#include "stratum/v2/message.h"
 #include "tests/support/seeded.h"
 #include "tests/unit/testnet/miner/client_fixture.h"
 

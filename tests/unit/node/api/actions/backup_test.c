@@ -12,7 +12,7 @@
 #include <sys/mman.h>
 #include <unistd.h>
 #include <cmocka.h>
-#include "node/config/config_table.h"
+#include "node/config/table.h"
 #include "sharechain/store/copy.h"
 #include "sharechain/store/record.h"
 #include "tests/support/raw_store.h"

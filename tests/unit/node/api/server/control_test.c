@@ -10,7 +10,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 #include <cmocka.h>
-#include "node/api/documents/report_queue.h"
+#include "node/api/documents/queue.h"
 #include "tests/support/hanging_store.h"
 #include "tests/support/test_folder.h"
 #include "tests/support/test_loop.h"

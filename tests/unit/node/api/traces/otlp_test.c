@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <cmocka.h>
-#include "node/base/json.h"
+#include "node/base/json/json.h"
 #include "tests/support/seeded.h"
 
 // The caller frees the text.

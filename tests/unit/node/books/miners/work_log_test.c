@@ -1,7 +1,7 @@
 // The log of work: statements, charts and figures agree after any crash, and the store stays small.
 #include "node/base/memory.h"
 #include "node/books/miners/miner_book_parts.h"
-#include "node/books/miners/miners_merge.h"
+#include "node/books/miners/merge.h"
 #include "tests/support/hanging_store.h"
 #include "tests/unit/node/books/miners/miner_book_fixture.h"
 

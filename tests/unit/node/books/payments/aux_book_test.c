@@ -9,7 +9,7 @@
 #include <string.h>
 #include <cmocka.h>
 #include "tests/unit/node/books/payments/late_read.h"
-#include "tests/unit/node/mining/chain_port/chain_port_fixture.h"
+#include "tests/unit/node/mining/chain_port/fixture.h"
 
 struct test {
     struct pool pool;

@@ -13,7 +13,7 @@
 #include "tests/support/hanging_store.h"
 #include "tests/support/share_maker.h"
 #include "tests/unit/node/books/payments/late_read.h"
-#include "tests/unit/node/mining/chain_port/chain_port_fixture.h"
+#include "tests/unit/node/mining/chain_port/fixture.h"
 
 #define LEDGER_TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 

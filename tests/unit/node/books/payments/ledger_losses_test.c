@@ -1,5 +1,5 @@
 // What strangers' shares can make the ledger list and store as lost.
-// tests/world/scenes/lost_blocks_test.c has the verdicts of whole nodes.
+// tests/world/scenes/payments/lost_blocks_test.c has the verdicts of whole nodes.
 #include "tests/unit/node/books/payments/ledger_cases.h"
 
 #define BITS      0x2000ffffu

@@ -11,7 +11,7 @@
 #include "node/books/payments/earlier_gaps.h"
 #include "node/books/payments/ledger_state.h"
 #include "tests/unit/node/books/payments/late_read.h"
-#include "tests/unit/node/mining/chain_port/chain_port_fixture.h"
+#include "tests/unit/node/mining/chain_port/fixture.h"
 
 struct side {
     struct pool pool;

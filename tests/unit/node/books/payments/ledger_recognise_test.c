@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <cmocka.h>
 #include "node/books/payments/ledger_state.h"
-#include "tests/unit/node/mining/chain_port/chain_port_fixture.h"
+#include "tests/unit/node/mining/chain_port/fixture.h"
 
 #define TIP 1000 // of the auxiliary chain, when the node starts
 // Numbers of miners. The first has a share in the pool.

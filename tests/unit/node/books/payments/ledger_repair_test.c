@@ -1,5 +1,5 @@
 // How the ledger renews the payments that a repair of the store has lost.
-// tests/world/scenes/repair_test.c has whole nodes.
+// tests/world/scenes/operating/repair_test.c has whole nodes.
 #include "node/books/repair.h"
 #include "tests/unit/node/books/payments/ledger_scan_fixture.h"
 

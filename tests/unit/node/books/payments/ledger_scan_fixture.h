@@ -12,7 +12,7 @@
 #include "node/books/payments/ledger_state.h"
 #include "node/coin/pow/sha256.h"
 #include "tests/support/share_maker.h"
-#include "tests/unit/node/mining/chain_port/chain_port_fixture.h"
+#include "tests/unit/node/mining/chain_port/fixture.h"
 
 #define SCAN_TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 

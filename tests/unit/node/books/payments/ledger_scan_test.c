@@ -1,5 +1,5 @@
 // Which blocks the ledger wants from a daemon whose chain is a table, and the gaps that it states
-// meanwhile. tests/world/scenes/gaps_test.c has whole nodes.
+// meanwhile. tests/world/scenes/payments/gaps_test.c has whole nodes.
 #include "tests/support/hanging_store.h"
 #include "tests/unit/node/books/payments/late_read.h"
 #include "tests/unit/node/books/payments/ledger_scan_fixture.h"

@@ -8,7 +8,7 @@
 #include <cmocka.h>
 #include "node/books/payments/ledger_state.h"
 #include "tests/unit/node/books/payments/late_read.h"
-#include "tests/unit/node/mining/chain_port/chain_port_fixture.h"
+#include "tests/unit/node/mining/chain_port/fixture.h"
 
 // Faults that a small share-chain never has. The linker leads the ledger's calls to these
 // functions.

@@ -1,6 +1,6 @@
 // The states of the ledger's blocks after a daemon's answers, deep reorganisations, and the gaps
 // that remain. The files ledger_cases_*.c have the other subjects of this program, and
-// tests/world/scenes/ledger_test.c has whole nodes.
+// tests/world/scenes/payments/ledger_test.c has whole nodes.
 #include "node/books/payments/ledger.h"
 #include "tests/support/unit.h"
 #include "tests/unit/node/books/payments/ledger_cases.h"

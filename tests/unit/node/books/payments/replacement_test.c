@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <cmocka.h>
 #include "node/books/payments/aux_book.h"
-#include "tests/unit/node/mining/chain_port/chain_port_fixture.h"
+#include "tests/unit/node/mining/chain_port/fixture.h"
 
 static void grow(struct port_node *node, uint32_t links, uint32_t block_links, int64_t *clock_s)
 {

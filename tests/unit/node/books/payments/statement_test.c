@@ -1,4 +1,4 @@
-// The limits of the arithmetic. tests/unit/node/api/documents/report_statement_test.c has the rest.
+// The limits of the arithmetic. tests/unit/node/api/documents/statement_test.c has the rest.
 #include "node/books/payments/statement.h"
 #include <setjmp.h>
 #include <stdarg.h>

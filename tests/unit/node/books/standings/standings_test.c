@@ -9,11 +9,11 @@
 #include <stdlib.h>
 #include <string.h>
 #include <cmocka.h>
-#include "node/books/standings/standings_state.h"
+#include "node/books/standings/state.h"
 #include "tests/support/hanging_store.h"
 #include "tests/support/raw_store.h"
-#include "tests/unit/node/mining/chain_port/chain_port_fixture.h"
-#include "tests/unit/node/books/standings/standings_naive.h"
+#include "tests/unit/node/mining/chain_port/fixture.h"
+#include "tests/unit/node/books/standings/naive.h"
 
 #define SPACING 30 // of the pool
 

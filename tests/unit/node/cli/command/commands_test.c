@@ -1,5 +1,5 @@
 // Commands without a running node, and commands with wrong arguments: exit status and output.
-#include "node/cli/command/command_line.h"
+#include "node/cli/command/line.h"
 #include <fcntl.h>
 #include <setjmp.h>
 #include <stdarg.h>
@@ -15,7 +15,7 @@
 #include "node/io/start_mark.h"
 #include "node/setup/notice.h"
 #include "tests/support/test_folder.h"
-#include "tests/unit/node/cli/command/command_run.h"
+#include "tests/unit/node/cli/command/run.h"
 
 static void question_without_a_node_says_where_it_was_asked(void **state)
 {

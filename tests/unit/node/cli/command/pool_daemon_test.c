@@ -10,13 +10,13 @@
 #include <string.h>
 #include <unistd.h>
 #include <cmocka.h>
-#include "node/cli/command/command_line.h"
-#include "node/cli/command/command_table.h"
+#include "node/cli/command/line.h"
+#include "node/cli/command/table.h"
 #include "node/io/daemon/daemon.h"
-#include "node/io/pool/pool_daemon.h"
-#include "node/mining/trial/trial_daemon.h"
+#include "node/io/pool/daemon.h"
+#include "node/mining/trial/daemon.h"
 #include "node/setup/survey.h"
-#include "sharechain/pool/pool_built_in.h"
+#include "sharechain/pool/built_in.h"
 #include "tests/support/fake_daemon.h"
 #include "tests/support/test_folder.h"
 

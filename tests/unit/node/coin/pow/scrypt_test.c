@@ -8,7 +8,7 @@
 #include <errno.h>
 #include <sodium.h>
 #include <string.h>
-#include "node/base/hex.h"
+#include "node/base/encoding/hex.h"
 #include "node/coin/pow/cpu.h"
 #include "node/coin/pow/scrypt.h"
 

@@ -8,7 +8,7 @@
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
-#include "node/base/hex.h"
+#include "node/base/encoding/hex.h"
 #include "node/coin/pow/cpu.h"
 #include "node/coin/pow/sha256.h"
 

@@ -4,7 +4,7 @@
 #define SHOAL_TESTS_UNIT_NODE_IO_DAEMON_HARNESS_H
 
 #include "node/io/daemon/backend.h"
-#include "node/base/map.h"
+#include "node/base/collections/map.h"
 #include "tests/support/fake_daemon.h"
 #include "tests/support/test_log.h"
 

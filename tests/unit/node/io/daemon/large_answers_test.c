@@ -6,7 +6,7 @@
 #include <string.h>
 #include <cmocka.h>
 #include "node/coin/block_payouts.h"
-#include "node/io/daemon/watch.h"
+#include "node/io/daemon/chain_query.h"
 #include "tests/unit/node/io/daemon/harness.h"
 
 #define LONG_MS 600000 // no time limit may end during the transfer

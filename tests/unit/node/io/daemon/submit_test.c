@@ -6,7 +6,7 @@
 #include <stdint.h>
 #include <string.h>
 #include <cmocka.h>
-#include "node/base/hex.h"
+#include "node/base/encoding/hex.h"
 #include "tests/unit/node/io/daemon/harness.h"
 
 static bool has_report_of_each(struct harness *harness)

@@ -13,7 +13,7 @@
 #include <string.h>
 #include <unistd.h>
 #include <cmocka.h>
-#include "node/io/http/http_client.h"
+#include "node/io/http/client.h"
 #include "tests/support/test_loop.h"
 #include "tests/unit/node/io/http/secure_server.h"
 

@@ -11,7 +11,7 @@
 #include <string.h>
 #include <cmocka.h>
 #include "node/io/http/client_stream.h"
-#include "node/io/http/http_client.h"
+#include "node/io/http/client.h"
 #include "node/io/http/mail.h"
 #include "node/io/net/lane.h"
 #include "node/io/net/resolve.h"

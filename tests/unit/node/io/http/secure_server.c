@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <cmocka.h>
-#include "node/io/http/http_server.h"
+#include "node/io/http/server.h"
 
 struct secure_server {
     struct log *log;

@@ -1,4 +1,5 @@
-// Compares node/base/url.h with the installed libcurl, on seeded URLs. Nothing is connected.
+// Compares node/base/addresses/url.h with the installed libcurl, on seeded URLs. Nothing is
+// connected.
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -8,9 +9,9 @@
 #include <cmocka.h>
 #include <curl/curl.h>
 #include <strings.h>
-#include "node/base/ip.h"
-#include "node/base/url.h"
-#include "node/io/http/http_client.h"
+#include "node/base/addresses/ip.h"
+#include "node/base/addresses/url.h"
+#include "node/io/http/client.h"
 #include "tests/support/seeded.h"
 
 #define ROUNDS           20000

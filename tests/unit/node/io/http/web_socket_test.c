@@ -4,7 +4,7 @@
 #include <stddef.h>
 #include <string.h>
 #include <cmocka.h>
-#include "node/io/http/http_server.h"
+#include "node/io/http/server.h"
 
 struct fixture {
     struct web_socket_reader reader;

@@ -9,7 +9,7 @@
 #include <cmocka.h>
 #include "node/base/limits.h"
 #include "tests/support/header_counts.h"
-#include "tests/unit/node/mining/chain_port/chain_port_fixture.h"
+#include "tests/unit/node/mining/chain_port/fixture.h"
 
 #define SOURCE 7
 

@@ -10,8 +10,8 @@
 #include "dht/gossip/peer_message.h"
 #include "dht/gossip/serve.h"
 #include "tests/support/heap.h"
-#include "tests/unit/dht/network_fixture.h"
-#include "tests/unit/node/mining/chain_port/chain_port_fixture.h"
+#include "tests/unit/dht/network/fixture.h"
+#include "tests/unit/node/mining/chain_port/fixture.h"
 
 #define HELD_MAX   (512 << 10) // the limit of docs/protocol/p2p.md
 #define HELD_LEAST (300 << 10) // with less, the peer below is not hostile enough for a useful test

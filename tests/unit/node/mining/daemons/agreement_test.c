@@ -6,7 +6,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 #include "node/mining/work/daemon_mint.h"
-#include "sharechain/pool/pool_built_in.h"
+#include "sharechain/pool/built_in.h"
 #include "tests/support/share_maker.h"
 
 #define SLOW_SUBSIDY 312500000

@@ -1,5 +1,5 @@
-// The requests that the reader sends, and their times. This file replaces the daemons (watch.h)
-// and the event loop; the ledger is the real one.
+// The requests that the reader sends, and their times. This file replaces the daemons
+// (daemon/chain_query.h) and the event loop; the ledger is the real one.
 #include "node/mining/daemons/chain_reader.h"
 #include <setjmp.h>
 #include <stdarg.h>
@@ -12,7 +12,7 @@
 #include "node/mining/daemons/daemons.h"
 #include "tests/support/hanging_store.h"
 #include "tests/support/test_log.h"
-#include "tests/unit/node/mining/chain_port/chain_port_fixture.h"
+#include "tests/unit/node/mining/chain_port/fixture.h"
 
 #define BEGIN_MS 1000000
 

@@ -10,7 +10,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 #include <cmocka.h>
-#include "node/mining/miners/miners_tls.h"
+#include "node/mining/miners/tls.h"
 #include "tests/support/test_folder.h"
 #include "tests/support/test_loop.h"
 #include "tests/unit/node/node_fixture.h"

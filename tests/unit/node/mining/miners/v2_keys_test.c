@@ -12,7 +12,7 @@
 #include <unistd.h>
 #include <cmocka.h>
 #include "node/io/net/loop.h"
-#include "stratum/v2/v2_url.h"
+#include "stratum/v2/url.h"
 #include "tests/support/test_folder.h"
 #include "tests/support/test_log.h"
 

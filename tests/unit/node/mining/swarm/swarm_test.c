@@ -1,5 +1,5 @@
 // A node without peers: configuration errors, when mining may start, stored data, and its seed
-// address. tests/world/scenes/cluster_test.c tests connected nodes.
+// address. tests/world/scenes/network/cluster_test.c tests connected nodes.
 #include "node/mining/swarm/swarm.h"
 #include <setjmp.h>
 #include <stdarg.h>
@@ -11,13 +11,13 @@
 #include <sys/stat.h>
 #include <unistd.h>
 #include <cmocka.h>
-#include "dht/network_state.h"
-#include "node/base/hex.h"
-#include "node/config/config_check.h"
+#include "dht/network/state.h"
+#include "node/base/encoding/hex.h"
+#include "node/config/check.h"
 #include "node/mining/work/jobs.h"
 #include "node/mining/swarm/bans.h"
 #include "node/mining/swarm/identity_file.h"
-#include "node/mining/swarm/swarm_state.h"
+#include "node/mining/swarm/state.h"
 #include "tests/support/raw_store.h"
 #include "tests/support/test_folder.h"
 #include "tests/support/test_loop.h"
@@ -456,7 +456,7 @@ static struct swarm *begin_with_fast_blocks(struct test *test)
     return swarm;
 }
 
-// network_switch_test.c shows that only nodes with a lower switch warn.
+// network/switch_test.c shows that only nodes with a lower switch warn.
 static void hello_names_the_switch_of_the_coin(void **state)
 {
     struct swarm *swarm = begin_with_fast_blocks(*state);

@@ -5,7 +5,7 @@
 #include "node/base/memory.h"
 #include "node/mining/upgrade/state.h"
 #include "stratum/engine.h"
-#include "stratum/save.h"
+#include "stratum/hand_over/save.h"
 #include "tests/support/deaf_stratum.h"
 #include "tests/support/share_maker.h"
 #include "tests/support/unit.h"

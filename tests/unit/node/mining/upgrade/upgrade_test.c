@@ -16,7 +16,7 @@
 #include "node/mining/mining.h"
 #include "node/mining/upgrade/state.h"
 #include "node/mining/upgrade/takeover.h"
-#include "stratum/save.h"
+#include "stratum/hand_over/save.h"
 #include "tests/unit/node/node_fixture.h"
 
 static pid_t *own_id(void)

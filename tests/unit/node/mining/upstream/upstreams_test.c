@@ -9,7 +9,7 @@
 #include <string.h>
 #include <cmocka.h>
 #include "node/coin/address.h"
-#include "node/base/hex.h"
+#include "node/base/encoding/hex.h"
 #include "node/io/http/client_stream.h"
 #include "node/io/net/tcp.h"
 #include "tests/support/test_log.h"

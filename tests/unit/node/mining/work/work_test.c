@@ -6,10 +6,10 @@
 #include <stdio.h>
 #include <string.h>
 #include <cmocka.h>
-#include "node/base/json.h"
+#include "node/base/json/json.h"
 #include "node/coin/pow/target.h"
 #include "node/mining/work/jobs.h"
-#include "node/mining/swarm/swarm_state.h"
+#include "node/mining/swarm/state.h"
 #include "tests/support/share_maker.h"
 #include "tests/unit/node/node_fixture.h"
 #include "tests/unit/node/stratum_era.h"

@@ -1,0 +1,82 @@
+// Answers of seeds: the address to dial, and the state that the status reports for a seed.
+#include "dht/network/state.h"
+
+#define ANSWER_MS 50000 // three rounds of queries, as datagrams get lost
+
+void network_seed_key_reported(void *context, const struct endpoint *seed,
+                               const struct dht_key *key, struct now now)
+{
+    struct network *network = context;
+    struct seed_answer *slot = &network->seed_answers[0];
+    for (size_t i = 1; i < DHT_SEEDS_MAX && !endpoint_equal(&slot->endpoint, seed); i++) {
+        struct seed_answer *answer = &network->seed_answers[i];
+        if (endpoint_equal(&answer->endpoint, seed) || answer->until.ms < slot->until.ms)
+            slot = answer;
+    }
+    *slot = (struct seed_answer){*seed, *key, mono_after(now.mono, ANSWER_MS)};
+    for (size_t i = 0; i < network->doors_count; i++) {
+        struct seed_door *door = &network->doors[i];
+        if (!endpoint_equal(&door->seed.endpoint, seed))
+            continue;
+        door->is_tcp_only = false;
+        door->state = NETWORK_SEED_SILENT; // once this answer is old
+    }
+}
+
+static const struct seed_answer *find_answer(const struct network *network,
+                                             const struct endpoint *seed, struct now now)
+{
+    for (size_t i = 0; i < DHT_SEEDS_MAX; i++) {
+        const struct seed_answer *answer = &network->seed_answers[i];
+        if (endpoint_equal(&answer->endpoint, seed) && !mono_is_due(answer->until, now))
+            return answer;
+    }
+    return NULL;
+}
+
+bool network_seed_has_udp(const struct network *network, const struct endpoint *seed,
+                          struct now now)
+{
+    return find_answer(network, seed, now) != NULL;
+}
+
+enum network_seed_state network_seed_state(const struct network *network,
+                                           const struct network_seed *seed, struct now now)
+{
+    static const struct dht_key unknown;
+    const struct seed_answer *answer = find_answer(network, &seed->endpoint, now);
+    size_t door = network_find_door(network, seed);
+    if (answer == NULL)
+        return door < network->doors_count ? network->doors[door].state : NETWORK_SEED_SILENT;
+    bool fits = dht_key_equal(&seed->key, &unknown) || dht_key_equal(&seed->key, &answer->key);
+    return fits ? NETWORK_SEED_ANSWERS : NETWORK_SEED_OTHER_KEY;
+}
+
+void network_check_seed(struct network *network, const struct endpoint *seed, struct now now)
+{
+    if (network->is_stopped)
+        return;
+    dht_request_key(network->dht, seed, now);
+    network->is_deadline_old = true;
+}
+
+// A node learns its public address only from reachable peers. While all its peers are behind
+// routers, its record has no address, or the one from before a move.
+static bool lacks_address(const struct node_record *record, const struct ip *answering)
+{
+    const struct ip *named =
+        answering->family == IP_V4 ? &record->ipv4.address : &record->ipv6.address;
+    if (named->family != IP_NONE)
+        return !ip_equal(named, answering);
+    return (record->flags & (RECORD_HAS_IPV4 | RECORD_HAS_IPV6)) == 0;
+}
+
+void network_seed_answered(void *context, const struct endpoint *seed,
+                           const struct node_record *record, struct now now)
+{
+    struct network *network = context;
+    network_seed_key_reported(network, seed, &record->dht_key, now);
+    if (lacks_address(record, &seed->address) &&
+        peers_add_fixed(network->peers, seed, &record->transport_key))
+        network->wants_dial = true;
+}

@@ -1,0 +1,163 @@
+#include "node/api/actions/action.h"
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include "node/api/actions/access.h"
+#include "node/api/actions/backup.h"
+#include "node/mining/upgrade/upgrade.h"
+
+#define LINE_TOKENS 64
+
+// The given parameters for the log: "address=192.0.2.1 seconds=3600".
+static void write_what(const struct operation *operation, char what[ACCESS_WHAT_SIZE])
+{
+    struct buffer out;
+    buffer_init_fixed(&out, what, ACCESS_WHAT_SIZE);
+    for (size_t i = 0; i < operation->action->route.parameters_count; i++) {
+        bool is_shown = operation->values[i].is_given && !operation->action->has_secret;
+        if (is_shown)
+            write_format(&out, "%s%s=%s", out.size > 0 ? " " : "",
+                         operation->action->route.parameters[i].name, operation->values[i].text);
+    }
+    what[out.size < ACCESS_WHAT_SIZE ? out.size : ACCESS_WHAT_SIZE - 1] = '\0';
+}
+
+static void log_result(const struct operation *operation, const char *what, const char *result)
+{
+    const struct api_identity *who = &operation->task.who;
+    log_event(operation->operate->core->log, LOG_INFO, "operate", "operator action",
+              LOG_TEXT("action", operation->action->route.name), LOG_TEXT("who", who->name),
+              LOG_TEXT("from", who->address), LOG_TEXT("what", what), LOG_TEXT("result", result));
+}
+
+static void apply(struct operation *operation)
+{
+    struct json_writer writer;
+    json_writer_init(&writer, &operation->task.document);
+    struct sink sink = api_answer_begin(
+        &operation->action->route, net_loop_now(operation->operate->core->loop), &writer, NULL);
+    operation->action->apply(operation, &sink);
+    json_end_object(&writer);
+}
+
+static bool check(struct access_task *task)
+{
+    struct operation *operation = (struct operation *)task;
+    const struct operate_action *action = operation->action;
+    char what[ACCESS_WHAT_SIZE];
+    if (action->is_notice) {
+        apply(operation);
+        return true;
+    }
+    (action->describe != NULL ? action->describe : write_what)(operation, what);
+    if (action->check == NULL || action->check(operation))
+        return access_change_plan(&task->change, NULL, action->route.name, what);
+    struct error result = task->change.problem.detail;
+    error_prefix(&result, "refused: ");
+    struct audit_entry entry = {&task->who, action->route.name, what, result.text};
+    // Nothing was changed, so the answer does not wait for this line.
+    audit_note(access_audit(operation->operate->access), &entry, task->change.now);
+    log_result(operation, what, result.text);
+    return false;
+}
+
+static void execute(struct access_task *task)
+{
+    struct operation *operation = (struct operation *)task;
+    const struct access_change *change = &task->change;
+    bool is_saved = change->problem.status == 0;
+    log_result(operation, change->what, is_saved ? "done" : change->problem.detail.text);
+    if (is_saved)
+        apply(operation);
+}
+
+struct operation *operation_new(struct node_operate *operate, const struct operate_action *action,
+                                const struct api_identity *who)
+{
+    struct operation *operation =
+        access_task_new(sizeof(*operation), who, net_loop_now(operate->core->loop));
+    operation->operate = operate;
+    operation->action = action;
+    operation->task.check = check;
+    operation->task.saved = execute;
+    return operation;
+}
+
+void operation_run(struct operation *operation)
+{
+    const struct operate_action *action = operation->action;
+    // With a problem, the task is refused.
+    if (action->prepare != NULL && operation->task.change.problem.status == 0)
+        action->prepare(operation);
+    if (action->begin != NULL && operation->task.change.problem.status == 0)
+        action->begin(operation);
+    else
+        access_task_run(operation->operate->access, &operation->task);
+}
+
+static bool answer_operation(struct node_operate *operate, const char *name, struct json_value line,
+                             struct text_span text, const struct access_caller *caller)
+{
+    const struct operate_action *action = operate_find(name);
+    struct api_identity owner = access_local();
+    struct operation *operation = action == NULL ? NULL : operation_new(operate, action, &owner);
+    if (operation == NULL)
+        return false;
+    (void)api_route_read_line(&action->route, line, operation->values,
+                              &operation->task.change.problem);
+    operation->body = text;
+    operation->task.caller = *caller;
+    operation_run(operation);
+    return true;
+}
+
+static bool answer_call(const struct node_operate *operate, struct json_value line,
+                        const struct access_caller *caller)
+{
+    struct access_call *call = access_call_read(line, net_loop_now(operate->core->loop));
+    if (call == NULL)
+        return false;
+    call->task.caller = *caller;
+    access_call_run(operate->access, call);
+    return true;
+}
+
+bool operate_answer(struct node_operate *operate, const char *line, size_t size,
+                    const struct access_caller *caller)
+{
+    char name[64];
+    bool is_ours = false;
+    struct json *json = json_parse(line, size, LINE_TOKENS);
+    struct json_value root = json == NULL ? (struct json_value){0} : json_root(json);
+    if (operate->access != NULL && json_to_text(json_get(root, "command"), name, sizeof(name)))
+        is_ours = answer_operation(operate, name, root, (struct text_span){line, size}, caller) ||
+                  answer_call(operate, root, caller) || backup_answer(operate, name, caller);
+    json_free(json);
+    return is_ours;
+}
+
+const char *operate_restart_refusal(const struct node_operate *operate)
+{
+    if (operate->core->is_stopping)
+        return "Nothing was changed: the node is stopping.";
+    if (operate->upgrade->attempt != NULL || operate->copy_ticket != 0)
+        return "An upgrade or a backup is in progress. Try again when it has ended.";
+    return NULL;
+}
+
+static void on_reloaded(struct access_task *task)
+{
+    const struct node_operate *operate = task->caller.context;
+    if (task->change.problem.status != 0)
+        log_event(operate->core->log, LOG_ERROR, "config", "reload failed",
+                  LOG_TEXT("reason", task->change.problem.detail.text));
+}
+
+void operate_hangup(struct node_operate *operate)
+{
+    struct api_identity who = access_local();
+    snprintf(who.address, sizeof(who.address), "SIGHUP");
+    struct operation *operation = operation_new(operate, operate_find("config/reload"), &who);
+    operation->task.caller = (struct access_caller){.answer = on_reloaded, .context = operate};
+    operation_run(operation);
+}

@@ -1,0 +1,173 @@
+// The actions that disconnect or record a miner, and remove absent workers.
+#include <string.h>
+#include "node/api/actions/table.h"
+#include "node/books/miners/miner_book.h"
+#include "node/coin/address_typed.h"
+#include "stratum/connections/recording.h"
+
+static const struct api_parameter disconnect_parameters[] = {
+    {"session", API_NUMBER, .min = 1, .max = UINT64_MAX,
+     .meaning = "Number of the connection, as the document miners shows it.", .is_required = true},
+};
+
+static bool check_disconnect(struct operation *operation)
+{
+    struct node_operate *operate = operation->operate;
+    struct stratum_session_view session;
+    const struct channel_id channel = {operation->values[0].number};
+    return stratum_find_session(operate->mining->miners.stratum, channel,
+                                net_loop_now(operate->core->loop), &session) ||
+           api_problem_set(&operation->task.change.problem, 404, "session",
+                           "session: no connected miner has this number; \"shoal miners\" shows "
+                           "them.");
+}
+
+struct disconnect_row {
+    uint64_t session;
+    bool was_connected;
+};
+
+static const struct column disconnect_columns[] = {
+    COLUMN("session", disconnect_row, session, COUNT, NULL),
+    COLUMN("was_connected", disconnect_row, was_connected, BOOL, NULL),
+};
+static const struct schema disconnect_schema = SCHEMA(disconnect_row, disconnect_columns);
+
+static void disconnect_miner(struct operation *operation, struct sink *answer)
+{
+    struct node_operate *operate = operation->operate;
+    const struct channel_id channel = {operation->values[0].number};
+    struct disconnect_row row = {channel.number,
+                                 stratum_disconnect(operate->mining->miners.stratum, channel,
+                                                    net_loop_now(operate->core->loop))};
+    SINK_PUT(answer, &row);
+}
+
+const struct operate_action operate_miners_disconnect = {
+    .route = {.name = "miners/disconnect",
+              .method = HTTP_POST,
+              .path = "miners/{session}/disconnect",
+              .role = API_OPERATOR,
+              .summary = "Close the connection of one miner; it may reconnect.",
+              API_PARAMETERS(disconnect_parameters),
+              .schema = &disconnect_schema,
+              .problems = {404, 409}},
+    .check = check_disconnect,
+    .apply = disconnect_miner,
+};
+
+static const struct api_parameter record_parameters[] = {
+    {"device", API_NAME, .min = 1, .max = 255, .is_required = true,
+     .meaning = "Worker name, ADDRESS.WORKER, payout address or IP address."},
+};
+static const struct column record_columns[] = {COLUMN("device", recording, device, TEXT, NULL)};
+static const struct schema record_schema = SCHEMA(recording, record_columns);
+
+static void record_miner(struct operation *operation, struct sink *answer)
+{
+    struct stratum *stratum = operation->operate->mining->miners.stratum;
+    stratum_record(stratum, operation->values[0].text,
+                   net_loop_now(operation->operate->core->loop));
+    SINK_PUT(answer, stratum_recording(stratum));
+}
+
+const struct operate_action operate_miners_record = {
+    .route = {.name = "miners/record",
+              .method = HTTP_POST,
+              .path = "miners/record",
+              .role = API_OPERATOR,
+              .summary = "Record the Stratum messages of a device, from its next connection on.",
+              API_PARAMETERS(record_parameters),
+              .schema = &record_schema,
+              .problems = {409}},
+    .apply = record_miner,
+};
+
+enum { WORKER_ADDRESS, WORKER_NAME };
+static const struct api_parameter worker_parameters[] = {
+    [WORKER_ADDRESS] = {"address", API_NAME, .min = 1, .max = 255,
+                        .meaning = "Payout address of the worker.", .is_required = true},
+    [WORKER_NAME] = {"name", API_NAME, .min = 1, .max = 63,
+                     .meaning =
+                         "Name of the worker; without it, all absent workers of the address."},
+};
+
+static bool read_payout(struct operation *operation, struct script *payout)
+{
+    const char *text = operation->values[WORKER_ADDRESS].text;
+    const struct chain_params *chain = operation->operate->core->pool->chain;
+    struct error why;
+    if (address_typed_decode(chain, text, payout, &why))
+        return true;
+    return api_problem_set(&operation->task.change.problem, 400, "address",
+                           "address: \"%.90s\": %s", text, why.text);
+}
+
+static const char *worker_name(const struct operation *operation)
+{
+    const struct api_value *value = &operation->values[WORKER_NAME];
+    return value->is_given ? value->text : NULL;
+}
+
+static bool check_remove_worker(struct operation *operation)
+{
+    const struct node_operate *operate = operation->operate;
+    struct api_problem *problem = &operation->task.change.problem;
+    const struct miner_book *book = operate->mining->books->miner_book;
+    const char *name = worker_name(operation);
+    struct now now = net_loop_now(operate->core->loop);
+    struct worker_view worker;
+    struct script payout;
+    if (!read_payout(operation, &payout))
+        return false;
+    if (name == NULL) {
+        struct worker_counts counts = miner_book_count_workers(book, &payout, now);
+        return counts.of[WORKER_AWAY] + counts.of[WORKER_INACTIVE] > 0 ||
+               api_problem_set(problem, 404, "address", "No worker of this address is absent.");
+    }
+    if (!miner_book_find_worker(book, &payout, name, now, &worker))
+        return api_problem_set(
+            problem, 404, "name",
+            "name: this address has no worker \"%.63s\"; \"shoal workers\" shows "
+            "them.",
+            name);
+    return worker.connections == 0 ||
+           api_problem_set(problem, 409, "name",
+                           "name: \"%.63s\" is connected. Only absent workers can be removed.",
+                           name);
+}
+
+struct removed_row {
+    size_t count;
+};
+
+static const struct column removed_columns[] = {
+    COLUMN("workers_removed", removed_row, count, COUNT, "Number of removed workers.", .min = 1),
+};
+static const struct schema removed_schema = SCHEMA(removed_row, removed_columns);
+
+static void remove_worker(struct operation *operation, struct sink *answer)
+{
+    struct node_operate *operate = operation->operate;
+    struct script payout;
+    if (!read_payout(operation, &payout))
+        return;
+    struct removed_row row = {miner_book_remove(operate->mining->books->miner_book, &payout,
+                                                worker_name(operation),
+                                                net_loop_now(operate->core->loop))};
+    SINK_PUT(answer, &row);
+}
+
+const struct operate_action operate_workers_remove = {
+    .route = {.name = "workers/remove",
+              .method = HTTP_POST,
+              .path = "workers/remove",
+              .role = API_OPERATOR,
+              .summary = "Remove absent workers from all lists.",
+              .doc = "A worker that returns is listed again.",
+              API_PARAMETERS(worker_parameters),
+              .schema = &removed_schema,
+              .problems = {404, 409}},
+    .check = check_remove_worker,
+    .apply = remove_worker,
+};

@@ -1,0 +1,33 @@
+// Fits the settings of an uploaded backup to this machine, so that the node starts with them and
+// the browser still reaches it. Its owner may have no terminal to correct them. `shoal restore`
+// runs in a terminal, so it only warns: a busy port may belong to a node that is about to stop.
+#ifndef SHOAL_NODE_API_BACKUP_SETTINGS_H
+#define SHOAL_NODE_API_BACKUP_SETTINGS_H
+
+#include "node/base/error.h"
+#include "node/config/config.h"
+#include "sharechain/pool/pool.h"
+
+// The program that receives the backup.
+struct backup_machine {
+    struct config config; // current configuration; http_listen is the address of the page
+    int argc;             // the program's arguments
+    const char *const *argv;
+    bool has_node; // a node runs, and holds the ports of `config`; false during the setup
+};
+
+// Rewrites CONFIG_SETUP_FILE of the backup in `folder`, which belongs to `pool`. Appends a sentence
+// to `note` for each thing that the owner should know. False if no node could start with it.
+bool backup_settings_fit(const char *folder, const struct pool *pool,
+                         const struct backup_machine *machine, struct error *note,
+                         struct error *error);
+
+// For the command, before the commit of its restore to `data`: puts the proxy that the owner had
+// chosen in a browser into the staged CONFIG_SETUP_FILE (replacement.h).
+bool backup_settings_keep_proxy(const struct config *own, const char *data, struct error *error);
+// Calls `warn` for each port or certificate in `restored` that this machine cannot use now, unless
+// `own`, the machine's configuration, overrides it. Also warns if `own` turns off the proxy.
+void backup_settings_check(const struct config *own, const struct config *restored,
+                           void (*warn)(const char *text));
+
+#endif

@@ -1,0 +1,93 @@
+// The document "activity": hashrate, workers and best shares of an address or of the whole node.
+// Its size does not grow with the number of workers.
+#include "node/api/documents/parts.h"
+#include "node/view/miners/activity.h"
+
+struct activity_page {
+    struct view_activity view;
+    struct report_history history;
+    bool hides_temperatures;
+};
+
+static const struct column worker_columns[] = {
+    NESTED("worker", view_active_worker, worker, report_worker_schema, NULL),
+    COLUMN("temperature_c", view_active_worker, temperature_c, ESTIMATE,
+           "Temperature of its device in degrees Celsius; null: unknown or hidden.",
+           .null = IF_UNSET),
+};
+static const struct schema worker_schema = SCHEMA(view_active_worker, worker_columns);
+
+static void put_workers(struct sink *sink, const void *parent)
+{
+    const struct activity_page *page = parent;
+    for (size_t i = 0; i < page->view.workers_count; i++)
+        SINK_PUT(sink, &page->view.workers[i]);
+}
+
+static const struct column best_columns[] = {
+    COLUMN("difficulty", best_share, difficulty, NUMBER, "Difficulty that its hash reached."),
+    COLUMN("at", best_share, at, TIME, "When the share came."),
+    COLUMN("worker", best_share, worker, TEXT, "Worker name; empty: none."),
+};
+static const struct schema best_schema = SCHEMA(best_share, best_columns);
+
+static void put_best_shares(struct sink *sink, const void *parent)
+{
+    const struct activity_page *page = parent;
+    for (size_t i = 0; i < page->view.best.count; i++)
+        SINK_PUT(sink, &page->view.best.items[i]);
+}
+
+static const struct column activity_columns[] = {
+    INLINE(activity_page, view.figures, report_figures_schema),
+    COLUMN("hashrate_here", activity_page, view.hashrate.here, ESTIMATE,
+           "The part of `hashrate_10m` that works for this pool or solo, and not for another pool.",
+           .unit = UNIT_HASHRATE),
+    NESTED("history", activity_page, history, report_fine_history_schema,
+           "Hashrate and shares over time, the oldest entry first."),
+    LIST("best_shares", put_best_shares, best_schema, "The ten best shares ever, the best first.",
+         .max = BEST_SHARES_MAX),
+    COLUMN("workers_mining", activity_page, view.workers_mining, COUNT,
+           "Workers in the states mining and low (see Worker)."),
+    COLUMNS_IDLE(activity_page, view.counts, ""),
+    LIST("workers", put_workers, worker_schema,
+         "Up to eight workers, those with a problem first, without inactive ones.",
+         .max = VIEW_ACTIVE_WORKERS_MAX),
+    COLUMN("reads_devices", activity_page, view.reads_devices, BOOL,
+           "True if the node reads the temperature of devices."),
+    COLUMN("hides_temperatures", activity_page, hides_temperatures, BOOL,
+           "True for the public on a node with an admin account."),
+};
+static const struct schema activity_schema =
+    SCHEMA(activity_page, activity_columns, .name = "Activity");
+
+static void put_activity(const struct report_sources *sources, struct report_call *call,
+                         struct sink *sink)
+{
+    struct script payout;
+    bool has_address = report_value(call, "address")->is_given;
+    if (has_address && !report_script(sources, call, "address", &payout))
+        return;
+    struct activity_page page = {.history.payout = has_address ? &payout : NULL,
+                                 .hides_temperatures = !report_shows_power(sources, call)};
+    struct view_workers *list = report_workers_state(call);
+    if (!report_stepped(call, view_activity_step(list, sources->view, page.history.payout)))
+        return;
+    view_activity(sources->view, page.history.payout, list, !page.hides_temperatures, &page.view);
+    SINK_PUT(sink, &page);
+}
+
+static const struct api_parameter activity_parameters[] = {
+    {PARAMETER_ADDRESS("Only the miners of this address.")},
+};
+
+const struct report_document report_activity_document = {
+    .route = {.name = "activity",
+              .path = "activity",
+              .summary = "Hashrate over time, workers and best shares of this node's miners.",
+              API_PARAMETERS(activity_parameters),
+              .schema = &activity_schema},
+    .life_ms = 1000,
+    .has_private_part = true,
+    .put = put_activity,
+};

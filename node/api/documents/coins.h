@@ -1,0 +1,28 @@
+// The coins in the records of payments: those of the pool, and those that only earlier pools have
+// paid (node/io/pool/coins.h).
+#ifndef SHOAL_NODE_API_DOCUMENTS_COINS_H
+#define SHOAL_NODE_API_DOCUMENTS_COINS_H
+
+#include "node/api/documents/parts.h"
+
+// clang-format off
+#define PARAMETER_RECORDED_CHAIN \
+    "chain", API_NAME, .min = 1, .max = 32, \
+    .meaning = "Instead of `coin`: a chain of the pool or of `pool.earlier_chains` in the status."
+// clang-format on
+
+// Reads PARAMETER_RECORDED_CHAIN, or else PARAMETER_CHAIN. False if the call has failed.
+bool report_coins_read(const struct report_sources *sources, struct report_call *call,
+                       enum coin *coin);
+// Reads "address", and finds its coin with the help of "chain" and "coin". False if the call has
+// failed.
+bool report_coins_read_address(const struct report_sources *sources, struct report_call *call,
+                               enum coin *coin, struct script *script);
+// True if the pool pays the coin, or the records have payments or gaps of it.
+bool report_coins_has(const struct report_sources *sources, enum coin coin);
+bool report_coins_is_aux(const struct report_sources *sources, enum coin coin);
+// Finds the coin that was mined together with this one.
+bool report_coins_find_other(const struct report_sources *sources, enum coin coin,
+                             enum coin *other);
+
+#endif

@@ -1,0 +1,136 @@
+// The documents "report" and "recording": texts that an owner saves to report a fault. The report
+// collects other documents, one step in each turn, and passes them to node/api/fault_report.
+#include "node/api/documents/parts.h"
+#include "node/api/fault_report/conversation.h"
+#include "node/api/fault_report/fault_report.h"
+#include "node/view/miners/faults.h"
+#include "sharechain/pool/built_in.h"
+
+static const struct report_document *const parts[] = {
+    &report_workers_document, &report_miners_document,  &report_peers_document,
+    &report_dht_document,     &report_daemons_document, &report_status_document};
+
+struct fault_facts {
+    struct view_kinds kinds;
+    size_t parts_done;
+    struct report_progress progress; // of the next part
+    struct buffer facts;
+};
+
+static void clear_collection(void *state)
+{
+    struct fault_facts *collection = state;
+    report_progress_clear(&collection->progress);
+    buffer_clear(&collection->facts);
+}
+
+// A part that waits for the disk is left out, because the disk may be the fault.
+static void collect_part(const struct report_sources *sources, struct fault_facts *collection)
+{
+    struct report_call call = {0};
+    struct buffer text;
+    report_call_init(&call, parts[collection->parts_done], API_VIEWER);
+    if (call.document == &report_workers_document)
+        (void)report_set(&call, "limit", "20", 2);
+    buffer_init(&text, REPORT_SIZE_MAX);
+    if (report_attempt(sources, &call, &collection->progress, &text) == FOUND_YES)
+        write_format(&collection->facts, "\"%s\":%.*s,", call.document->route.name, (int)text.size,
+                     (const char *)text.data);
+    buffer_clear(&text);
+    if (!collection->progress.has_steps_left) {
+        report_progress_clear(&collection->progress);
+        collection->parts_done++;
+    }
+}
+
+static void put_kinds(struct sink *sink, const void *parent)
+{
+    const struct view_kinds *kinds = parent;
+    for (size_t i = 0; i < kinds->count; i++)
+        SINK_PUT(sink, &kinds->items[i]);
+}
+
+static const struct column kind_columns[] = {
+    COLUMN("device", view_kind, name, TEXT, NULL),
+    COLUMN("protocol", view_kind, protocol, TEXT, NULL),
+    COLUMN("user_agent", view_kind, user_agent, TEXT, NULL),
+    COLUMN("connections", view_kind, connections, COUNT, NULL),
+    NESTED("shares", view_kind, shares, report_shares_schema, NULL),
+};
+static const struct schema kind_schema = SCHEMA(view_kind, kind_columns);
+static const struct column kinds_columns[] = {LIST("kinds", put_kinds, kind_schema, NULL)};
+static const struct schema kinds_schema = SCHEMA(view_kinds, kinds_columns);
+
+struct text_file {
+    const char *text;
+};
+static const struct column file_columns[] = {COLUMN(
+    "text", text_file, text, TEXT, "The whole file. It is for people, and its form may change.")};
+static const struct schema file_schema = SCHEMA(text_file, file_columns);
+
+static void put_and_clear(struct sink *sink, struct buffer *text)
+{
+    write_u8(text, '\0');
+    SINK_PUT(sink, &(struct text_file){(const char *)text->data});
+    buffer_clear(text);
+}
+
+static void put_report(const struct report_sources *sources, struct report_call *call,
+                       struct sink *sink)
+{
+    struct fault_facts *collection = report_state(call, sizeof(*collection), clear_collection);
+    struct buffer *facts = &collection->facts, text;
+    struct json_writer writer;
+    if (facts->size == 0) {
+        buffer_init(facts, REPORT_SIZE_MAX);
+        write_text(facts, "{");
+    }
+    if (!report_stepped(call, collection->parts_done == sizeof(parts) / sizeof(parts[0]))) {
+        if (view_kinds_step(&collection->kinds, sources->view))
+            collect_part(sources, collection);
+        return;
+    }
+    json_writer_init(&writer, facts);
+    struct sink kinds = sink_make(&sink_json, &writer, &kinds_schema, sources);
+    SINK_PUT(&kinds, &collection->kinds);
+    write_format(facts, ",\"pool\":{\"is_public\":%s,\"version\":%u},\"warnings\":",
+                 pool_is_built_in(sources->pool) ? "true" : "false",
+                 (unsigned)sources->pool->version);
+    view_write_warnings(sources->view, facts);
+    write_text(facts, "}");
+    buffer_init(&text, REPORT_SIZE_MAX);
+    fault_report_write(sources->config, facts, view_recording(sources->view),
+                       view_now(sources->view), &text);
+    put_and_clear(sink, &text);
+}
+
+const struct report_document report_fault_document = {
+    .route = {.name = "report",
+              .path = "report",
+              .role = API_ADMIN,
+              .summary = "A fault report that is safe to publish.",
+              .schema = &file_schema},
+    .put = put_report,
+};
+
+static void put_recording(const struct report_sources *sources, struct report_call *call,
+                          struct sink *sink)
+{
+    struct buffer text;
+    (void)call;
+    buffer_init(&text, REPORT_SIZE_MAX);
+    write_text(&text,
+               "PRIVATE: do not publish this file. It links your payout address and shares "
+               "to your devices.\nThe fault report has a version that is safe to publish.\n\n");
+    conversation_write(view_recording(sources->view), view_now(sources->view), NULL, &text);
+    put_and_clear(sink, &text);
+}
+
+const struct report_document report_recording_document = {
+    .route = {.name = "recording",
+              .path = "recording",
+              .role = API_OPERATOR,
+              .summary = "The latest recording of a device's Stratum messages. It is private.",
+              .schema = &file_schema},
+    .put = put_recording,
+};

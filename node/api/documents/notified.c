@@ -1,0 +1,109 @@
+// The document "notified": the history of notifications, of the node or of one payout address.
+#include <string.h>
+#include "node/api/documents/parts.h"
+#include "node/notify/messages/history.h"
+#include "node/notify/notify.h"
+
+struct notified_row {
+    struct history_entry entry;
+    const char *event, *level;
+};
+
+static const struct column entry_columns[] = {
+    COLUMN("number", notified_row, entry.number, COUNT, "Rises with each entry."),
+    COLUMN("at", notified_row, entry.at, TIME, "Time of the notification."),
+    COLUMN("since", notified_row, entry.since, TIME,
+           "When the first worker stopped, or the problem began; null: other events.",
+           .null = IF_ZERO),
+    COLUMN("until", notified_row, entry.until, TIME,
+           "When that ended; null: not yet, or other events.", .null = IF_ZERO),
+    COLUMN("event", notified_row, event, TEXT, "Kind of the event, as webhooks get it."),
+    COLUMN("level", notified_row, level, TEXT, NULL, .words = "problem good info"),
+    COLUMN("title", notified_row, entry.title, TEXT, NULL),
+    COLUMN("text", notified_row, entry.text, TEXT, NULL),
+    COLUMN("code", notified_row, entry.code, TEXT,
+           "Kind of a problem of the node, as in the banner; null: other events.", .null = IF_ZERO),
+};
+static const struct schema entry_schema = SCHEMA(notified_row, entry_columns);
+
+struct notified_page {
+    const struct script *payout; // NULL: the node
+    uint64_t from, limit;
+    bool shows_power, is_private;
+    struct report_next *next;
+};
+
+struct notified_walk {
+    struct sink *sink;
+    const struct notified_page *page;
+    uint64_t count;
+};
+
+static bool put_entry(void *visitor, const struct history_entry *entry)
+{
+    struct notified_walk *walk = visitor;
+    if (entry->kind->is_about_power && !walk->page->shows_power)
+        return true;
+    if (walk->count++ == walk->page->limit) {
+        walk->page->next->from = entry->number;
+        return false;
+    }
+    struct notified_row row = {*entry, entry->kind->name, notify_level_text(entry->kind->level)};
+    if (!walk->page->is_private)
+        row.entry.text[strlen(entry->text) - entry->private_size] = '\0';
+    SINK_PUT(walk->sink, &row);
+    return true;
+}
+
+static void put_entries(struct sink *sink, const void *parent)
+{
+    const struct report_sources *sources = sink->context;
+    const struct notified_page *page = parent;
+    if (sources->notify != NULL)
+        history_each(notify_history(sources->notify), page->payout, page->from, put_entry,
+                     &(struct notified_walk){.sink = sink, .page = page});
+}
+
+static const struct column notified_columns[] = {
+    LIST("entries", put_entries, entry_schema, "The newest first."),
+    INLINE_AT(notified_page, next, report_next_schema),
+};
+static const struct schema notified_schema =
+    SCHEMA(notified_page, notified_columns, .name = "Notified");
+
+static void put_notified(const struct report_sources *sources, struct report_call *call,
+                         struct sink *sink)
+{
+    struct script payout;
+    bool has_address = report_value(call, "address")->is_given;
+    uint64_t from = report_number(call, "from");
+    if (has_address && !report_script(sources, call, "address", &payout))
+        return;
+    struct notified_page page = {.payout = has_address ? &payout : NULL,
+                                 .from = from == 0 ? UINT64_MAX : from,
+                                 .limit = report_number(call, "limit"),
+                                 .shows_power = report_shows_power(sources, call),
+                                 .is_private = report_is_private(call),
+                                 .next = &(struct report_next){.from = 0}};
+    SINK_PUT(sink, &page);
+}
+
+static const struct api_parameter notified_parameters[] = {
+    {PARAMETER_LIMIT(500, 50)},
+    {PARAMETER_FROM("Number of the first entry on the page; 0: the newest.")},
+    {PARAMETER_ADDRESS("Only the workers, blocks and payments of this payout address.")},
+};
+
+const struct report_document report_notified_document = {
+    .route = {.name = "notified",
+              .path = "notified",
+              .summary = "History of notifications, the newest first.",
+              .doc = "Also filled on a node without receivers. The node keeps its last 1000 "
+                     "entries, and 10000 for all addresses together. On a node with an admin "
+                     "account, the public gets no entries about the cost of power.",
+              API_PARAMETERS(notified_parameters),
+              .schema = &notified_schema},
+    .life_ms = 1000,
+    .has_private_part = true,
+    .put = put_notified,
+};

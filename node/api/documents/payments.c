@@ -1,0 +1,320 @@
+// The document "payments": what the pool's blocks have paid to an address, of any age, with sums by
+// day, month or year, and what they have paid to its miner in the other coin.
+#include <stdio.h>
+#include <string.h>
+#include "node/api/documents/records.h"
+#include "node/base/text/calendar.h"
+#include "node/coin/chain_names.h"
+
+bool report_payments_read(const struct report_sources *sources, struct report_call *call,
+                          struct report_payments *payments)
+{
+    struct view_payments *paid = &payments->paid;
+    struct view_paid *asked = &paid->payees[0];
+    *payments = (struct report_payments){.paid.count = 0};
+    if (!report_coins_read_address(sources, call, &asked->coin, &asked->script) ||
+        !report_period_read(call, &payments->period))
+        return false;
+    report_period_bounds(&payments->period, &paid->since_s, &paid->end_s);
+    paid->is_aux = report_coins_is_aux(sources, asked->coin);
+    paid->has_other = report_coins_find_other(sources, asked->coin, &paid->other);
+    return report_found(call, view_payments_read(sources->view, paid));
+}
+
+// True for a payout address whose miner can have auxiliary payments. One that came after the pool
+// of the auxiliary coin has no address for it.
+static bool has_aux_side(const struct report_payments *payments)
+{
+    return payments->paid.has_other && !payments->paid.is_aux &&
+           (payments->paid.other == COIN_AUX || payments->paid.count > 1);
+}
+
+void report_payments_each_gap(const struct report_sources *sources,
+                              const struct report_payments *payments, report_gap_seen *seen,
+                              void *context)
+{
+    report_each_gap(sources, payments->paid.payees[0].coin, &payments->period, seen, context);
+    if (has_aux_side(payments))
+        report_each_gap(sources, payments->paid.other, &payments->period, seen, context);
+}
+
+bool report_write_unpaired(const char *coin, const struct report_period *period, int64_t until_s,
+                           struct payment_csv_note *note)
+{
+    char day[CALENDAR_TEXT_SIZE];
+    int64_t last_day = zone_day(&period->zone, until_s);
+    calendar_write_day(last_day, CALENDAR_DAY, day);
+    snprintf(note->text, sizeof(note->text),
+             "Payments of %s until %s may be missing if a miner had another address for them. A "
+             "restore, a repair or an earlier release has left addresses without their miner. "
+             "Request the payments by that address.",
+             coin, day);
+    return until_s != 0 && period->first_day <= last_day;
+}
+
+void report_payments_each_note(const struct report_sources *sources,
+                               const struct report_payments *payments, report_note_seen *seen,
+                               void *context)
+{
+    struct payment_csv_note note;
+    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
+        if (view_each_unconfirmed_payment(sources->view, &payments->paid, coin, NULL, NULL) == 0)
+            continue;
+        snprintf(note.text, sizeof(note.text),
+                 "Unconfirmed payments of %s are left out of sums and files until a full node of "
+                 "this node has confirmed them.",
+                 report_coin_label(sources, coin));
+        seen(context, &note);
+    }
+    if (!has_aux_side(payments))
+        return;
+    const char *coin = report_coin_label(sources, payments->paid.other);
+    if (payments->paid.count == 1 || payments->paid.has_more) {
+        snprintf(note.text, sizeof(note.text),
+                 "Payments of %s may be missing because the records have %s for this miner. "
+                 "Request them by the address that received them.",
+                 coin, payments->paid.has_more ? "too many such addresses" : "no such address");
+        seen(context, &note);
+    } else if (report_write_unpaired(coin, &payments->period, payments->paid.unpaired_until_s,
+                                     &note)) {
+        seen(context, &note);
+    }
+    for (size_t i = 1; i < payments->paid.count; i++) {
+        const struct view_paid *payee = &payments->paid.payees[i];
+        char address[ADDRESS_SIZE_MAX] = "";
+        if (!payee->is_shared || payee->list.count == 0)
+            continue;
+        address_encode(report_chain_params(sources, payee->coin), &payee->script, address);
+        snprintf(note.text, sizeof(note.text),
+                 "The payments of %s to %s are also for the work of other payout addresses. Count "
+                 "them only once.",
+                 coin, address);
+        seen(context, &note);
+    }
+}
+
+struct payments_page {
+    struct report_payments call;
+    enum calendar_unit unit; // of the sums
+    size_t first, end;       // indices of the payments on the page
+};
+
+// The sums of one address.
+struct paid_sums_row {
+    const struct payments_page *page;
+    const struct view_paid *paid;
+    struct view_payee payee;
+    const char *chain, *coin, *coin_name;
+    bool is_aux, is_earlier_coin, is_read;
+    size_t total;
+};
+
+static struct paid_sums_row make_sums(const struct report_sources *sources,
+                                      const struct payments_page *page, size_t i)
+{
+    const struct view_paid *paid = &page->call.paid.payees[i];
+    const struct chain_params *params = report_chain_params(sources, paid->coin);
+    return (struct paid_sums_row){.page = page,
+                                  .paid = paid,
+                                  .payee = {paid->coin, &paid->script},
+                                  .chain = params->name,
+                                  .coin = params->coin,
+                                  .coin_name = chain_title(params),
+                                  .is_aux = chain_params_is_aux(params),
+                                  .is_earlier_coin = paid->coin >= COINS_COUNT,
+                                  .is_read = paid->is_read,
+                                  .total = paid->list.count};
+}
+
+struct sum_row {
+    char period[CALENDAR_TEXT_SIZE];
+    size_t payments;
+    uint64_t amount_sats;
+};
+
+static const struct column sum_columns[] = {
+    COLUMN("period", sum_row, period, TEXT, "Such as 2026-12-31, 2026-12 or 2026.",
+           .head = "month"),
+    COLUMN("payments", sum_row, payments, COUNT, NULL, .min = 1, .head = "payments"),
+    COLUMN("amount_sats", sum_row, amount_sats, SATS, NULL, .head = "COIN"),
+};
+static const struct schema sum_schema = SCHEMA(sum_row, sum_columns);
+
+static void put_sums(struct sink *sink, const void *parent)
+{
+    const struct paid_sums_row *sums = parent;
+    const struct payment *items = sums->paid->list.items;
+    const struct zone *zone = &sums->page->call.period.zone;
+    for (size_t end = sums->total; end > 0;) {
+        int64_t begin = calendar_begin(zone_day(zone, items[end - 1].time), sums->page->unit);
+        struct sum_row row = {.payments = 0};
+        calendar_write_day(begin, sums->page->unit, row.period);
+        do {
+            row.amount_sats += items[--end].amount_sats;
+            row.payments++;
+        } while (end > 0 && zone_day(zone, items[end - 1].time) >= begin);
+        SINK_PUT(sink, &row);
+    }
+}
+
+static const struct column paid_columns[] = {
+    INLINE(paid_sums_row, payee, report_coin_payee_schema),
+    COLUMN("chain", paid_sums_row, chain, TEXT, "Chain that pays, such as bitcoin."),
+    COLUMN("coin", paid_sums_row, coin, TEXT,
+           "Unit of the amounts, such as BTC; null on test networks.", .null = IF_UNSET),
+    COLUMN("coin_name", paid_sums_row, coin_name, TEXT,
+           "Name in sentences, such as Bitcoin Cash; on test networks that of the chain."),
+    COLUMN("is_aux", paid_sums_row, is_aux, BOOL, "Whether the auxiliary chain pays the address."),
+    COLUMN("is_earlier_coin", paid_sums_row, is_earlier_coin, BOOL,
+           "Whether only an earlier pool has paid this coin. No daemon checks its payments any "
+           "more; they are listed as mature and not solo."),
+    LIST("sums", put_sums, sum_schema, "Periods with payments, the latest first."),
+};
+static const struct schema paid_schema = SCHEMA(paid_sums_row, paid_columns);
+
+static const struct column related_columns[] = {
+    INLINE_SELF(paid_sums_row, paid_schema),
+    COLUMN("total", paid_sums_row, total, COUNT,
+           "Payments in the requested days; null, without sums: several payout addresses share "
+           "the requested auxiliary address.",
+           .null = UNLESS(paid_sums_row, is_read)),
+};
+static const struct schema related_schema = SCHEMA(paid_sums_row, related_columns);
+
+static const struct column payment_columns[] = {
+    INLINE_SELF(view_payment, report_payment_schema),
+    COLUMN_TXID(view_payment, txid),
+};
+static const struct schema payment_schema = SCHEMA(view_payment, payment_columns);
+
+static void put_page_payments(struct sink *sink, const void *parent)
+{
+    const struct payments_page *page = parent;
+    const struct report_sources *sources = sink->context;
+    const struct view_paid *asked = &page->call.paid.payees[0];
+    for (size_t i = page->end; i > page->first; i--) {
+        struct view_payment row = view_recorded_payment(sources->view, asked->coin, &asked->script,
+                                                        &asked->list.items[i - 1]);
+        SINK_PUT(sink, &row);
+    }
+}
+
+static const struct column unconfirmed_columns[] = {
+    COLUMN("is_aux", view_payment, is_aux, BOOL, "True for a block of the auxiliary chain."),
+    INLINE_SELF(view_payment, payment_schema),
+};
+static const struct schema unconfirmed_schema = SCHEMA(view_payment, unconfirmed_columns);
+
+static void put_payment(void *sink, const struct view_payment *payment)
+{
+    SINK_PUT(sink, payment);
+}
+
+static void put_unconfirmed(struct sink *sink, const void *parent)
+{
+    const struct payments_page *page = parent;
+    const struct report_sources *sources = sink->context;
+    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
+        view_each_unconfirmed_payment(sources->view, &page->call.paid, coin, put_payment, sink);
+}
+
+static void put_asked(struct sink *sink, const void *parent)
+{
+    struct paid_sums_row row = make_sums(sink->context, parent, 0);
+    SINK_PUT(sink, &row);
+}
+
+static void put_related(struct sink *sink, const void *parent)
+{
+    const struct payments_page *page = parent;
+    for (size_t i = 1; i < page->call.paid.count; i++) {
+        struct paid_sums_row row = make_sums(sink->context, page, i);
+        SINK_PUT(sink, &row);
+    }
+}
+
+static void put_gaps(struct sink *sink, const void *parent)
+{
+    const struct payments_page *page = parent;
+    report_payments_each_gap(sink->context, &page->call, report_put_gap, sink);
+}
+
+static void put_note(void *sink, const struct payment_csv_note *note)
+{
+    SINK_PUT(sink, note);
+}
+
+static void put_notes(struct sink *sink, const void *parent)
+{
+    const struct payments_page *page = parent;
+    report_payments_each_note(sink->context, &page->call, put_note, sink);
+}
+
+static const struct column payments_columns[] = {
+    INLINE_BY(put_asked, paid_schema),
+    COLUMN("zone", payments_page, call.period.zone.name, TEXT,
+           "Time zone of the periods, such as Europe/London or UTC+01:00."),
+    COLUMN("total", payments_page, call.paid.payees[0].list.count, COUNT,
+           "Payments in the requested days."),
+    LIST("related", put_related, related_schema,
+         "Addresses of the other chain that miners have ever named together with this one."),
+    LIST("gaps", put_gaps, report_gap_schema,
+         "In the requested days; for a payout address those of both coins."),
+    LIST("notes", put_notes, payment_csv_note_schema,
+         "What else a reader must know about these sums."),
+    LIST("payments", put_page_payments, payment_schema,
+         "A page of the payments, the newest first."),
+    COLUMN_NEXT(payments_page, first),
+    LIST("unconfirmed", put_unconfirmed, unconfirmed_schema,
+         "Payments to this address and the related ones that no daemon has confirmed: about the "
+         "newest 100 of each coin. No sum or file has them."),
+};
+static const struct schema payments_schema =
+    SCHEMA(payments_page, payments_columns, .name = "Payments");
+
+static enum calendar_unit read_unit(const struct report_call *call)
+{
+    const char *by = report_value(call, "by")->text;
+    return strcmp(by, "day") == 0     ? CALENDAR_DAY
+           : strcmp(by, "month") == 0 ? CALENDAR_MONTH
+                                      : CALENDAR_YEAR;
+}
+
+static void put_payments(const struct report_sources *sources, struct report_call *call,
+                         struct sink *sink)
+{
+    struct payments_page page = {.unit = read_unit(call)};
+    if (report_payments_read(sources, call, &page.call)) {
+        uint64_t from = report_number(call, "from"), limit = report_number(call, "limit");
+        size_t count = page.call.paid.payees[0].list.count;
+        // Payments are numbered from 1, the oldest, so that new ones do not move a page.
+        page.end = from == 0 || from > count ? count : (size_t)from;
+        page.first = page.end > limit ? page.end - (size_t)limit : 0;
+        SINK_PUT(sink, &page);
+    }
+    view_payments_clear(&page.call.paid);
+}
+
+static const struct api_parameter payments_parameters[] = {
+    {PARAMETER_PAYEE_OF_BOTH},
+    {PARAMETER_SINCE},
+    {PARAMETER_UNTIL},
+    {PARAMETER_ZONE},
+    {PARAMETER_COIN},
+    {PARAMETER_RECORDED_CHAIN},
+    {"by", API_WORD, .words = "month day year", .meaning = "Length of the periods of the sums."},
+    {PARAMETER_LIMIT(2000, 50)},
+    {PARAMETER_FROM("Number of the first payment on the page; 0: the newest.")},
+};
+
+const struct report_document report_payments_document = {
+    .route = {.name = "payments",
+              .path = "addresses/{address}/payments",
+              .summary = "What blocks have paid to an address, with sums by day, month or year.",
+              .doc = "Of any age. Only blocks that the coin daemon has accepted count; orphaned "
+                     "ones are removed.",
+              API_PARAMETERS(payments_parameters),
+              .schema = &payments_schema},
+    .life_ms = 1000,
+    .put = put_payments,
+};

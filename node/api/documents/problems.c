@@ -1,0 +1,238 @@
+// The problems of the node in documents: those of the view, and after them a failing receiver of
+// notifications, which the view cannot see.
+#include "node/api/documents/problems.h"
+#include <string.h>
+#include "node/notify/notify.h"
+#include "node/view/problems/checklist.h"
+#include "node/view/problems/verdict.h"
+
+struct banner_row {
+    const char *code, *level, *text, *advice;
+    bool is_pause_cause, is_about_seeds;
+};
+
+static const struct column banner_columns[] = {
+    COLUMN("code", banner_row, code, TEXT, "Kind of the problem, as in notifications."),
+    COLUMN("level", banner_row, level, TEXT,
+           "\"error\" if miners or payouts are affected, otherwise \"warning\".",
+           .words = "warning error"),
+    COLUMN("text", banner_row, text, TEXT, "The problem, in one sentence."),
+    COLUMN("advice", banner_row, advice, TEXT, "What to do about it."),
+    COLUMN("is_pause_cause", banner_row, is_pause_cause, BOOL,
+           "True if its text is the reason to give while `stratum.is_paused`."),
+    COLUMN("is_about_seeds", banner_row, is_about_seeds, BOOL,
+           "True for a problem of the network that the seeds cause."),
+};
+const struct schema report_banner_schema =
+    SCHEMA(banner_row, banner_columns, .name = "Banner", .doc = "A problem of the node.");
+
+static void put_problem(void *sink, const struct view_problem *problem)
+{
+    struct banner_row row = {.code = view_problem_code(problem->kind, problem->coin),
+                             .level = problem->is_error ? "error" : "warning",
+                             .text = problem->text,
+                             .advice = problem->advice,
+                             .is_pause_cause = problem->is_pause_cause,
+                             .is_about_seeds = problem->is_about_seeds};
+    SINK_PUT(sink, &row);
+}
+
+// Only operators get the name of the receiver. Returns false if none fails.
+static bool visit_receivers(const struct report_sources *sources, enum api_role role,
+                            view_problem_visit *visit, void *context)
+{
+    struct notify_failure failure;
+    struct view_problem problem = {.kind = PROBLEM_RECEIVER,
+                                   .text = "A receiver of notifications fails.",
+                                   .advice = "Mining is not affected. Operators see the receiver "
+                                             "and the reason in Settings (\"shoal status\")."};
+    if (sources->notify == NULL || !notify_find_failure(sources->notify, 0, &failure))
+        return false;
+    if (role >= API_OPERATOR) {
+        problem.text = failure.text;
+        problem.advice = failure.advice;
+    }
+    visit(context, &problem);
+    return true;
+}
+
+void report_each_problem(const struct report_sources *sources, view_problem_visit *visit,
+                         void *context)
+{
+    view_each_problem(sources->view, false, visit, context);
+    visit_receivers(sources, API_PUBLIC, visit, context);
+}
+
+struct banner_visit {
+    struct sink *sink;
+    enum api_role role;
+};
+
+// The problems of devices have their own list, so they must not hide a failing receiver.
+static void put_banner(void *context, const struct view_problem *problem)
+{
+    const struct banner_visit *visit = context;
+    bool is_listed = problem->kind == PROBLEM_DEVICE_FAILS || problem->kind == PROBLEM_DEVICE_LIMIT;
+    if (!is_listed || !visit_receivers(visit->sink->context, visit->role, put_problem, visit->sink))
+        put_problem(visit->sink, problem);
+}
+
+void report_put_banner_for(struct sink *sink, enum api_role role)
+{
+    const struct report_sources *sources = sink->context;
+    struct banner_visit visit = {sink, role};
+    if (!view_banner(sources->view, role >= API_VIEWER, put_banner, &visit))
+        visit_receivers(sources, role, put_problem, sink);
+}
+
+void report_put_banner(struct sink *sink, const void *parent)
+{
+    (void)parent;
+    report_put_banner_for(sink, API_PUBLIC);
+}
+
+void report_put_block_problems(struct sink *sink, const void *parent)
+{
+    const struct report_sources *sources = sink->context;
+    (void)parent;
+    view_each_block_problem(sources->view, put_problem, sink);
+}
+
+void report_put_device_problems(struct sink *sink, const void *parent)
+{
+    const struct report_sources *sources = sink->context;
+    (void)parent;
+    view_each_device_problem(sources->view, put_problem, sink);
+}
+
+static const struct column action_columns[] = {
+    COLUMN("words", problem_action, words, TEXT, "Text of the link."),
+    COLUMN("href", problem_action, href, TEXT, "Its target, relative to the dashboard."),
+};
+static const struct schema action_schema = SCHEMA(problem_action, action_columns);
+
+static void put_action(struct sink *sink, const void *parent)
+{
+    const struct view_alert *alert = parent;
+    if (alert->action != NULL)
+        SINK_PUT(sink, alert->action);
+}
+
+static const struct column alert_columns[] = {
+    COLUMN("code", view_alert, code, TEXT,
+           "Kind of the problem, as in notifications, or \"starting\"."),
+    COLUMN("severity", view_alert, severity, TEXT,
+           "\"loss\" while the owner loses money; \"info\" is only a notice.",
+           .words = VIEW_SEVERITIES),
+    COLUMN("title", view_alert, title, TEXT, "The cause, in one line."),
+    COLUMN("text", view_alert, text, TEXT, "The cause and its effects, in sentences."),
+    COLUMN("advice", view_alert, advice, TEXT, "What to do about it."),
+    COLUMN("is_about_seeds", view_alert, is_about_seeds, BOOL, "True if the seeds are the cause."),
+    NESTED_BY("action", put_action, action_schema, "Link to the remedy; null: none.",
+              .null = IF_UNSET),
+};
+const struct schema report_alert_schema =
+    SCHEMA(view_alert, alert_columns, .name = "Alert", .doc = "A cause of problems.");
+
+struct alerts_visit {
+    const struct report_sources *sources;
+    enum api_role role;
+    view_alert_visit *visit;
+    void *context;
+    bool has_seen_receivers;
+};
+
+static void visit_receiver_alert(void *context, const struct view_problem *problem)
+{
+    const struct alerts_visit *alerts = context;
+    const struct problem_kind_row *row = view_problem_row(problem->kind);
+    alerts->visit(alerts->context, &(struct view_alert){.code = row->code,
+                                                        .severity = "warning",
+                                                        .action = row->action,
+                                                        .title = row->title,
+                                                        .text = problem->text,
+                                                        .advice = problem->advice});
+}
+
+// A failing receiver is the last of the warnings.
+static void end_warnings(struct alerts_visit *alerts)
+{
+    if (!alerts->has_seen_receivers)
+        visit_receivers(alerts->sources, alerts->role, visit_receiver_alert, alerts);
+    alerts->has_seen_receivers = true;
+}
+
+static void visit_alert(void *context, const struct view_alert *alert)
+{
+    struct alerts_visit *alerts = context;
+    if (strcmp(alert->severity, "info") == 0)
+        end_warnings(alerts);
+    alerts->visit(alerts->context, alert);
+}
+
+void report_each_alert(const struct report_sources *sources, enum api_role role,
+                       view_alert_visit *visit, void *context)
+{
+    struct alerts_visit alerts = {
+        .sources = sources, .role = role, .visit = visit, .context = context};
+    view_each_alert(sources->view, role >= API_VIEWER, visit_alert, &alerts);
+    end_warnings(&alerts);
+}
+
+static void put_alert(void *sink, const struct view_alert *alert)
+{
+    SINK_PUT(sink, alert);
+}
+
+void report_put_alerts_for(struct sink *sink, enum api_role role)
+{
+    report_each_alert(sink->context, role, put_alert, sink);
+}
+
+static const struct column verdict_columns[] = {
+    COLUMN("code", view_verdict, code, TEXT,
+           "That of the worst alert. Otherwise starting, no_work, client_refused, workers_stopped, "
+           "address_changed, workers_slow, working, no_shares or ready."),
+    COLUMN("severity", view_verdict, severity, TEXT,
+           "\"loss\" if any alert has it; \"ok\" only while the owner's workers send shares.",
+           .words = VIEW_VERDICT_SEVERITIES),
+    COLUMN("label", view_verdict, label, TEXT, "One word, such as Working or Problem."),
+    COLUMN("title", view_verdict, title.text, TEXT, "One line that follows the label."),
+    COLUMN("text", view_verdict, text.text, TEXT, "More about it, in sentences; may be empty."),
+    COLUMN("is_alert", view_verdict, is_alert, BOOL, "True if it repeats the first of `alerts`."),
+    COLUMN("has_failed_daemon", view_verdict, has_failed_daemon, BOOL,
+           "True if a full node of the owner has failed, even if miners have other work."),
+};
+const struct schema report_verdict_schema = SCHEMA(view_verdict, verdict_columns, .name = "Verdict",
+                                                   .doc = "Whether the owner's work earns.");
+
+void report_put_verdict(struct sink *sink, const void *parent)
+{
+    const struct report_sources *sources = sink->context;
+    struct view_verdict verdict;
+    (void)parent;
+    view_verdict(sources->view, &verdict);
+    SINK_PUT(sink, &verdict);
+}
+
+static const struct column step_columns[] = {
+    COLUMN("code", checklist_step, code, TEXT, "Which step it is.", .words = VIEW_STEP_CODES),
+    COLUMN("state", checklist_step, state, TEXT, "\"waiting\": it needs another step first.",
+           .words = VIEW_STEP_STATES),
+    COLUMN("title", checklist_step, title.text, TEXT, "The step, in one line."),
+    COLUMN("text", checklist_step, text.text, TEXT, "More about it; may be empty."),
+    COLUMN("percent", checklist_step, percent, COUNT, "Progress of a sync; null: none.",
+           .null = IF_NEGATIVE),
+};
+const struct schema report_step_schema =
+    SCHEMA(checklist_step, step_columns, .name = "ChecklistStep", .doc = "A step of a new node.");
+
+void report_put_checklist_for(struct sink *sink, enum api_role role)
+{
+    const struct report_sources *sources = sink->context;
+    struct checklist_step steps[VIEW_STEPS_COUNT];
+    if (!view_checklist(sources->view, role >= API_VIEWER, steps))
+        return;
+    for (size_t i = 0; i < VIEW_STEPS_COUNT; i++)
+        SINK_PUT(sink, &steps[i]);
+}

@@ -1,0 +1,28 @@
+// The problems of the node in the status, in live events and in the probe of health.
+#ifndef SHOAL_NODE_API_DOCUMENTS_PROBLEMS_H
+#define SHOAL_NODE_API_DOCUMENTS_PROBLEMS_H
+
+#include "node/api/documents/document.h"
+#include "node/view/problems/alerts.h"
+#include "node/view/problems/problems.h"
+
+// Visits all problems, the most important first, with texts that visitors may see.
+void report_each_problem(const struct report_sources *sources, view_problem_visit *visit,
+                         void *context);
+// Visits all alerts, the most severe first, with the names that this role may see.
+void report_each_alert(const struct report_sources *sources, enum api_role role,
+                       view_alert_visit *visit, void *context);
+
+// The row of a problem.
+extern const struct schema report_banner_schema;
+// Puts the most important problem, with the names that this role may see.
+void report_put_banner_for(struct sink *sink, enum api_role role);
+// These put the banner for visitors, the problems of this node's blocks, and those of devices.
+column_source report_put_banner, report_put_block_problems, report_put_device_problems;
+
+extern const struct schema report_alert_schema, report_verdict_schema, report_step_schema;
+void report_put_alerts_for(struct sink *sink, enum api_role role);
+column_source report_put_verdict;
+void report_put_checklist_for(struct sink *sink, enum api_role role);
+
+#endif

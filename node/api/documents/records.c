@@ -1,0 +1,311 @@
+// The document "payees", with all addresses that were ever paid, and the parts that it shares with
+// the document "payments".
+#include "node/api/documents/records.h"
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include "node/base/memory.h"
+#include "node/base/text/calendar.h"
+#include "node/books/payments/ledger.h"
+#include "node/coin/chain_names.h"
+#include "node/io/zone_file.h"
+
+#define DAY_S 86400
+
+bool report_days(struct report_call *call, int64_t *first, int64_t *end)
+{
+    const struct api_value *since = report_value(call, "since");
+    const struct api_value *until = report_value(call, "until");
+    int64_t ignored;
+    *first = INT64_MIN;
+    *end = INT64_MAX;
+    const char *wrong =
+        since->is_given && !calendar_read_days(since->text, first, &ignored) ? "since"
+        : until->is_given && !calendar_read_days(until->text, &ignored, end) ? "until"
+                                                                             : NULL;
+    if (wrong != NULL)
+        report_fail(call, 400, wrong,
+                    "\"%s\" is \"%.40s\", but must be a date such as 2026-12-31, 2026-12 or 2026",
+                    wrong, report_value(call, wrong)->text);
+    else if (*first >= *end)
+        report_fail(call, 400, "until", "\"until\" must not be earlier than \"since\"");
+    return call->status == 200;
+}
+
+bool report_period_read(struct report_call *call, struct report_period *period)
+{
+    const struct api_value *zone = report_value(call, "zone");
+    struct error error;
+    if (!report_days(call, &period->first_day, &period->end_day))
+        return false;
+    if (zone_file_read(zone->is_given ? zone->text : "UTC", &period->zone, &error))
+        return true;
+    report_fail(call, 400, "zone", "\"zone\": %s", error.text);
+    return false;
+}
+
+// Offsets of zones are below a day, so the day begins within one of its midnight in UTC.
+static int64_t first_second(const struct zone *zone, int64_t day)
+{
+    if (day == INT64_MIN || day == INT64_MAX)
+        return day;
+    int64_t low = (day - 1) * DAY_S, high = (day + 1) * DAY_S;
+    while (low < high) {
+        int64_t middle = low + (high - low) / 2;
+        if (zone_day(zone, middle) < day)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low;
+}
+
+void report_period_bounds(const struct report_period *period, int64_t *since_s, int64_t *end_s)
+{
+    *since_s = first_second(&period->zone, period->first_day);
+    *end_s = first_second(&period->zone, period->end_day);
+}
+
+const char *report_coin_label(const struct report_sources *sources, enum coin coin)
+{
+    return chain_label(report_chain_params(sources, coin));
+}
+
+static const struct column gap_columns[] = {
+    COLUMN("chain", report_gap, chain, TEXT, "Chain whose payments may be missing."),
+    COLUMN("is_aux", report_gap, is_aux, BOOL, "Whether that is the auxiliary chain."),
+    COLUMN("since", report_gap, since_s, TIME, NULL),
+    COLUMN("until", report_gap, until_s, TIME, NULL),
+    COLUMN("cause", report_gap, cause, TEXT, NULL, .words = GAP_CAUSE_WORDS),
+    COLUMN("text", report_gap, text, TEXT, "The same for people, in the requested time zone."),
+};
+const struct schema report_gap_schema =
+    SCHEMA(report_gap, gap_columns, .name = "Gap",
+           .doc = "A time in which the records of payments may be incomplete.");
+
+static void write_gap_text(const struct gap *gap, const char *coin, const struct zone *zone,
+                           char out[REPORT_NOTE_SIZE])
+{
+    char since[CALENDAR_TEXT_SIZE], until[CALENDAR_TEXT_SIZE];
+    calendar_write_time(gap->since_s, zone_offset(zone, gap->since_s), since);
+    calendar_write_time(gap->until_s, zone_offset(zone, gap->until_s), until);
+    // A gap without a beginning may be that of an unknown pool, whose coins are unknown too.
+    snprintf(out, REPORT_NOTE_SIZE,
+             "Gap in the records: payments of %s%s from %s to %s may be missing because %s.", coin,
+             gap->since_s == 0 ? " or any earlier coin" : "", since, until,
+             gap_cause_text(gap->cause));
+}
+
+void report_each_gap(const struct report_sources *sources, enum coin coin,
+                     const struct report_period *period, report_gap_seen *seen, void *context)
+{
+    struct gaps gaps;
+    if (coin == COIN_AUX && sources->pool->aux_chain == NULL)
+        return;
+    int64_t now_s = wall_seconds(view_now(sources->view).wall);
+    ledger_gaps(sources->books->ledger, coin, now_s, &gaps);
+    if (repair_is_due(&sources->books->repair))
+        gaps_add(&gaps, &(struct gap){GAP_DAMAGED, 0, now_s});
+    for (size_t i = 0; i < gaps.count; i++) {
+        const struct gap *gap = &gaps.items[i];
+        if (zone_day(&period->zone, gap->until_s) < period->first_day ||
+            zone_day(&period->zone, gap->since_s) >= period->end_day)
+            continue;
+        struct report_gap row = {.chain = report_chain_params(sources, coin)->name,
+                                 .cause = gap_cause_word(gap->cause),
+                                 .is_aux = report_coins_is_aux(sources, coin),
+                                 .since_s = gap->since_s,
+                                 .until_s = gap->until_s};
+        write_gap_text(gap, report_coin_label(sources, coin), &period->zone, row.text);
+        seen(context, &row);
+    }
+}
+
+void report_put_gap(void *sink, const struct report_gap *gap)
+{
+    SINK_PUT(sink, gap);
+}
+
+static const struct column payee_columns[] = {
+    INLINE(report_paid_payee, payee, report_coin_payee_schema),
+    COLUMN("is_known_here", report_paid_payee, is_known_here, BOOL,
+           "Whether its miner has ever mined at this node; null: the records do not tell whose "
+           "auxiliary address it is.",
+           .null = UNLESS(report_paid_payee, has_miner)),
+};
+static const struct schema payee_schema = SCHEMA(report_paid_payee, payee_columns);
+
+struct payees_page {
+    enum coin coin;
+    struct report_period period;
+    struct payments_scripts scripts;
+    struct report_paid_payee rows[PAYMENTS_SCRIPTS_MAX];
+};
+
+static bool has_found_here(const struct ledger *ledger, enum coin coin, const struct script *payout)
+{
+    struct ledger_list found = ledger_found(ledger, coin);
+    for (size_t i = 0; i < found.count; i++) {
+        if (script_equal(&found.items[i]->payout_script, payout))
+            return true;
+    }
+    return false;
+}
+
+// The book of miners loses its last minute in a crash, and its idlest addresses when it is full.
+static bool is_known_here(const struct report_sources *sources, const struct script *payout)
+{
+    struct miner_view view;
+    return miner_book_find(sources->books->miner_book, payout, view_now(sources->view), &view) ||
+           earlier_book_has_miner(ledger_earlier(sources->books->ledger), payout) ||
+           has_found_here(sources->books->ledger, COIN_OWN, payout) ||
+           has_found_here(sources->books->ledger, COIN_AUX, payout);
+}
+
+bool report_has_guests(const struct report_sources *sources)
+{
+    return sources->config->stratum_public || miner_book_has_guests(sources->books->miner_book) ||
+           ledger_earlier(sources->books->ledger)->has_guests;
+}
+
+// The book forgets all guests before any address of the owner. At a node with guests, a forgotten
+// finder of a block therefore counts as one.
+bool report_is_guest(const struct report_sources *sources, const struct script *payout)
+{
+    struct miner_view view;
+    if (!report_has_guests(sources) ||
+        earlier_book_has_owner(ledger_earlier(sources->books->ledger), payout))
+        return false;
+    return !miner_book_find(sources->books->miner_book, payout, view_now(sources->view), &view) ||
+           view.is_guest;
+}
+
+static void add_script(struct report_scripts *scripts, const struct script *script)
+{
+    scripts->items =
+        memory_grow(scripts->items, scripts->count, &scripts->capacity, sizeof(*script));
+    scripts->items[scripts->count++] = *script;
+}
+
+static void add_miner(void *scripts, const struct miner_view *view)
+{
+    add_script(scripts, &view->payout);
+}
+
+void report_list_known_here(const struct report_sources *sources, struct report_scripts *scripts)
+{
+    const struct earlier_book *earlier = ledger_earlier(sources->books->ledger);
+    for (size_t i = 0; i < earlier->miners_count; i++)
+        add_script(scripts, &earlier->miners[i]);
+    miner_book_each(sources->books->miner_book, view_now(sources->view), add_miner, scripts);
+    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
+        struct ledger_list found = ledger_found(sources->books->ledger, coin);
+        for (size_t i = 0; i < found.count; i++)
+            add_script(scripts, &found.items[i]->payout_script);
+    }
+    if (scripts->count > 0)
+        qsort(scripts->items, scripts->count, sizeof(*scripts->items), payments_compare_scripts);
+}
+
+static void see_miner(const struct report_sources *sources, const struct script *payout,
+                      struct report_paid_payee *row)
+{
+    row->has_miner = true;
+    if (!is_known_here(sources, payout))
+        return;
+    row->is_known_here = true;
+    row->is_own = !report_is_guest(sources, payout);
+}
+
+enum found report_find_miner(const struct report_sources *sources, struct report_paid_payee *row)
+{
+    struct payments_scripts payouts = {.has_more = true};
+    struct script last = {.size = 0};
+    if (!report_coins_is_aux(sources, row->payee.coin)) {
+        see_miner(sources, row->payee.script, row);
+        return FOUND_YES;
+    }
+    while (payouts.has_more && !row->is_own) {
+        if (payments_read_payouts(sources->store, row->payee.script, &last, &payouts) ==
+            FOUND_LATER)
+            return FOUND_LATER;
+        for (size_t i = 0; i < payouts.count && !row->is_own; i++) {
+            last = payouts.items[i];
+            see_miner(sources, &last, row);
+        }
+    }
+    return row->has_miner ? FOUND_YES : FOUND_NO;
+}
+
+static void put_page_payees(struct sink *sink, const void *parent)
+{
+    const struct payees_page *page = parent;
+    for (size_t i = 0; i < page->scripts.count; i++)
+        SINK_PUT(sink, &page->rows[i]);
+}
+
+static void put_page_gaps(struct sink *sink, const void *parent)
+{
+    const struct payees_page *page = parent;
+    report_each_gap(sink->context, page->coin, &page->period, report_put_gap, sink);
+}
+
+static const struct column payees_columns[] = {
+    LIST("payees", put_page_payees, payee_schema, "A hundred at most, ordered by script."),
+    COLUMN("has_more", payees_page, scripts.has_more, BOOL,
+           "True: request the next page with the last address as `after`."),
+    LIST("gaps", put_page_gaps, report_gap_schema, "Of this coin, in the requested days."),
+};
+static const struct schema payees_schema = SCHEMA(payees_page, payees_columns, .name = "Payees");
+
+static bool read_after(const struct report_sources *sources, struct report_call *call,
+                       enum coin coin, struct script *after)
+{
+    const struct api_value *value = report_value(call, "after");
+    *after = (struct script){.size = 0};
+    if (value->is_given && address_decode(report_chain_params(sources, coin), value->text,
+                                          strlen(value->text), after) != ADDRESS_OK)
+        report_fail(call, 400, "after", "\"after\" must be an address of the previous page");
+    return call->status == 200;
+}
+
+static void put_payees(const struct report_sources *sources, struct report_call *call,
+                       struct sink *sink)
+{
+    struct payees_page page;
+    struct script after;
+    if (!report_coins_read(sources, call, &page.coin) ||
+        !read_after(sources, call, page.coin, &after) || !report_period_read(call, &page.period))
+        return;
+    report_found(call, payments_read_payees(sources->store, page.coin, &after, &page.scripts));
+    if (call->status == REPORT_LATE)
+        return;
+    // The loop goes on after a late read, so that the store fetches those of all rows at once.
+    for (size_t i = 0; i < page.scripts.count; i++) {
+        page.rows[i] = (struct report_paid_payee){.payee = {page.coin, &page.scripts.items[i]}};
+        report_found(call, report_find_miner(sources, &page.rows[i]));
+    }
+    SINK_PUT(sink, &page);
+}
+
+static const struct api_parameter payees_parameters[] = {
+    {PARAMETER_CHAIN},
+    {PARAMETER_RECORDED_CHAIN},
+    {"after", API_NAME, .min = 1, .max = 90, .meaning = "Last address of the previous page."},
+    {PARAMETER_SINCE},
+    {PARAMETER_UNTIL},
+    {PARAMETER_ZONE},
+};
+
+const struct report_document report_payees_document = {
+    .route = {.name = "payees",
+              .path = "payees",
+              .role = API_VIEWER,
+              .summary = "All addresses that blocks have ever paid in one coin.",
+              .doc = "Also those of miners at other nodes, and of all solo blocks of shoal. The "
+                     "dates select only the gaps.",
+              API_PARAMETERS(payees_parameters),
+              .schema = &payees_schema},
+    .life_ms = 1000,
+    .put = put_payees,
+};

@@ -1,0 +1,146 @@
+// The card of borrowed and lent templates, and the rule for all cards that no change in a browser
+// makes the node mine on the transactions of strangers.
+#include <stdio.h>
+#include <string.h>
+#include "node/api/settings/card.h"
+#include "node/coin/chain_names.h"
+#include "node/config/check.h"
+#include "sharechain/pool/built_in.h"
+
+#define ONLY_TRUSTED "On %s, a stranger's template can spoil a found block. "
+
+bool settings_needs_lender(const struct pool *pool)
+{
+    return !chain_allows_empty_blocks(pool->chain) || pool->aux_chain != NULL;
+}
+
+static bool borrows_from_strangers(const struct config *config, const struct pool *pool)
+{
+    return config->borrow_templates && settings_needs_lender(pool) &&
+           !config_has_trusted_lenders(config);
+}
+
+// The pages always ask for this. A program that was written for an earlier release does not, and
+// gets the standing warning instead.
+static bool forbids_strangers(struct settings_change *change)
+{
+    return settings_member_switch(change, "strangers") == CONFIG_OFF;
+}
+
+// A node that borrows from strangers already, as earlier releases did, keeps all its cards.
+bool settings_loans_check(struct settings_change *change)
+{
+    const struct pool *earlier = change->left.chain != NULL ? &change->left : &change->pool;
+    if (change->is_first_start || !forbids_strangers(change) ||
+        !borrows_from_strangers(&change->fresh, &change->pool) ||
+        borrows_from_strangers(&change->before, earlier))
+        return true;
+    return settings_refuse(change, 400, change->cards[0] == &settings_templates ? "lenders" : NULL,
+                           ONLY_TRUSTED "To borrow, first set lender to a node that you trust. "
+                                        "Otherwise keep borrowing off, and enter a pool in "
+                                        "upstream-url.",
+                           chain_title(change->pool.chain));
+}
+
+// Sets the key to `lenders` and the nodes in the text.
+static bool set_lenders(struct settings_change *change, const char *member,
+                        struct config_list *lenders, const char *text)
+{
+    struct error wrong;
+    return config_read_lenders(text, lenders, &wrong)
+               ? settings_set_list(change, member, "lender", lenders)
+               : settings_refuse(change, 400, member, "The value %s.", wrong.text);
+}
+
+bool settings_loans_trust_maker(struct settings_change *change, const struct invitation *invitation)
+{
+    if (settings_member_switch(change, "trust") != CONFIG_ON)
+        return true;
+    if (invitation->maker[0] == '\0')
+        return settings_fail(change, "trust",
+                             "This invitation is of an earlier release, and does not name its "
+                             "maker. Ask for that node's id, and enter it as a trusted lender.");
+    struct config_list lenders = change->setup.lender;
+    change->trusts_maker = true;
+    return set_lenders(change, "trust", &lenders, invitation->maker);
+}
+
+static bool edit_lenders(struct settings_change *change)
+{
+    char text[SETTINGS_TEXT_SIZE];
+    struct config_list lenders = {.count = 0};
+    if (!settings_member(change, "lenders", text))
+        return true;
+    if (change->is_first_start) // the card of the pool may have added the invitation's maker
+        lenders = change->setup.lender;
+    bool is_set = set_lenders(change, "lenders", &lenders, text);
+    explicit_bzero(text, sizeof(text)); // an invitation may have a secret
+    return is_set;
+}
+
+// The cards of the daemons turn borrowing on before pool and lenders are known. Without a lender
+// where one is needed, the node waits for its daemon, or mines for its fall-back pool.
+static bool settle_first_start(struct settings_change *change)
+{
+    bool has_lender = settings_holder(change, "lender")->lender.count > 0 ||
+                      settings_holder(change, "secret")->secret[0] != '\0';
+    if (change->problems_count > 0 || !forbids_strangers(change) ||
+        !change->setup.borrow_templates || has_lender || !settings_needs_lender(&change->pool))
+        return true;
+    if (settings_holder(change, "daemon")->daemon.urls.count > 0 ||
+        settings_holder(change, "upstream-url")->upstream_url.count > 0)
+        return settings_set(change, "lenders", "borrow-templates", "0");
+    return settings_refuse(change, 400, "lenders",
+                           ONLY_TRUSTED
+                           "Without a full node, the node needs a lender that you trust, "
+                           "or a fall-back pool.",
+                           chain_title(change->pool.chain));
+}
+
+static bool edit(struct settings_change *change)
+{
+    if (!edit_lenders(change))
+        return false;
+    if (change->is_first_start)
+        return settle_first_start(change);
+    // An unchanged switch keeps "auto", which then follows a change of the pool.
+    enum config_choice usual = pool_is_built_in(&change->pool) ? CONFIG_ON : CONFIG_OFF;
+    bool stays_auto = change->before.lend_templates == CONFIG_AUTO &&
+                      settings_member_switch(change, "lend") == usual;
+    return settings_set_member(change, "borrow", "borrow-templates") &&
+           (stays_auto || settings_set_member(change, "lend", "lend-templates"));
+}
+
+// The list of lenders outlasts a change of pool, but their nodes need not follow. All members of a
+// private pool lend, and so does a trusted maker of the invitation.
+static bool may_leave_lenders(const struct settings_change *change)
+{
+    return !change->is_first_start && change->left.chain != NULL &&
+           !hash_equal(&change->left.id, &change->pool.id) && change->fresh.secret[0] == '\0' &&
+           !change->trusts_maker;
+}
+
+const char *settings_loans_describe(const struct settings_change *change)
+{
+    if (!change->fresh.borrow_templates)
+        return "does not borrow";
+    if (config_has_trusted_lenders(&change->fresh))
+        return may_leave_lenders(change)
+                   ? "can borrow only if one of your trusted lenders is in that pool too"
+                   : "borrows its templates from a trusted lender";
+    return settings_needs_lender(&change->pool)
+               ? "borrows its templates from strangers, which can spoil a found block"
+               : "mines empty blocks, which earn no fees";
+}
+
+static bool test(struct settings_change *change)
+{
+    enum config_choice lend = change->fresh.lend_templates;
+    bool lends = lend == CONFIG_AUTO ? pool_is_built_in(&change->pool) : lend == CONFIG_ON;
+    snprintf(change->result, sizeof(change->result),
+             "The node %s its templates. Without a working full node, it %s.",
+             lends ? "lends" : "does not lend", settings_loans_describe(change));
+    return true;
+}
+
+const struct settings_card settings_templates = {"templates", edit, test};

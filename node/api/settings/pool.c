@@ -1,0 +1,362 @@
+// The card of the pool. The chosen pool is saved as a name or as an invitation without seeds, so
+// one file has the whole change. io/pool/earlier.h keeps the pool that the node leaves.
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+#include "node/api/settings/card.h"
+#include "node/base/memory.h"
+#include "node/config/values/proxy_url.h"
+#include "node/config/typed.h"
+#include "node/io/pool/earlier.h"
+#include "node/io/pool/value.h"
+#include "node/mining/swarm/swarm.h"
+#include "sharechain/pool/built_in.h"
+#include "sharechain/pool/anchor.h"
+
+struct pool_wish {
+    char text[LIMIT_POOL_FILE_SIZE + 1]; // the first start takes a whole mail or file
+    struct pool pool;
+    bool is_new;
+    struct invitation invitation; // zeros without one
+    struct config_list seeds;
+    struct config earlier;
+};
+
+static void write_value(const struct pool *pool, char out[INVITATION_TEXT_SIZE])
+{
+    struct invitation invitation = {.pool_size = 0};
+    struct buffer canonical;
+    buffer_init_fixed(&canonical, invitation.pool, sizeof(invitation.pool));
+    pool_write_canonical(pool, &canonical);
+    invitation.pool_size = canonical.size;
+    if (pool_is_built_in(pool) || !invitation_encode(&invitation, out))
+        snprintf(out, INVITATION_TEXT_SIZE, "%s", pool->name);
+}
+
+static bool find_earlier(const struct settings_change *change, const char *text, struct pool *pool)
+{
+    char id[POOL_EARLIER_ID_SIZE];
+    struct pool_earlier_list list;
+    pool_earlier_list(change->running.data, &list);
+    for (size_t i = 0; i < list.count; i++) {
+        pool_earlier_id(&list.pools[i].id, id);
+        if (strcasecmp(id, text) == 0) {
+            *pool = list.pools[i];
+            return true;
+        }
+    }
+    return false;
+}
+
+// The coin of a new or public pool: that of the request's daemon, else the current one. NULL if
+// that daemon has a problem.
+static const struct chain_params *choose_chain(struct settings_change *change)
+{
+    char url[SETTINGS_TEXT_SIZE];
+    if (change->is_first_start && change->daemon.chain == NULL && change->problems_count == 0)
+        (void)settings_fail(change, "pool",
+                            "Without a full node, choose a public pool by its name, or join with "
+                            "an invitation. A new pool needs a full node.");
+    if (change->is_first_start)
+        return change->daemon.chain;
+    settings_member_plain(change, "url", url);
+    bool has_url = url[0] != '\0';
+    explicit_bzero(url, sizeof(url));
+    if (!has_url)
+        return change->pool.chain;
+    bool has_answered = settings_daemon_edit_typed(change) && settings_daemon_detect(change);
+    return has_answered ? change->daemon.chain : NULL;
+}
+
+static bool find_public(struct settings_change *change, struct pool *pool)
+{
+    const struct chain_params *chain = choose_chain(change);
+    return chain != NULL &&
+           (pool_built_in_find(chain->name, pool) ||
+            settings_refuse(change, 400, "pool",
+                            "There is no public pool on %s. Use an invitation, or create a pool.",
+                            chain->name));
+}
+
+static bool read_invitation(struct settings_change *change, const char *member,
+                            struct pool_wish *wish)
+{
+    struct error error;
+    if (wish->text[0] == '\0')
+        return settings_fail(change, member, "Paste the invitation of a member of the pool.");
+    return (invitation_text_read(text_span_of(wish->text), &wish->invitation, &error) ==
+                INVITATION_OK &&
+            pool_value_of_invitation(&wish->invitation, &wish->pool, &error)) ||
+           settings_fail(change, member, error.text);
+}
+
+// The text is never used as a path.
+static bool read_any(struct settings_change *change, struct pool_wish *wish)
+{
+    struct error ignored;
+    struct pool_error wrong;
+    char word[SETTINGS_TEXT_SIZE];
+    settings_member_plain(change, "pool", word);
+    wish->is_new = strcmp(word, "new") == 0;
+    if (wish->is_new)
+        return (change->is_first_start || change->before.daemon.urls.count > 0 ||
+                settings_daemon_edit_local(change)) &&
+               settings_new_pool_make(change, choose_chain(change), &wish->pool);
+    if (strcmp(word, "public") == 0)
+        return find_public(change, &wish->pool);
+    if (pool_built_in_find(word, &wish->pool) || find_earlier(change, word, &wish->pool) ||
+        pool_parse(wish->text, strlen(wish->text), &wish->pool, &wrong))
+        return true;
+    if (invitation_text_read(text_span_of(wish->text), &wish->invitation, &ignored) !=
+        INVITATION_ABSENT)
+        return read_invitation(change, "pool", wish);
+    if (strchr(wish->text, '=') == NULL)
+        return settings_fail(change, "pool",
+                             "Choose a public pool, paste an invitation, or upload a pool file.");
+    return settings_refuse(change, 400, "pool", "This is not a valid pool file: line %u: %s%s%s",
+                           wrong.line, wrong.key, wrong.key[0] == '\0' ? "" : ": ",
+                           wrong.cause.text);
+}
+
+static const char *pool_member(const struct settings_change *change)
+{
+    return json_is_present(settings_value(change, "invitation")) ? "invitation" : "pool";
+}
+
+static bool read_pool(struct settings_change *change, struct pool_wish *wish)
+{
+    const char *member = pool_member(change);
+    struct json_value value = settings_value(change, member);
+    if (json_is_present(value) && !json_to_text(value, wish->text, sizeof(wish->text)))
+        return settings_fail(change, member,
+                             "This is not a text of at most 64 KiB. Give only the invitation or "
+                             "the pool file.");
+    struct error error;
+    bool is_read = strcmp(member, "pool") == 0 ? read_any(change, wish)
+                                               : read_invitation(change, member, wish);
+    return is_read &&
+           (pool_anchor_check(&wish->pool, &error) || settings_fail(change, member, error.text));
+}
+
+static bool read_seeds(struct settings_change *change, struct pool_wish *wish)
+{
+    struct error problem;
+    settings_member(change, "seeds", wish->text);
+    if (!typed_seeds(wish->text, &wish->seeds, &problem))
+        return settings_fail(change, "seeds", problem.text);
+    settings_seeds_add_invited(&wish->seeds, &wish->invitation);
+    return true;
+}
+
+static bool set_joining(struct settings_change *change, struct pool_wish *wish)
+{
+    return (wish->seeds.count == 0 || settings_set_list(change, "seeds", "seed", &wish->seeds)) &&
+           (wish->invitation.pool_size == 0 ||
+            settings_seeds_follow(change, pool_member(change), &wish->invitation)) &&
+           (!wish->is_new || settings_set(change, "pool", "first-node", "1")) &&
+           settings_seeds_edit_switches(change);
+}
+
+static bool set_daemons(struct settings_change *change, struct pool_wish *wish)
+{
+    bool has_other_coin = change->pool.chain != change->left.chain;
+    bool has_other_aux = change->pool.aux_chain != change->left.aux_chain;
+    bool was_sought = change->before.daemon.urls.count == 0, is_set = true;
+    if (has_other_aux)
+        settings_daemon_replace(&change->setup, &wish->earlier, true);
+    settings_member_plain(change, "url", wish->text);
+    if (wish->text[0] != '\0')
+        is_set = settings_daemon_edit_typed(change);
+    else if (has_other_coin && wish->earlier.daemon.urls.count > 0)
+        settings_daemon_replace(&change->setup, &wish->earlier, false);
+    else if (has_other_coin)
+        is_set = settings_daemon_edit_other_coin(change);
+    else if (was_sought)
+        is_set = settings_daemon_edit_local(change);
+    return is_set && (!(has_other_aux || was_sought) || settings_daemon_keep_aux(change));
+}
+
+static bool set_pool(struct settings_change *change, struct pool_wish *wish)
+{
+    char value[INVITATION_TEXT_SIZE];
+    change->pool = wish->pool;
+    write_value(&change->pool, value);
+    return settings_set(change, "pool", "pool", value) && set_joining(change, wish);
+}
+
+static bool leave_pool(struct settings_change *change, struct pool_wish *wish)
+{
+    char path[CONFIG_PATH_SIZE];
+    struct error error;
+    change->is_return =
+        pool_earlier_path(change->running.data, &wish->pool.id, path) && wish->seeds.count == 0;
+    if (!config_setup_read(path, &wish->earlier, &error))
+        return settings_refuse(change, 409, "pool", "%s", error.text);
+    const char *key;
+    for (size_t i = 0; (key = pool_earlier_key(i, wish->pool.chain != change->left.chain)) != NULL;
+         i++)
+        config_copy_key(&change->setup, &wish->earlier, key);
+    change->needs_restart = true;
+    return set_pool(change, wish) && set_daemons(change, wish);
+}
+
+// An invitation to the current pool brings more ways to find its nodes.
+static bool stay_in_pool(struct settings_change *change, struct pool_wish *wish)
+{
+    if (wish->seeds.count > 0)
+        settings_seeds_add(&wish->seeds, &change->before.seed);
+    return (wish->invitation.pool_size == 0 ||
+            settings_seeds_check_private(change, pool_member(change), &wish->invitation)) &&
+           set_joining(change, wish);
+}
+
+// True if the node could join this pool before the first start's answers. A proxy among them ends
+// the rendezvous.
+static bool had_way_in(const struct settings_change *change, const struct pool *pool)
+{
+    return settings_has_way_in(&change->before, settings_proxy_is_set(change) ? NULL : pool);
+}
+
+// With a configured pool and no way to its other nodes, this node is the first one.
+static bool complete_pool(struct settings_change *change, struct pool_wish *wish)
+{
+    struct error ignored;
+    if (invitation_text_read_value(change->before.pool, &wish->invitation, &ignored) ==
+            INVITATION_OK &&
+        !settings_loans_trust_maker(change, &wish->invitation))
+        return false;
+    if (had_way_in(change, &change->pool))
+        return true;
+    if (!read_seeds(change, wish))
+        return false;
+    if (wish->seeds.count > 0)
+        return settings_set_list(change, "seeds", "seed", &wish->seeds);
+    bool would_search = pool_is_built_in(&change->pool) || change->before.rendezvous == CONFIG_ON;
+    if (would_search && settings_proxy_is_set(change))
+        return settings_seeds_fail_behind_proxy(change);
+    return settings_set(change, "seeds", "first-node", "1");
+}
+
+// Keys that were saved before stay, unless they contradict the choice: a node that joins is not the
+// first one, and neither a public nor a new pool has the seeds or the secret of another one.
+static bool enter_pool(struct settings_change *change, struct pool_wish *wish)
+{
+    bool is_public = pool_is_built_in(&wish->pool);
+    if (is_public && change->before.is_first_node && settings_is_overridden(change, "first-node"))
+        return settings_fail(change, NULL,
+                             "This node is configured as the first node of a pool, which a public "
+                             "pool refuses. Remove that setting and restart the node.");
+    bool cannot_search =
+        !wish->invitation.has_rendezvous ||
+        (change->before.rendezvous == CONFIG_OFF && settings_is_overridden(change, "rendezvous"));
+    if (wish->invitation.pool_size > 0 && wish->seeds.count == 0 && cannot_search &&
+        !settings_has_way_in(&change->before, &wish->pool))
+        return settings_fail(change, NULL,
+                             "This node could not find the others: the invitation has no seed, and "
+                             "this node may not search for them. Ask for the invitation of a "
+                             "reachable node.");
+    if (is_public || wish->seeds.count > 0 || wish->invitation.pool_size > 0)
+        config_setup_remove(&change->setup, "first-node");
+    if (is_public || wish->is_new)
+        config_setup_remove(&change->setup, "secret");
+    if (wish->is_new)
+        config_setup_remove(&change->setup, "seed");
+    return set_pool(change, wish);
+}
+
+static bool edit_pool(struct settings_change *change, struct pool_wish *wish)
+{
+    change->left = change->pool;
+    if (change->is_first_start && change->pool.chain != NULL)
+        return complete_pool(change, wish);
+    bool has_pool = read_pool(change, wish), has_seeds = read_seeds(change, wish);
+    if (!has_pool || !has_seeds)
+        return false;
+    if (change->is_first_start)
+        return enter_pool(change, wish);
+    return hash_equal(&wish->pool.id, &change->left.id) ? stay_in_pool(change, wish)
+                                                        : leave_pool(change, wish);
+}
+
+static bool edit(struct settings_change *change)
+{
+    struct pool_wish *wish = memory_new(1, sizeof(*wish));
+    bool is_edited = edit_pool(change, wish);
+    explicit_bzero(wish, sizeof(*wish));
+    free(wish);
+    return is_edited;
+}
+
+static bool test_keys(struct settings_change *change)
+{
+    struct error sentence;
+    const struct config *fresh = &change->fresh;
+    if (change->pool.aux_chain == NULL && fresh->aux_daemon.urls.count > 0) {
+        (void)settings_is_locked(fresh, NULL, "aux-daemon", &sentence);
+        return settings_refuse(change, 409, "pool", "This pool mines one coin only. %.450s",
+                               sentence.text);
+    }
+    return true;
+}
+
+// Keeps the settings of the pool that the node leaves, so that the operator can return to it.
+static bool keep_left(struct settings_change *change)
+{
+    char path[CONFIG_PATH_SIZE], value[INVITATION_TEXT_SIZE];
+    struct error error;
+    struct config *left = memory_new(1, sizeof(*left));
+    bool is_read = config_setup_read(change->path, left, &error) ||
+                   settings_refuse(change, 409, NULL, "%s", error.text);
+    write_value(&change->left, value);
+    (void)config_setup_set(left, "pool", value, &error);
+    (void)pool_earlier_path(change->running.data, &change->left.id, path);
+    bool is_kept = is_read && settings_write(change, path, left);
+    explicit_bzero(left, sizeof(*left));
+    free(left);
+    return is_kept;
+}
+
+// The way to the first share stays short: seeds are asked only if the node depends on new ones.
+static bool test_first(struct settings_change *change)
+{
+    const struct config *fresh = &change->fresh;
+    if (!test_keys(change) || !settings_daemon_test(change))
+        return false;
+    if (fresh->is_first_node && fresh->borrow_templates && fresh->daemon.urls.count == 0)
+        return settings_fail(
+            change, "seeds",
+            "The first node of a pool has no peer to borrow from. Enter a seed, or "
+            "choose a full node.");
+    // Seeds would fail with a proxy that has failed its test.
+    bool is_hopeless = change->problems_count > 0 && fresh->seed.count > 0;
+    return had_way_in(change, &change->pool) || fresh->is_first_node ||
+           swarm_wants_rendezvous(fresh, &change->pool) ||
+           (!is_hopeless && settings_seeds_test(change, true));
+}
+
+// In an earlier pool the node has saved peers, and with rendezvous it searches for them.
+static bool test(struct settings_change *change)
+{
+    char daemon[SETTINGS_RESULT_SIZE];
+    const struct pool *pool = &change->pool;
+    if (change->is_first_start)
+        return test_first(change);
+    bool may_search = swarm_wants_rendezvous(&change->fresh, pool);
+    if (hash_equal(&pool->id, &change->left.id))
+        return settings_has_changes(change) ? settings_seeds_test(change, !may_search)
+                                            : settings_refuse(change, 409, pool_member(change),
+                                                              "The node is in this pool already.");
+    if (!test_keys(change) || !settings_daemon_test(change))
+        return false;
+    memcpy(daemon, change->result, sizeof(daemon));
+    snprintf(change->result, sizeof(change->result), "The pool is %s. %.220s%s", pool->name, daemon,
+             change->fresh.proxy[0] != '\0' ? " " PROXY_PUBLIC
+             : pool_is_built_in(pool)       ? " " POOL_BUILT_IN_PUBLIC
+             : may_search                   ? " " INVITATION_RENDEZVOUS_PUBLIC
+                                            : "");
+    return settings_seeds_test(change, !may_search && !change->is_return) &&
+           (change->is_test || keep_left(change));
+}
+
+const struct settings_card settings_pool = {"pool", edit, test};

@@ -1,0 +1,285 @@
+// The card of the ways in which a node finds the others of its pool: seeds, rendezvous, the secret,
+// or none as the first node.
+#include <sodium.h>
+#include <stdio.h>
+#include <string.h>
+#include <strings.h>
+#include "node/api/settings/card.h"
+#include "node/base/encoding/hex.h"
+#include "node/config/check.h"
+#include "node/config/table.h"
+#include "node/config/values/proxy_url.h"
+#include "node/config/typed.h"
+#include "node/io/pool/value.h"
+#include "node/mining/swarm/swarm.h"
+#include "node/mining/trial/seeds.h"
+#include "sharechain/pool/built_in.h"
+
+static void describe(struct settings_change *change, const struct trial_seeds *trial,
+                     bool has_answer)
+{
+    char *end = change->result + strlen(change->result);
+    struct buffer out;
+    buffer_init_fixed(&out, end, sizeof(change->result) - (size_t)(end - change->result) - 1);
+    write_text(&out, end == change->result ? "" : " ");
+    for (size_t i = 0; i < trial->seeds->count; i++) {
+        const char *seed = trial->seeds->items[i];
+        write_format(&out, "%sThe seed %.*s %s.", i == 0 ? "" : " ", (int)strcspn(seed, "/"), seed,
+                     trial->has_answered[i]  ? "answers"
+                     : trial->lacks_proxy[i] ? "was not asked, because " PROXY_ONION
+                                             : "does not answer");
+    }
+    if (!has_answer && change->has_invited_secret)
+        write_text(&out, " Check that this is the newest invitation.");
+    end[out.size] = '\0';
+}
+
+bool settings_has_way_in(const struct config *config, const struct pool *pool)
+{
+    return config->is_first_node || config->seed.count > 0 ||
+           (pool != NULL && swarm_wants_rendezvous(config, pool));
+}
+
+bool settings_seeds_fail_behind_proxy(struct settings_change *change)
+{
+    return settings_fail(change, "seeds",
+                         "Behind a proxy, the node cannot search for the pool. Enter a seed, "
+                         "HOST:PORT of a running node, or use the invitation of a member that "
+                         "accepts connections.");
+}
+
+bool settings_seeds_test(struct settings_change *change, bool must_answer)
+{
+    const struct config *fresh = &change->fresh;
+    struct trial_seeds trial = {.pool = &change->pool,
+                                .secret = fresh->secret,
+                                .proxy = settings_trial_proxy(change),
+                                .is_first_start = change->is_first_start,
+                                .data = change->running.data,
+                                .seeds = &fresh->seed};
+    if (fresh->proxy[0] != '\0' && !settings_has_way_in(fresh, &change->pool))
+        return settings_seeds_fail_behind_proxy(change);
+    if (fresh->seed.count == 0)
+        return settings_has_way_in(fresh, &change->pool) ||
+               settings_fail(change, "seeds",
+                             "Enter a seed: HOST:PORT of a running node of the pool. Without one, "
+                             "this node cannot find the others.");
+    bool has_answer = trial_seeds_run(&trial);
+    if (!has_answer && must_answer)
+        return settings_fail(change, "seeds", trial.problem.text);
+    describe(change, &trial, has_answer);
+    return true;
+}
+
+void settings_seeds_add(struct config_list *seeds, const struct config_list *more)
+{
+    for (size_t i = 0; i < more->count; i++)
+        config_add_seed(seeds, more->items[i]);
+}
+
+void settings_seeds_add_invited(struct config_list *seeds, const struct invitation *invitation)
+{
+    for (size_t i = 0; i < invitation->seeds_count; i++)
+        config_add_seed(seeds, invitation->seeds[i]);
+}
+
+static bool fail_fixed_secret(struct settings_change *change, const char *member)
+{
+    struct error lock;
+    (void)settings_is_locked(&change->before, NULL, "secret", &lock);
+    return settings_refuse(change, 400, member,
+                           "This node is configured with another secret than that of the "
+                           "invitation. %s",
+                           lock.text);
+}
+
+bool settings_seeds_follow(struct settings_change *change, const char *member,
+                           const struct invitation *invitation)
+{
+    const char *secret = invitation->secret;
+    bool is_fixed = settings_is_overridden(change, "secret");
+    change->has_invited_secret = secret[0] != '\0';
+    change->has_invited_rendezvous = invitation->has_rendezvous;
+    change->has_invited_maker = invitation->maker[0] != '\0';
+    if (!settings_loans_trust_maker(change, invitation))
+        return false;
+    if (is_fixed && secret[0] != '\0' && strcasecmp(secret, change->before.secret) != 0)
+        return fail_fixed_secret(change, member);
+    if (!is_fixed && !settings_set(change, member, "secret", secret))
+        return false;
+    // A built-in pool searches by default, and a changed key would restart the node for nothing.
+    bool searches = change->setup.rendezvous == CONFIG_AUTO && pool_is_built_in(&change->pool);
+    return !invitation->has_rendezvous || searches ||
+           settings_is_overridden(change, "rendezvous") ||
+           settings_set(change, member, "rendezvous", "1");
+}
+
+bool settings_seeds_check_private(struct settings_change *change, const char *member,
+                                  const struct invitation *invitation)
+{
+    return invitation->secret[0] != '\0' || change->setup.secret[0] == '\0' ||
+           settings_fail(change, member,
+                         "This node's pool is private, but the invitation has no secret. Ask for a "
+                         "newer one. If the pool is open now, paste it into the \"Finding other "
+                         "nodes\" card, and turn off Private there.");
+}
+
+// A page sends all its check boxes. Only one that differs sets its key, so the others keep their
+// defaults and cause no restart.
+static bool edit_switch(struct settings_change *change, const char *member, const char *key,
+                        bool is_on)
+{
+    enum config_choice choice = settings_member_switch(change, member);
+    return choice == CONFIG_AUTO || (choice == CONFIG_ON) == is_on ||
+           settings_set(change, member, key, is_on ? "0" : "1");
+}
+
+static bool create_secret(struct settings_change *change, const char *member)
+{
+    uint8_t secret[CONFIG_SECRET_SIZE];
+    char text[2 * CONFIG_SECRET_SIZE + 1];
+    randombytes_buf(secret, sizeof(secret));
+    hex_encode(secret, sizeof(secret), text);
+    change->has_created_secret = settings_set(change, member, "secret", text);
+    explicit_bzero(secret, sizeof(secret));
+    explicit_bzero(text, sizeof(text));
+    return change->has_created_secret;
+}
+
+// Follows the other edits of the card.
+static bool replace_secret(struct settings_change *change)
+{
+    struct error lock;
+    const struct config *before = &change->before;
+    size_t row = config_row_index(config_row_find("secret"));
+    if (pool_is_built_in(&change->pool) && change->running.secret[0] == '\0')
+        return settings_fail(change, "new_secret", "A public pool has no secret.");
+    if (settings_proxy_is_set(change))
+        return settings_fail(change, "new_secret",
+                             "Behind its proxy, this node cannot invite the others. Ask another "
+                             "member to replace the secret.");
+    if (before->is_invited[row])
+        return settings_refuse(change, 409, "new_secret",
+                               "The invitation in the setting pool fixes this node's secret. Put "
+                               "the path of the pool file there, and try again without a restart. "
+                               "\"shoal backup DIR\" saves that file as DIR/pool.");
+    if (settings_is_locked(before, NULL, "secret", &lock))
+        return settings_refuse(
+            change, 409, "new_secret", "%s %s", lock.text,
+            before->given[row] == CONFIG_LAYER_FILE
+                ? "If you remove it, try again without a restart, which could let former members "
+                  "in."
+                : "\"shoal pool secret\" prints a new secret; restart the node with it.");
+    if (!change->has_created_secret && strcasecmp(change->setup.secret, before->secret) != 0)
+        return settings_fail(change, "new_secret",
+                             "Another field changes the secret, too. Use only one of them.");
+    return create_secret(change, "new_secret");
+}
+
+static bool edit_secret(struct settings_change *change)
+{
+    char text[SETTINGS_TEXT_SIZE];
+    uint8_t secret[CONFIG_SECRET_SIZE];
+    enum config_choice choice = settings_member_switch(change, "private");
+    bool is_private = settings_holder(change, "secret")->secret[0] != '\0';
+    settings_member_plain(change, "secret", text);
+    if (text[0] == '\0' && (choice == CONFIG_AUTO || (choice == CONFIG_ON) == is_private))
+        return true;
+    if (text[0] == '\0' && choice == CONFIG_ON)
+        return create_secret(change, "secret");
+    bool is_set = text[0] == '\0' || config_parse_secret(text, secret)
+                      ? settings_set(change, "secret", "secret", text)
+                      : settings_fail(change, "secret",
+                                      "The secret of a private pool has 64 digits, 0 to f.");
+    explicit_bzero(secret, sizeof(secret));
+    explicit_bzero(text, sizeof(text));
+    return is_set;
+}
+
+bool settings_seeds_edit_switches(struct settings_change *change)
+{
+    if (settings_member_switch(change, "first_node") == CONFIG_ON &&
+        pool_is_built_in(&change->pool))
+        return settings_fail(change, "first_node", "A public pool has no first node.");
+    return edit_switch(
+               change, "rendezvous", "rendezvous",
+               swarm_wants_rendezvous(settings_holder(change, "rendezvous"), &change->pool)) &&
+           edit_switch(change, "first_node", "first-node",
+                       settings_holder(change, "first-node")->is_first_node) &&
+           edit_secret(change);
+}
+
+static bool take_invitation(struct settings_change *change, const struct invitation *invitation)
+{
+    struct error error;
+    struct pool pool;
+    struct config_list seeds = {.count = 0};
+    if (!pool_value_of_invitation(invitation, &pool, &error))
+        return settings_fail(change, "seeds", error.text);
+    if (!hash_equal(&pool.id, &change->pool.id))
+        return settings_refuse(change, 400, "seeds",
+                               "This invitation is to another pool, %s. To change the pool, paste "
+                               "it into the Pool card.",
+                               pool.name);
+    settings_seeds_add_invited(&seeds, invitation);
+    settings_seeds_add(&seeds, &change->before.seed);
+    return settings_seeds_check_private(change, "seeds", invitation) &&
+           (invitation->seeds_count == 0 || settings_set_list(change, "seeds", "seed", &seeds)) &&
+           settings_seeds_follow(change, "seeds", invitation);
+}
+
+bool settings_seeds_edit(struct settings_change *change, const char *text)
+{
+    struct error problem;
+    struct config_list seeds;
+    struct invitation invitation;
+    enum invitation_result result = invitation_text_read(text_span_of(text), &invitation, &problem);
+    bool is_set;
+    if (result == INVITATION_OK)
+        is_set = take_invitation(change, &invitation);
+    else if (result == INVITATION_ABSENT && typed_seeds(text, &seeds, &problem))
+        is_set = settings_set_list(change, "seeds", "seed", &seeds);
+    else
+        is_set = settings_fail(change, "seeds", problem.text);
+    invitation_clear(&invitation);
+    return is_set;
+}
+
+// The check boxes come first: the page sends them as they were, and an invitation overrides them. A
+// request without any member removes the seeds, as in earlier releases.
+static bool edit(struct settings_change *change)
+{
+    static const char *const others[] = {"rendezvous", "first_node", "private", "secret",
+                                         "new_secret"};
+    char text[SETTINGS_TEXT_SIZE];
+    bool has_seeds = settings_member(change, "seeds", text), has_others = false;
+    for (size_t i = 0; i < sizeof(others) / sizeof(others[0]); i++)
+        has_others = has_others || json_is_present(settings_value(change, others[i]));
+    bool is_set = settings_seeds_edit_switches(change) &&
+                  ((has_others && !has_seeds) || settings_seeds_edit(change, text));
+    explicit_bzero(text, sizeof(text));
+    return is_set &&
+           (settings_member_switch(change, "new_secret") != CONFIG_ON || replace_secret(change));
+}
+
+// Seeds that are down must not keep the operator from choosing another way to the pool.
+static bool test(struct settings_change *change)
+{
+    const struct config *before = &change->before, *fresh = &change->fresh;
+    bool has_other_way =
+        before->rendezvous != fresh->rendezvous || before->is_first_node != fresh->is_first_node ||
+        (change->has_invited_rendezvous && swarm_wants_rendezvous(fresh, &change->pool));
+    // No seed knows that secret.
+    if (change->has_created_secret && !change->has_invited_secret) {
+        snprintf(change->result, sizeof(change->result),
+                 "The other nodes need the new invitation of this one.");
+        return true;
+    }
+    if (fresh->seed.count > 0)
+        return settings_seeds_test(change, !has_other_way);
+    snprintf(change->result, sizeof(change->result), "The node needs no seed.");
+    // A founder never had a seed, and finds the nodes again that have joined it.
+    return (change->has_had_peers && before->seed.count == 0) || settings_seeds_test(change, true);
+}
+
+const struct settings_card settings_seeds = {"seeds", edit, test};

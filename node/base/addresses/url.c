@@ -1,0 +1,278 @@
+#include "node/base/addresses/url.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+#include "node/base/encoding/hex.h"
+#include "node/base/addresses/ip.h"
+
+#define ZONE_SIZE_MAX  15 // the name of a network interface
+#define TOKEN_SIZE_MIN 8
+
+static struct text_span between(const char *at, const char *end)
+{
+    return (struct text_span){at, (size_t)(end - at)};
+}
+
+static const char *end_of(struct text_span text)
+{
+    return text.at + text.size;
+}
+
+// The first of these characters, or the end.
+static const char *find(struct text_span text, const char *characters)
+{
+    const char *at = text.at;
+    while (at < end_of(text) && (*at == '\0' || strchr(characters, *at) == NULL))
+        at++;
+    return at;
+}
+
+static bool has(struct text_span text, const char *characters)
+{
+    return find(text, characters) < end_of(text);
+}
+
+// `separator` points into the text, or at its end.
+static void divide(struct text_span text, const char *separator, struct text_span *before,
+                   struct text_span *after)
+{
+    *before = between(text.at, separator);
+    *after = between(separator + (separator < end_of(text)), end_of(text));
+}
+
+// Where the :// after a scheme begins; NULL if there is none. A path or password may have one, too.
+static const char *find_scheme_end(struct text_span text)
+{
+    const char *mark = memmem(text.at, text.size, "://", 3);
+    if (mark == NULL)
+        return NULL;
+    return has(between(text.at, mark), has(text, "@") ? "/?#:" : "/?#") ? NULL : mark;
+}
+
+// The login ends before the first of `login_ends`.
+static struct url split(struct text_span text, const char *login_ends)
+{
+    const char *end = end_of(text), *mark = find_scheme_end(text);
+    struct url url = {.has_scheme = mark != NULL};
+    url.scheme = between(text.at, mark != NULL ? mark : text.at);
+    url.rest = between(mark != NULL ? mark + 3 : text.at, end);
+
+    const char *at = memrchr(url.rest.at, '@', (size_t)(find(url.rest, login_ends) - url.rest.at));
+    struct text_span login = between(url.rest.at, at != NULL ? at : url.rest.at);
+    url.has_login = at != NULL;
+    divide(login, find(login, ":"), &url.user, &url.password);
+
+    const char *host = at != NULL ? at + 1 : url.rest.at;
+    url.address = between(host, find(between(host, end), "/?#"));
+    url.tail = between(end_of(url.address), end);
+    const char *colon = memrchr(host, ':', url.address.size);
+    url.has_port = colon != NULL && !has(between(colon, url.tail.at), "]");
+    divide(url.address, url.has_port ? colon : url.tail.at, &url.host, &url.port);
+
+    url.path = between(url.tail.at, find(url.tail, "?#"));
+    url.query = between(end_of(url.path), find(url.tail, "#"));
+    return url;
+}
+
+struct url url_split(const char *text)
+{
+    return split(text_span_of(text), "/?#");
+}
+
+struct url url_split_at_last_login(struct text_span text)
+{
+    return split(text, "");
+}
+
+bool url_part_is(struct text_span part, const char *text)
+{
+    return strlen(text) == part.size && strncasecmp(part.at, text, part.size) == 0;
+}
+
+bool url_has_scheme(const char *text, const char *scheme)
+{
+    return url_part_is(url_split(text).scheme, scheme);
+}
+
+bool url_is_http(const struct url *url)
+{
+    return url_part_is(url->scheme, "http") || url_part_is(url->scheme, "https");
+}
+
+bool url_read_port(const struct url *url, uint16_t *port)
+{
+    unsigned number = 0;
+    for (const char *at = url->port.at; at < end_of(url->port); at++) {
+        number = number * 10 + (unsigned)(*at - '0');
+        if (!isdigit((unsigned char)*at) || number > UINT16_MAX)
+            return false;
+    }
+    *port = (uint16_t)number;
+    return number > 0;
+}
+
+bool url_read_login(const struct url *url, char *user, char *password, size_t size)
+{
+    return hex_percent_decode(url->user.at, url->user.size, user, size) &&
+           hex_percent_decode(url->password.at, url->password.size, password, size);
+}
+
+// Bytes above ASCII belong to international names.
+static bool is_name(struct text_span text)
+{
+    for (size_t i = 0; i < text.size; i++) {
+        unsigned char c = (unsigned char)text.at[i];
+        if (!isalnum(c) && c < 0x80 && strchr("-._~", c) == NULL)
+            return false;
+    }
+    return text.size > 0;
+}
+
+// `text` stood in brackets. RFC 6874 puts %25 before a zone, and other programs only %.
+static bool read_ipv6(struct text_span text, char host[URL_HOST_SIZE], struct text_span *zone)
+{
+    struct text_span bare;
+    struct ip ip;
+    divide(text, find(text, "%"), &bare, zone);
+    if (zone->size > 2 && memcmp(zone->at, "25", 2) == 0)
+        *zone = between(zone->at + 2, end_of(*zone));
+    if (has(text, "%") && (!is_name(*zone) || zone->size > ZONE_SIZE_MAX))
+        return false;
+    if (!has(bare, ":") || !hex_percent_decode(bare.at, bare.size, host, URL_HOST_SIZE) ||
+        !ip_parse(host, &ip))
+        return false;
+    if (ip.family == IP_V6) // a mapped IPv4 address keeps its form
+        ip_to_text(&ip, host);
+    return true;
+}
+
+// As inet_aton(3) and libcurl: up to four numbers in the notation of C. The last one fills all
+// remaining bytes.
+static bool read_ipv4(const char *text, struct ip *ip)
+{
+    *ip = (struct ip){.family = IP_V4};
+    for (size_t i = 0; i < 4 && isdigit((unsigned char)*text); i++) {
+        char *end;
+        bool is_hex = strncasecmp(text, "0x", 2) == 0;
+        uint64_t number = strtoull(text, &end, is_hex ? 16 : text[0] == '0' ? 8 : 10);
+        for (size_t n = *end == '.' ? i + 1 : 4; n > i; n--, number >>= 8)
+            ip->bytes[n - 1] = (uint8_t)number;
+        if (number != 0 || *end != '.')
+            return number == 0 && *end == '\0';
+        text = end + 1;
+    }
+    return false;
+}
+
+static bool read_host(struct text_span text, char host[URL_HOST_SIZE], struct text_span *zone)
+{
+    struct ip ip;
+    *zone = text_span_of("");
+    if (text.size > 2 && text.at[0] == '[' && text.at[text.size - 1] == ']')
+        return read_ipv6(between(text.at + 1, end_of(text) - 1), host, zone);
+    if (!hex_percent_decode(text.at, text.size, host, URL_HOST_SIZE) ||
+        !is_name(text_span_of(host)))
+        return false;
+    if (read_ipv4(host, &ip))
+        ip_to_text(&ip, host);
+    return true;
+}
+
+bool url_read_host(const struct url *url, char host[URL_HOST_SIZE])
+{
+    struct text_span zone;
+    if (!read_host(url->host, host, &zone))
+        host[0] = '\0';
+    return host[0] != '\0';
+}
+
+static bool has_blank(struct text_span text)
+{
+    for (size_t i = 0; i < text.size; i++) {
+        if ((unsigned char)text.at[i] <= ' ' || text.at[i] == 0x7f)
+            return true;
+    }
+    return false;
+}
+
+bool url_write_target(const struct url *url, uint16_t default_port, char *out, size_t size)
+{
+    char host[URL_HOST_SIZE];
+    struct text_span zone;
+    struct buffer target;
+    uint16_t port = default_port;
+    out[0] = '\0';
+    if (!is_name(url->scheme) || has_blank(url->rest) || !read_host(url->host, host, &zone) ||
+        (url->port.size > 0 && !url_read_port(url, &port)))
+        return false;
+    buffer_init_fixed(&target, out, size);
+    for (size_t i = 0; i < url->scheme.size; i++)
+        write_u8(&target, (uint8_t)tolower((unsigned char)url->scheme.at[i]));
+    if (strchr(host, ':') == NULL)
+        write_format(&target, "://%s", host);
+    else
+        write_format(&target, "://[%s%s%.*s]", host, zone.size > 0 ? "%25" : "", (int)zone.size,
+                     zone.at);
+    if (port != 0)
+        write_format(&target, ":%u", (unsigned)port);
+    write_text(&target, url->path.size == 0 ? "/" : "");
+    write_bytes(&target, url->tail.at, url->tail.size);
+    write_u8(&target, '\0');
+    if (target.failed)
+        out[0] = '\0';
+    return !target.failed;
+}
+
+bool url_set_scheme(char *text, size_t size, const char *scheme)
+{
+    struct text_span rest = url_split(text).rest;
+    size_t before = strlen(scheme) + 3;
+    if (before + rest.size >= size)
+        return false;
+    memmove(text + before, rest.at, rest.size);
+    memset(text + before + rest.size, 0, size - before - rest.size);
+    struct buffer start;
+    buffer_init_fixed(&start, text, before);
+    write_text(&start, scheme);
+    write_text(&start, "://");
+    return true;
+}
+
+bool url_may_have_secret(struct text_span text, enum url_secrets secrets)
+{
+    if (has(text, secrets == URL_SECRET_LOGIN ? "@" : "@?"))
+        return true;
+    if (secrets != URL_SECRET_EXTRA)
+        return false;
+    const struct url url = url_split_at_last_login(text);
+    char host[URL_HOST_SIZE];
+    for (size_t i = 0; i < url.port.size; i++) {
+        if (!isdigit((unsigned char)url.port.at[i]))
+            return true;
+    }
+    return has(url.scheme, ":") || (has(url.host, ":") && !url_read_host(&url, host)) ||
+           (url.tail.size > 0 && !url_part_is(url.tail, "/"));
+}
+
+void url_write_hidden(struct buffer *out, const char *text)
+{
+    const struct url url = url_split_at_last_login(text_span_of(text));
+    write_format(out, "%.*s%s%s", (int)(url.rest.at - text), text, url.has_login ? "***@" : "",
+                 url.address.at);
+}
+
+void url_hide_in(char *message, const char *text)
+{
+    for (const char *word = url_split(text).tail.at; *word++ != '\0';) {
+        size_t size = strcspn(word, "/?&=");
+        char *found = message;
+        while (size >= TOKEN_SIZE_MIN &&
+               (found = memmem(found, strlen(found), word, size)) != NULL) {
+            memset(found, '*', size);
+            found += size;
+        }
+        word += size;
+    }
+}

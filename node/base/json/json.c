@@ -1,0 +1,252 @@
+#include "node/base/json/json.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include "node/base/encoding/hex.h"
+#include "node/base/json/scan.h"
+#include "node/base/memory.h"
+
+struct json {
+    const char *text;
+    struct json_token *tokens;
+};
+
+static const struct json_value absent = {.document = NULL};
+
+struct json *json_parse(const char *text, size_t size, size_t tokens_max)
+{
+    struct json json = {.text = text, .tokens = json_scan(text, size, tokens_max)};
+    return json.tokens == NULL ? NULL : memory_copy(&json, sizeof(json));
+}
+
+void json_free(struct json *json)
+{
+    if (json == NULL)
+        return;
+    free(json->tokens);
+    free(json);
+}
+
+struct json_value json_root(const struct json *json)
+{
+    return (struct json_value){.document = json, .token = 0};
+}
+
+bool json_exists(struct json_value value)
+{
+    return value.document != NULL;
+}
+
+static const struct json_token *token_of(struct json_value value)
+{
+    return &value.document->tokens[value.token];
+}
+
+// The character that gives the type; 0 for an absent value.
+static char first_char(struct json_value value)
+{
+    return json_exists(value) ? value.document->text[token_of(value)->offset] : '\0';
+}
+
+bool json_is_null(struct json_value value)
+{
+    return first_char(value) == 'n';
+}
+
+bool json_is_present(struct json_value value)
+{
+    return json_exists(value) && !json_is_null(value);
+}
+
+bool json_is_object(struct json_value value)
+{
+    return first_char(value) == '{';
+}
+
+bool json_is_array(struct json_value value)
+{
+    return first_char(value) == '[';
+}
+
+bool json_is_text(struct json_value value)
+{
+    return first_char(value) == '"';
+}
+
+bool json_is_number(struct json_value value)
+{
+    char c = first_char(value);
+    return c == '-' || (c >= '0' && c <= '9');
+}
+
+void json_raw(struct json_value value, const char **text, size_t *size)
+{
+    *text = "";
+    *size = 0;
+    if (!json_exists(value))
+        return;
+    size_t quote = json_is_text(value) ? 1 : 0;
+    *text = value.document->text + token_of(value)->offset + quote;
+    *size = token_of(value)->size - 2 * quote;
+}
+
+size_t json_size(struct json_value value)
+{
+    return json_exists(value) ? token_of(value)->count : 0;
+}
+
+struct json_value json_first(struct json_value container)
+{
+    if (json_size(container) == 0)
+        return absent;
+    container.token += json_is_object(container) ? 2 : 1;
+    return container;
+}
+
+struct json_value json_next(struct json_value value)
+{
+    if (!json_exists(value) || token_of(value)->next == 0)
+        return absent;
+    value.token = token_of(value)->next;
+    return value;
+}
+
+static struct json_value name_of(struct json_value member)
+{
+    if (!json_exists(member) || !token_of(member)->is_member)
+        return absent;
+    member.token--;
+    return member;
+}
+
+void json_name(struct json_value member, const char **text, size_t *size)
+{
+    json_raw(name_of(member), text, size);
+}
+
+// A name without escapes can only match if it has the right size, so most texts are not read.
+struct json_value json_get(struct json_value object, const char *name)
+{
+    if (!json_is_object(object) || json_size(object) == 0)
+        return absent;
+    const struct json_token *tokens = object.document->tokens;
+    size_t quoted_size = strlen(name) + 2;
+    for (uint32_t at = json_first(object).token; at != 0; at = tokens[at].next) {
+        const struct json_token *key = &tokens[at - 1];
+        if ((key->size == quoted_size || key->has_escapes) &&
+            json_text_equals((struct json_value){object.document, at - 1}, name))
+            return (struct json_value){object.document, at};
+    }
+    return absent;
+}
+
+// Digits only: no sign, fraction or exponent.
+static bool parse_digits(const char *text, size_t size, uint64_t *out)
+{
+    uint64_t value = 0;
+    for (size_t i = 0; i < size; i++) {
+        if (text[i] < '0' || text[i] > '9')
+            return false;
+        uint64_t digit = (uint64_t)(text[i] - '0');
+        if (value > (UINT64_MAX - digit) / 10)
+            return false;
+        value = value * 10 + digit;
+    }
+    *out = value;
+    return true;
+}
+
+bool json_to_u64(struct json_value value, uint64_t *out)
+{
+    const char *text;
+    size_t size;
+    json_raw(value, &text, &size);
+    return json_is_number(value) && parse_digits(text, size, out);
+}
+
+bool json_to_i64(struct json_value value, int64_t *out)
+{
+    const char *text;
+    size_t size;
+    json_raw(value, &text, &size);
+    if (!json_is_number(value))
+        return false;
+    bool is_negative = text[0] == '-';
+    uint64_t magnitude;
+    if (!parse_digits(text + is_negative, size - is_negative, &magnitude))
+        return false;
+    if (magnitude > (uint64_t)INT64_MAX + is_negative)
+        return false;
+    // Negate as unsigned, because the magnitude of INT64_MIN does not fit into int64_t.
+    *out = (int64_t)(is_negative ? 0 - magnitude : magnitude);
+    return true;
+}
+
+bool json_to_double(struct json_value value, double *out)
+{
+    const char *text;
+    size_t size;
+    json_raw(value, &text, &size);
+    return json_is_number(value) && json_scan_double(text, size, out);
+}
+
+bool json_to_bool(struct json_value value, bool *out)
+{
+    char c = first_char(value);
+    if (c != 't' && c != 'f')
+        return false;
+    *out = c == 't';
+    return true;
+}
+
+bool json_to_text(struct json_value value, char *out, size_t capacity)
+{
+    const char *raw;
+    size_t raw_size, size = 0;
+    if (!json_is_text(value) || capacity == 0)
+        return false;
+    json_raw(value, &raw, &raw_size);
+    if (!token_of(value)->has_escapes && raw_size < capacity) {
+        memcpy(out, raw, raw_size);
+        out[raw_size] = '\0';
+        return true;
+    }
+    for (size_t at = 0; at < raw_size;) {
+        struct json_piece piece = json_scan_piece(raw + at, raw_size - at);
+        if (!piece.is_valid || piece.size >= capacity - size)
+            return false;
+        memcpy(out + size, piece.bytes, piece.size);
+        size += piece.size;
+        at += piece.used;
+    }
+    out[size] = '\0';
+    return true;
+}
+
+bool json_text_equals(struct json_value value, const char *text)
+{
+    const char *raw;
+    size_t raw_size;
+    if (!json_is_text(value))
+        return false;
+    json_raw(value, &raw, &raw_size);
+    // A string contains no zero, so strncmp stops at the end of a shorter text.
+    if (!token_of(value)->has_escapes)
+        return strncmp(text, raw, raw_size) == 0 && text[raw_size] == '\0';
+    for (size_t at = 0; at < raw_size;) {
+        struct json_piece piece = json_scan_piece(raw + at, raw_size - at);
+        if (!piece.is_valid || strncmp(text, piece.bytes, piece.size) != 0)
+            return false;
+        text += piece.size;
+        at += piece.used;
+    }
+    return *text == '\0';
+}
+
+bool json_to_hex(struct json_value value, void *out, size_t size)
+{
+    const char *text;
+    size_t text_size;
+    json_raw(value, &text, &text_size);
+    return json_is_text(value) && hex_decode(text, text_size, out, size);
+}

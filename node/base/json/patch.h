@@ -1,0 +1,13 @@
+// Describes how a JSON value differs from an earlier one. docs/reference/api.md, Changes, has the
+// format, and node/web/data/patch.js applies it. The time is linear in the size of the values.
+#ifndef SHOAL_NODE_BASE_JSON_PATCH_H
+#define SHOAL_NODE_BASE_JSON_PATCH_H
+
+#include <stdbool.h>
+#include "node/base/json/json.h"
+
+// Appends the patch that turns `before` into `after`. True if it contains a text value with other
+// characters than digits. Texts are compared whole, so its size does not show how alike two are.
+bool json_patch_write(struct buffer *out, struct json_value before, struct json_value after);
+
+#endif

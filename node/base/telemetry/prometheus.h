@@ -1,0 +1,47 @@
+// Writes metrics in the Prometheus text format 0.0.4 from the numbers of the caller. No I/O and no
+// clock: durations are passed in. An assertion catches invalid names.
+#ifndef SHOAL_NODE_BASE_TELEMETRY_PROMETHEUS_H
+#define SHOAL_NODE_BASE_TELEMETRY_PROMETHEUS_H
+
+#include <stddef.h>
+#include <stdint.h>
+#include "node/base/bytes.h"
+
+struct metrics_text {
+    struct buffer *out;
+    const char *name, *label; // set by the last call that began a metric
+};
+
+struct metrics_label {
+    const char *name, *value;
+};
+
+// Writes a metric without a label. name: "shoal_shares_total", with the base unit; counters, and no
+// others, end with "_total". help: one sentence. number: NaN if unknown.
+void metrics_write(struct metrics_text *text, const char *name, const char *help, double number);
+// Begins a metric with a label. One call of metrics_add follows for each value of the label.
+void metrics_begin(struct metrics_text *text, const char *name, const char *help,
+                   const char *label);
+void metrics_add(struct metrics_text *text, const char *value, double number);
+// Writes a metric that is always 1, and has its facts in several labels.
+void metrics_write_info(struct metrics_text *text, const char *name, const char *help,
+                        const struct metrics_label *labels, size_t count);
+// Adds an info series to the metric that was begun last.
+void metrics_add_info(struct metrics_text *text, const struct metrics_label *labels, size_t count);
+// Appends the value of a label without its quotes.
+void metrics_write_label(struct buffer *out, const char *value);
+
+// Durations in seconds. Bucket i has those up to metrics_bounds[i], the last one all longer ones.
+#define METRICS_BOUNDS_COUNT 17
+extern const double metrics_bounds[METRICS_BOUNDS_COUNT];
+struct metrics_histogram {
+    double sum;
+    uint64_t counts[METRICS_BOUNDS_COUNT + 1];
+};
+// label: NULL for none; then also pass NULL as `value` to metrics_add_histogram.
+void metrics_begin_histogram(struct metrics_text *text, const char *name, const char *help,
+                             const char *label);
+void metrics_add_histogram(const struct metrics_text *text, const char *value,
+                           const struct metrics_histogram *histogram);
+
+#endif

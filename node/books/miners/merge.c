@@ -1,0 +1,172 @@
+//   RECORD_MINED_HERE     script                            -> 1; 0 for a guest; nothing if unknown
+//   RECORD_EARLIER_WORK   coin || key of RECORD_WORK_DAY    -> the work for a coin of earlier pools
+//   RECORD_WORK_ADDED     pool id                           -> nothing; see miners_merge
+#include "node/books/miners/merge.h"
+#include <string.h>
+#include "node/books/miners/miner_book_parts.h"
+#include "node/books/miners/work_list.h"
+
+static bool add_address(void *merge, struct bytes_view script, struct bytes_view value)
+{
+    static const uint8_t is_owner = 1, is_guest = 0;
+    const struct merge_place place = {.kind = RECORD_MINED_HERE};
+    if (miner_book_read_address(value).origin == ORIGIN_GUEST)
+        pool_merge_add(merge, place, script, (struct bytes_view){&is_guest, 1});
+    else
+        pool_merge_put(merge, place, script, (struct bytes_view){&is_owner, 1});
+    return true;
+}
+
+static bool see_last_share(void *context, struct bytes_view script, struct bytes_view value)
+{
+    int64_t *last_s = context, share_s = wall_seconds(miner_book_read_address(value).share_at);
+    (void)script;
+    *last_s = share_s > *last_s ? share_s : *last_s;
+    return true;
+}
+
+int64_t miners_merge_last_share_s(struct pool_merge *merge)
+{
+    int64_t last_s = 0;
+    pool_merge_each(merge, (struct merge_place){.kind = RECORD_ADDRESS}, see_last_share, &last_s);
+    return last_s;
+}
+
+struct days_merge {
+    struct pool_merge *merge;
+    struct merge_coin coin;
+    struct work_days *earlier;
+    bool adds;
+};
+
+static struct merge_place days_of(enum coin coin)
+{
+    return coin == COIN_OWN ? (struct merge_place){.kind = RECORD_WORK_DAY}
+                            : (struct merge_place){RECORD_EARLIER_WORK, true, coin};
+}
+
+// Opens the work of a store, with all of its log as rests of the days. NULL after a failure.
+static struct work_days *open_days(struct pool_merge *merge, const struct env *env,
+                                   struct store *store)
+{
+    if (merge->result != POOL_MERGE_OK)
+        return NULL;
+    struct work_days *days = work_days_new(env, store);
+    if (days == NULL) {
+        merge->result = POOL_MERGE_READ_FAILED;
+        return NULL;
+    }
+    for (struct work_address *address = TAILQ_FIRST(&days->table.all); address != NULL;
+         address = TAILQ_NEXT(address, in_all))
+        work_days_close_days(days, address);
+    return days;
+}
+
+// Afterwards the records of days in the store in use have all of its work.
+static void settle_own(struct pool_merge *merge, const struct env *env)
+{
+    struct work_days *days = open_days(merge, env, merge->to);
+    while (days != NULL && merge->result == POOL_MERGE_OK &&
+           !work_records_is_settled(days->records)) {
+        if (!work_records_settle(days->records))
+            merge->result = POOL_MERGE_READ_FAILED;
+    }
+    work_days_free(days);
+}
+
+// Leaves the work by which each worker of `more` exceeds that of `known`.
+static void subtract(struct work_list *more, const struct work_list *known)
+{
+    size_t kept = 0, at = 0;
+    for (size_t i = 0; i < more->count; i++) {
+        struct worker_work work = more->items[i];
+        while (at < known->count && strcmp(known->items[at].name, work.name) < 0)
+            at++;
+        if (at < known->count && strcmp(known->items[at].name, work.name) == 0)
+            work.shares -= known->items[at].shares;
+        if (work.shares > 0)
+            more->items[kept++] = work;
+    }
+    more->count = kept;
+}
+
+// The day keeps its mark, which refers to the log of the store in use.
+static bool merge_day(void *context, struct bytes_view key, struct bytes_view value)
+{
+    const struct days_merge *days = context;
+    struct work_list more = {0}, day = {0};
+    struct work_key place;
+    struct buffer record;
+    uint64_t mark = 0;
+    if (days->coin.from != COIN_OWN || !work_key_decode(key, &place))
+        work_list_decode(&more, value);
+    else if (work_days_read(days->earlier, &place.payout, place.day, &more) == FOUND_LATER)
+        days->merge->result = POOL_MERGE_READ_FAILED;
+    buffer_init(&record, SIZE_MAX);
+    if (pool_merge_get(days->merge, days_of(days->coin.to), key, &record) == FOUND_YES) {
+        work_list_decode(&day, (struct bytes_view){record.data, record.size});
+        mark = work_list_decode_mark((struct bytes_view){record.data, record.size});
+    }
+    if (!days->adds)
+        subtract(&more, &day);
+    work_list_add(&day, &more);
+    buffer_reset(&record);
+    work_list_encode(&day, (struct bytes_view){NULL, 0}, mark, &record);
+    if (more.count > 0)
+        pool_merge_put(days->merge, days_of(days->coin.to), key,
+                       (struct bytes_view){record.data, record.size});
+    buffer_clear(&record);
+    work_list_clear(&more);
+    work_list_clear(&day);
+    return true;
+}
+
+// A day that has a record is merged already, with its rest.
+static bool merge_rest(void *context, struct bytes_view key, struct bytes_view value)
+{
+    const struct days_merge *days = context;
+    struct buffer record;
+    buffer_init(&record, SIZE_MAX);
+    if (pool_merge_get_earlier(days->merge, days_of(COIN_OWN), key, &record) == FOUND_NO)
+        merge_day(context, key, value);
+    buffer_clear(&record);
+    return true;
+}
+
+// True only the first time for a pool. The mark precedes the work, so that no crash adds it twice.
+static bool begin_adding(struct pool_merge *merge)
+{
+    const struct merge_place marks = {.kind = RECORD_WORK_ADDED};
+    const struct hash256 *id = &merge->from_pool->id;
+    const struct bytes_view key = {id->bytes, sizeof(id->bytes)};
+    struct buffer value;
+    buffer_init(&value, 0);
+    if (hash_equal(id, &merge->to_pool->id) ||
+        pool_merge_get(merge, marks, key, &value) != FOUND_NO)
+        return false;
+    pool_merge_put(merge, marks, key, RECORD_NO_KEY);
+    return true;
+}
+
+// A store that has taken in another one goes on counting from that work, so the larger number of a
+// worker includes the smaller. Only separate stores have different parts of a day.
+void miners_merge(struct pool_merge *merge, const struct env *env, bool is_separate)
+{
+    settle_own(merge, env);
+    struct days_merge days = {.merge = merge, .earlier = open_days(merge, env, merge->from)};
+    if (days.earlier == NULL)
+        return;
+    days.adds = is_separate && begin_adding(merge);
+    pool_merge_kind(merge, RECORD_WORK_ADDED);
+    // First, so that a guest's login does not hide that the owner has used an address before.
+    pool_merge_kind(merge, RECORD_MINED_HERE);
+    pool_merge_each(merge, (struct merge_place){.kind = RECORD_ADDRESS}, add_address, merge);
+    for (unsigned i = 0; i < COINS_RECORDED_MAX; i++) {
+        if (!pool_merge_coin(merge, i, &days.coin) || chain_params_is_aux(days.coin.chain))
+            continue;
+        pool_merge_each(merge, days_of(days.coin.from), merge_day, &days);
+        if (days.coin.from == COIN_OWN)
+            work_records_each_rest(days.earlier->records, merge_rest, &days);
+    }
+    work_days_free(days.earlier);
+}

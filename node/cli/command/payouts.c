@@ -1,0 +1,277 @@
+// `shoal payouts`: the next block's payouts (query.c), and payments of past blocks as a
+// table or a CSV file. The node supplies the file's rows and notes; the command adds its prices.
+#include <stdio.h>
+#include <string.h>
+#include "node/cli/command/period.h"
+#include "node/cli/command/prices.h"
+#include "node/cli/command/text.h"
+#include "node/cli/command/worker.h"
+#include "node/client/node_client.h"
+#include "node/base/text/payment_csv.h"
+#include "node/coin/chain_names.h"
+#include "node/io/zone_file.h"
+
+#define TABLE_ROWS    2000 // the maximum of one answer
+#define FILE_SIZE_MAX (1u << 30)
+#define CURSOR_SIZE   256
+#define GUESTS_SIZE   300 // of the addresses in one note
+
+struct payouts {
+    const struct command_line *line;
+    struct node_client *client;
+    struct command_chains chains;
+    struct command_worker payee; // of the argument, if there is one
+    struct command_period period;
+    struct zone zone;
+    struct payment_csv file;
+    struct payment_csv_note scope; // "" for none
+    char after[CURSOR_SIZE];       // the next page of the file; "": the first, or there is none
+    bool omits_guests;
+    char guests[GUESTS_SIZE]; // the addresses that are in no note yet
+    struct error error;
+};
+
+// Begins a request about the address and the days of the command line.
+static struct json_writer *begin_request(struct payouts *payouts, const char *name)
+{
+    const char *zone = command_line_value(payouts->line, "zone");
+    struct json_writer *request = node_client_request(payouts->client, name);
+    if (payouts->line->arguments[0] != NULL)
+        json_write_text(request, "address", payouts->payee.address);
+    command_period_write(&payouts->period, request);
+    if (zone != NULL)
+        json_write_text(request, "zone", zone);
+    return request;
+}
+
+// NULL with an error.
+static struct json *get_answer(struct payouts *payouts)
+{
+    struct json *json = node_client_answer(payouts->client, &payouts->error);
+    if (json == NULL && payouts->error.code == ERROR_UNKNOWN_COMMAND)
+        error_set_code(
+            &payouts->error, ERROR_UNKNOWN_COMMAND,
+            "the running node is an older release, which cannot list these payments: run "
+            "\"shoal upgrade\" first, or restart the node");
+    return json;
+}
+
+// Scripts that load a plain file take each line on standard error for a flaw of the records.
+static bool is_for_script(const struct payment_csv *file)
+{
+    return file->csv.form == CSV_PLAIN && file->program == TAX_PROGRAM_NONE;
+}
+
+static void name_guests(struct payouts *payouts)
+{
+    payment_csv_add_note(&payouts->file,
+                         "This file %s the payments to these guests of your public node: %s",
+                         payouts->omits_guests ? "leaves out" : "includes", payouts->guests);
+    payouts->guests[0] = '\0';
+}
+
+// The last address of a page can also be the first of the next one.
+static void add_guest(struct payouts *payouts, struct json_value guest)
+{
+    char address[PAYMENT_CSV_ADDRESS_SIZE];
+    if (!json_to_text(json_get(guest, "address"), address, sizeof(address)) ||
+        strstr(payouts->guests, address) != NULL)
+        return;
+    if (strlen(payouts->guests) + 1 + strlen(address) >= GUESTS_SIZE)
+        name_guests(payouts);
+    size_t size = strlen(payouts->guests);
+    snprintf(payouts->guests + size, GUESTS_SIZE - size, "%s%s", size > 0 ? " " : "", address);
+}
+
+static void end_guests(struct payouts *payouts)
+{
+    if (payouts->guests[0] == '\0')
+        return;
+    name_guests(payouts);
+    payment_csv_add_note(
+        &payouts->file, "Hashrate that you have rented can count as a guest. %s",
+        payouts->omits_guests
+            ? "To add such an address, log in with it once at the port for your own miners, and "
+              "make this file again."
+            : "Other guests' payments are not your income. --no-guests leaves out all guests.");
+}
+
+// Adds the next page to the file. Sets *coin to that of the address, if there is one.
+static bool read_page(struct payouts *payouts, enum coin *coin)
+{
+    struct json_writer *request = begin_request(payouts, "payment_rows");
+    if (command_line_has(payouts->line, "all"))
+        json_write_text(request, "miners", "all");
+    if (payouts->omits_guests)
+        json_write_text(request, "miners", "own");
+    if (payouts->after[0] != '\0')
+        json_write_text(request, "after", payouts->after);
+    struct json *json = get_answer(payouts);
+    if (json == NULL)
+        return false;
+    struct json_value page = json_root(json);
+    for (struct json_value v = json_first(json_get(page, "payments")); json_exists(v);
+         v = json_next(v)) {
+        struct payment_csv_row row = {0};
+        row_from_json(&payment_csv_row_schema, v, &row);
+        payment_csv_add(&payouts->file, &row);
+    }
+    for (struct json_value v = json_first(json_get(page, "notes")); json_exists(v);
+         v = json_next(v)) {
+        struct payment_csv_note note = {""};
+        row_from_json(&payment_csv_note_schema, v, &note);
+        payment_csv_add_note(&payouts->file, "%s", note.text);
+    }
+    for (struct json_value v = json_first(json_get(page, "guests"));
+         json_exists(v) && !is_for_script(&payouts->file); v = json_next(v))
+        add_guest(payouts, v);
+    json_to_text(json_get(page, "scope"), payouts->scope.text, sizeof(payouts->scope.text));
+    command_chains_find(&payouts->chains, json_get(page, "chain"), coin);
+    if (!json_to_text(json_get(page, "next"), payouts->after, sizeof(payouts->after)))
+        payouts->after[0] = '\0';
+    json_free(json);
+    return true;
+}
+
+// On standard error, because the file itself is usually redirected, and only one for
+// spreadsheets has notes.
+static void print_warnings(const struct payment_csv *file)
+{
+    for (size_t i = 0; i < file->notes_count; i++)
+        command_fail(EXIT_OK, "%s", file->notes[i].text);
+    for (size_t i = 0; i < COINS_RECORDED_MAX; i++) {
+        if (file->unpriced[i] == 0 || file->program != TAX_PROGRAM_NONE) // which has a note
+            continue;
+        const char *coin = file->labels[i];
+        char advice[100] = "they are older than its first price";
+        if (file->prices[i].count == 0)
+            snprintf(advice, sizeof(advice), "add --price %s=PRICE", coin);
+        command_fail(EXIT_OK, "payments of %s without a price have an empty value (%zu): %s", coin,
+                     file->unpriced[i], advice);
+    }
+}
+
+static int print_file(struct payouts *payouts)
+{
+    struct buffer text;
+    for (enum coin coin = COIN_OWN; coin < COINS_RECORDED_MAX; coin++) {
+        if (payouts->chains.of[coin] != NULL)
+            payouts->file.labels[coin] = chain_label(payouts->chains.of[coin]);
+    }
+    if (!payment_csv_check_prices(&payouts->file, &payouts->error))
+        return command_fail(EXIT_MISUSED, "--price: %s", payouts->error.text);
+    end_guests(payouts);
+    if (payouts->scope.text[0] != '\0' && !is_for_script(&payouts->file))
+        payment_csv_add_note(&payouts->file, "%s", payouts->scope.text);
+    buffer_init(&text, FILE_SIZE_MAX);
+    payment_csv_write(&payouts->file, &text);
+    int status = command_print(&text);
+    print_warnings(&payouts->file);
+    if (payouts->file.program == TAX_PROGRAM_COINTRACKING &&
+        !command_line_has(payouts->line, "zone"))
+        command_fail(EXIT_OK, "the times are in UTC: if your CoinTracking account has another time "
+                              "zone, name it with --zone");
+    return status;
+}
+
+// A node of an older release cannot leave out guests. Its files for tax programs keep working, for
+// scripts that run between the installation and the upgrade. False with an error.
+static bool decide_on_guests(struct payouts *payouts)
+{
+    const struct command_line *line = payouts->line;
+    bool is_required = command_line_has(line, "no-guests");
+    if (line->arguments[0] != NULL || command_line_has(line, "all") ||
+        (payouts->file.program == TAX_PROGRAM_NONE && !is_required))
+        return true;
+    node_client_request(payouts->client, "work_scope");
+    struct json *json = get_answer(payouts);
+    payouts->omits_guests = json != NULL;
+    json_free(json);
+    if (payouts->omits_guests)
+        return true;
+    if (is_required || payouts->error.code != ERROR_UNKNOWN_COMMAND)
+        return false;
+    payment_csv_add_note(&payouts->file,
+                         "If your node is public, this file includes the payments to its guests, "
+                         "because it still runs an older release. To leave them out, run \"shoal "
+                         "upgrade\", and make this file again.");
+    return true;
+}
+
+static int run_csv(struct payouts *payouts)
+{
+    const struct command_line *line = payouts->line;
+    const char *name = command_line_value(line, "zone");
+    struct payment_csv *file = &payouts->file;
+    struct error error;
+    file->csv.zone = &payouts->zone;
+    payment_csv_set_format(file, command_line_value(line, "format"));
+    if (!decide_on_guests(payouts))
+        return command_fail(EXIT_FAILED, "%s", payouts->error.text);
+    if (!zone_file_read(name == NULL ? "UTC" : name, &payouts->zone, &error))
+        return command_fail(EXIT_MISUSED, "--zone: %s", error.text);
+    // The prices come after the first page, which names the coin of a price without COIN=.
+    enum coin usual = COIN_OWN;
+    bool is_read = read_page(payouts, &usual);
+    if (is_read && !command_prices_read(line, &payouts->chains, usual, file->prices))
+        return EXIT_MISUSED;
+    while (is_read && payouts->after[0] != '\0')
+        is_read = read_page(payouts, &usual);
+    return is_read ? print_file(payouts) : command_fail(EXIT_FAILED, "%s", payouts->error.text);
+}
+
+static int run_table(struct payouts *payouts, const struct show_coins *coins)
+{
+    json_write_u64(begin_request(payouts, "payments"), "limit", TABLE_ROWS);
+    struct json *json = get_answer(payouts);
+    if (json == NULL)
+        return command_fail(EXIT_FAILED, "%s", payouts->error.text);
+    int status = command_print_answer(
+        payouts->line, &(struct command_answer){"payments", json_root(json),
+                                                node_client_text(payouts->client), coins});
+    json_free(json);
+    return status;
+}
+
+static int run(struct payouts *payouts)
+{
+    const char *typed = payouts->line->arguments[0];
+    if (typed != NULL &&
+        !command_worker_read_address(payouts->client, typed, &payouts->payee, &payouts->error))
+        return command_fail(EXIT_FAILED, "%s", payouts->error.text);
+    struct json *status = node_client_get(payouts->client, "status", &payouts->error);
+    if (status == NULL)
+        return command_fail(EXIT_FAILED, "%s", payouts->error.text);
+    struct show_coins coins = show_coins(json_root(status));
+    bool is_known = command_chains_read(&payouts->chains, json_root(status));
+    json_free(status);
+    if (!command_line_has(payouts->line, "csv"))
+        return run_table(payouts, &coins);
+    return is_known ? run_csv(payouts)
+                    : command_fail(EXIT_FAILED, "the chain of the node is unknown to this program: "
+                                                "use the program that the node runs");
+}
+
+int command_payouts(struct command_line *line)
+{
+    bool is_csv = command_line_has(line, "csv"), has_address = line->arguments[0] != NULL;
+    struct payouts payouts = {.line = line};
+    if (command_line_has(line, "all") && (!is_csv || has_address))
+        return command_fail(EXIT_MISUSED, "--all needs --csv, and no ADDRESS");
+    if (command_line_has(line, "no-guests") &&
+        (!is_csv || has_address || command_line_has(line, "all")))
+        return command_fail(EXIT_MISUSED, "--no-guests needs --csv, and neither ADDRESS nor --all");
+    if (!is_csv && tax_program_find(command_line_value(line, "format")) != TAX_PROGRAM_NONE)
+        return command_fail(EXIT_MISUSED, "the file for a tax program needs --csv");
+    if (!command_period_read(line, &payouts.period))
+        return EXIT_MISUSED;
+    if (!is_csv && !has_address)
+        return command_query(line);
+    payouts.client = node_client_open(line->config.data, &payouts.error);
+    if (payouts.client == NULL)
+        return command_fail_unreached(line, payouts.error.text);
+    int status = run(&payouts);
+    node_client_close(payouts.client);
+    payment_csv_clear(&payouts.file);
+    return status;
+}

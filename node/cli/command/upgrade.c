@@ -1,0 +1,118 @@
+// `shoal upgrade`: the running node starts the installed version, which takes over from it. The
+// command waits for the result, first at the one, then at the other.
+#include <poll.h>
+#include <stdio.h>
+#include <string.h>
+#include "node/cli/command/line.h"
+#include "node/client/node_client.h"
+
+#define LOOK_MS   100
+#define TRIES_MAX 100 // without an answer, while the node changes
+// A node ends its attempt on a full disk within this many looks, unless it is of an earlier
+// release.
+#define FULL_LOOKS_MAX 10
+
+// Connects again for each request, because another process answers after the upgrade. The answer
+// stays valid until the next request.
+static struct json *get(const struct command_line *line, const char *command,
+                        struct node_client **client, struct error *error)
+{
+    node_client_close(*client);
+    *client = node_client_open(line->config.data, error);
+    return *client == NULL ? NULL : node_client_get(*client, command, error);
+}
+
+static bool get_text(struct json_value object, const char *name, char *text, size_t capacity)
+{
+    text[0] = '\0';
+    return json_to_text(json_get(object, name), text, capacity);
+}
+
+static bool has_disk_trouble(struct json_value status, struct error *trouble)
+{
+    return get_text(json_get(status, "store"), "problem", trouble->text, sizeof(trouble->text));
+}
+
+// An earlier release waits for space, and a package manager would wait with it. Returns
+// EXIT_FAILED, or -1 to wait on.
+static int watch_disk(struct json_value status, int *full_looks)
+{
+    struct error trouble;
+    bool is_full = json_text_equals(json_get(json_get(status, "store"), "health"), "disk_full");
+    *full_looks = is_full ? *full_looks + 1 : 0;
+    if (*full_looks < FULL_LOOKS_MAX || !has_disk_trouble(status, &trouble))
+        return -1;
+    return command_fail(
+        EXIT_FAILED, "not upgraded yet, the running version waits up to 30 minutes for space: %s",
+        trouble.text);
+}
+
+// EXIT_OK or EXIT_FAILED once there is a result, else -1.
+static int print_result(struct json_value status)
+{
+    char state[16], before[64], version[64];
+    struct error problem;
+    int64_t silence_ms = 0;
+    struct json_value upgrade = json_get(status, "upgrade");
+    get_text(upgrade, "state", state, sizeof(state));
+    if (strcmp(state, "loading") == 0)
+        return -1;
+    if (strcmp(state, "done") != 0) {
+        get_text(upgrade, "problem", problem.text, sizeof(problem.text));
+        return command_fail(EXIT_FAILED, "not upgraded, the running version continues: %s",
+                            problem.text);
+    }
+    get_text(upgrade, "before", before, sizeof(before));
+    get_text(status, "version", version, sizeof(version));
+    json_to_i64(json_get(upgrade, "silence_ms"), &silence_ms);
+    printf("upgraded from %s to %s; miners waited for %lld ms\n", before, version,
+           (long long)silence_ms);
+    return EXIT_OK;
+}
+
+static int await_result(const struct command_line *line, struct node_client **client)
+{
+    struct error error;
+    int result = -1, full_looks = 0;
+    for (int tries = 0; result < 0 && tries < TRIES_MAX; tries++) {
+        poll(NULL, 0, LOOK_MS);
+        struct json *json = get(line, "status", client, &error);
+        if (json == NULL)
+            continue;
+        tries = 0;
+        result = print_result(json_root(json));
+        if (result < 0)
+            result = watch_disk(json_root(json), &full_looks);
+        json_free(json);
+    }
+    return result >= 0 ? result : command_fail(EXIT_FAILED, "%s", error.text);
+}
+
+int command_upgrade(struct command_line *line)
+{
+    struct error error;
+    struct node_client *client = NULL;
+    int status;
+    struct json *json = get(line, "status", &client, &error);
+    if (json == NULL)
+        status = command_fail_unreached(line, error.text);
+    // Earlier releases do not refuse this themselves. It precedes EXIT_UNREACHED, after which an
+    // installer restarts the node, and the records in its memory are lost.
+    else if (has_disk_trouble(json_root(json), &error))
+        status = command_fail(EXIT_FAILED,
+                              "not upgraded, the running version continues: %s; afterwards run "
+                              "\"shoal upgrade\"",
+                              error.text);
+    else if (!json_exists(json_get(json_root(json), "upgrade")))
+        status = command_fail(EXIT_UNREACHED,
+                              "the running version cannot be upgraded live: restart the node");
+    else {
+        json_free(json);
+        json = get(line, "upgrade", &client, &error);
+        status = json == NULL ? command_fail(EXIT_FAILED, "%s", error.text)
+                              : await_result(line, &client);
+    }
+    json_free(json);
+    node_client_close(client);
+    return status;
+}

@@ -1,0 +1,278 @@
+// Formats the documents on one address for terminals: "address", "payments" and "statement".
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include "node/cli/show/parts.h"
+#include "node/base/text/units.h"
+
+static double get_decimal(struct json_value object, const char *name)
+{
+    return strtod(show_get_text(object, name).value, NULL);
+}
+
+static bool is_paid_often(struct json_value earnings)
+{
+    double wait_s = show_get_double(earnings, "next_payment_s");
+    return wait_s > 0 && wait_s <= SHOW_RARE_S;
+}
+
+// When money comes, and how much.
+static void show_next_payment(struct json_value payment, const char *label, struct show_out *out)
+{
+    double wait_s = show_get_double(payment, "wait_s");
+    bool is_rare = wait_s > SHOW_RARE_S;
+    if (!(wait_s > 0))
+        return;
+    if (is_rare)
+        show_line(out, label, "%s", show_odds(wait_s).value);
+    show_line(out, is_rare ? "" : label, "about %s, once in %s on average",
+              show_estimate(show_get_double(payment, "sats"), out->coin).value,
+              show_average(wait_s).value);
+}
+
+static void show_best_share(struct json_value document, struct show_out *out)
+{
+    char best[UNITS_TEXT_SIZE], block[UNITS_TEXT_SIZE];
+    double difficulty = show_get_double(document, "best_difficulty");
+    double part = show_get_double(json_get(document, "earnings"), "best_part");
+    if (!(difficulty > 0))
+        return;
+    units_count(difficulty, best);
+    units_count(difficulty / part, block);
+    show_line(out, "best share", "difficulty %s%s%s", best, part > 0 ? "; a block needs " : "",
+              part > 0 ? block : "");
+}
+
+// An average that no block pays is left out: the explanation says that a lot decides.
+static void show_owed(struct json_value document, struct show_out *out)
+{
+    struct json_value window = json_get(document, "window");
+    double later = get_decimal(json_get(document, "pending"), "credited");
+    double credited = later + get_decimal(window, "weight");
+    bool is_paid = get_decimal(document, "next_block_sats") > 0;
+    if (is_paid)
+        show_line(out, "pool's block", "the next one pays %s",
+                  show_get_amount(document, "next_block_sats", out).value);
+    show_line(out, is_paid ? "" : "pool's block", "%s",
+              show_get_text(document, "explanation").value);
+    if (show_get_double(window, "part") > 0 || later > 0)
+        show_line(out, "work",
+                  "%s of all work that this block pays for; %s of your recent work counts within "
+                  "about %s blocks of the coin",
+                  show_get_part(window, "part").value,
+                  show_part(credited > 0 ? later / credited : 0).value,
+                  out->has_fast_blocks ? "sixty" : "six");
+}
+
+static void show_solo(struct json_value solo, struct show_out *out)
+{
+    struct show_out aux_out = show_for_aux(out);
+    show_line(out, "solo", "%s chance of finding a block of %s within a year, at %s",
+              show_chance(show_get_double(solo, "block_chance_year")).value,
+              show_get_amount(solo, "value_sats", out).value,
+              show_get_hashrate(solo, "hashrate").value);
+    if (json_is_present(json_get(solo, "aux_value_sats")))
+        show_line(out, "", "a solo block of %s pays %s", out->aux_name,
+                  show_get_amount(solo, "aux_value_sats", &aux_out).value);
+}
+
+// The hashrate of the earnings is that of an hour, which outlasts the last connection.
+static void show_earnings(struct json_value document, struct show_out *out)
+{
+    struct json_value earnings = json_get(document, "earnings"), solo = json_get(earnings, "solo");
+    if (show_get_number(document, "connections") == 0 &&
+        !show_get_bool(json_get(document, "credited"), "is_elsewhere"))
+        return;
+    bool has_fall_back = show_get_double(earnings, "split_hashrate") > 0;
+    bool is_divided = has_fall_back || json_is_object(solo);
+    if (has_fall_back)
+        show_line(out, "fall-back",
+                  "another pool gets %s, which is not counted in these odds and earnings",
+                  show_get_hashrate(earnings, "split_hashrate").value);
+    bool has_income = show_get_double(earnings, "hashrate") > 0 &&
+                      !show_is_too_fast(show_get_double(earnings, "solo_wait_s"));
+    if (has_income && is_paid_often(earnings))
+        show_line(out, "per day", "%s on average at %s", show_daily_income(earnings, 1, out).value,
+                  is_divided ? show_get_hashrate(earnings, "hashrate").value : "this hashrate");
+    else if (has_income)
+        show_line(out, "long run", "%s a day on average; nothing arrives between payments",
+                  show_daily_income(earnings, 1, out).value);
+    if (json_is_object(solo))
+        show_solo(solo, out);
+    else if (show_get_double(earnings, "block_chance_year") > 0)
+        show_line(out, "own block", "%s chance of finding one within a year",
+                  show_chance(show_get_double(earnings, "block_chance_year")).value);
+}
+
+static void show_credited(struct json_value credited, struct show_out *out)
+{
+    if (show_get_bool(credited, "is_elsewhere") && show_get_double(credited, "hashrate") > 0)
+        show_line(out, "all nodes", "%s, by %s in the share-chain",
+                  show_get_hashrate(credited, "hashrate").value,
+                  show_get_count(credited, "shares", "share").value);
+}
+
+static void show_aux(struct json_value aux, struct show_out *out)
+{
+    struct json_value addresses = json_get(aux, "addresses");
+    for (struct json_value v = json_first(addresses); json_exists(v); v = json_next(v))
+        show_line(out, out->aux_name, "paid to %s, which is in %s of your work",
+                  show_get_payee(v).value, show_get_part(v, "part").value);
+    show_problem_of(out, out->aux_name, "", aux, "advice");
+}
+
+static void show_own_workers(struct json_value document, struct show_out *out)
+{
+    write_text(out->text, "\n");
+    show_table(out, show_workers_table(document), "No worker of this address has mined here.\n");
+    int64_t shown = (int64_t)json_size(json_get(document, "workers"));
+    int64_t count = show_get_number(document, "workers_count");
+    if (count > shown)
+        write_format(out->text, "and %" PRId64 " more: shoal workers %s\n", count - shown,
+                     show_get_payee(document).value);
+}
+
+static void add_state(struct text_table *table, struct json_value row, const struct show_rows *rows)
+{
+    (void)rows;
+    struct show_text state = show_get_text(row, "place");
+    if (json_is_present(json_get(row, "loss")) && strcmp(state.value, "orphaned") != 0)
+        text_table_add(table, "lost");
+    else if (strcmp(state.value, "in_chain") == 0)
+        text_table_add(table, show_get_depth(row, "in the chain").value);
+    else if (show_get_bool(row, "is_unconfirmed"))
+        text_table_add(table, "unconfirmed");
+    else
+        text_table_add(table, state.value[0] == '\0' ? "not in the chain yet" : state.value);
+}
+
+static const struct show_cell paid_layout[] = {
+    {.member = "height"},   {.member = "amount_sats"},
+    {.member = "found_at"}, {.member = "place", .head = "state", .add = add_state},
+    {.member = NULL},
+};
+
+static void show_paid(struct json_value paid, int64_t now, struct show_out *out)
+{
+    struct show_rows rows = {.list = paid, .now = now, .coin = out->coin};
+    write_text(out->text, "\n");
+    show_table(out, show_list_table(show_schema("address", "paid"), paid_layout, &rows),
+               "No block of the pool has paid this address yet.\n");
+}
+
+void show_address(struct json_value document, struct show_out *out)
+{
+    show_line(out, "address", "%s", show_get_payee(document).value);
+    bool is_connected = show_get_number(document, "connections") > 0;
+    show_line(out, "hashrate", "%s%s, %s (24 h); %s, %s",
+              is_connected ? show_get_hashrate(document, "hashrate_10m").value : "not connected",
+              is_connected ? " (10 min)" : "", show_get_hashrate(document, "hashrate_24h").value,
+              show_get_count(document, "workers_count", "worker").value,
+              show_get_count(document, "connections", "connection").value);
+    show_credited(json_get(document, "credited"), out);
+    struct show_out aux_out = show_for_aux(out);
+    show_next_payment(json_get(json_get(document, "earnings"), "payment"), "payment", out);
+    show_next_payment(json_get(json_get(document, "aux"), "payment"), out->aux_name, &aux_out);
+    show_best_share(document, out);
+    show_owed(document, out);
+    show_earnings(document, out);
+    show_aux(json_get(document, "aux"), out);
+    show_own_workers(document, out);
+    int64_t now = show_get_number(document, "now");
+    struct json_value aux_paid = json_get(json_get(document, "aux"), "paid");
+    show_paid(json_get(document, "paid"), now, out);
+    if (json_size(aux_paid) > 0)
+        show_paid(aux_paid, now, &aux_out);
+}
+
+static const struct show_cell sums_layout[] = {
+    {.member = "period"},
+    {.member = "payments"},
+    {.member = "amount_sats"},
+    {.member = NULL},
+};
+
+// The sums of the document's own address, or of a related one.
+static void show_sums(struct json_value payee, struct show_out *out)
+{
+    bool is_aux = show_get_bool(payee, "is_aux");
+    struct show_rows rows = {.list = json_get(payee, "sums"),
+                             .coin = is_aux ? out->aux_coin : out->coin};
+    const char *label = is_aux ? out->aux_name : "address";
+    struct show_text chain = show_get_text(payee, "chain"), coin = show_get_text(payee, "coin");
+    if (show_get_bool(payee, "is_earlier_coin")) {
+        label = chain.value;
+        rows.coin = json_is_null(json_get(payee, "coin")) ? chain.value : coin.value;
+    }
+    write_text(out->text, "\n");
+    show_line(out, label, "%s", show_get_payee(payee).value);
+    if (json_is_null(json_get(payee, "total")))
+        show_line(out, "", "its payments: shoal payouts %s", show_get_payee(payee).value);
+    else
+        show_table(out, show_list_table(show_schema("payments", "sums"), sums_layout, &rows),
+                   "No block has paid this address in this period.\n");
+}
+
+static void show_notes(struct json_value list, struct show_out *out)
+{
+    for (struct json_value v = json_first(list); json_exists(v); v = json_next(v))
+        show_problem_of(out, "note", "", v, "text");
+}
+
+static void show_unconfirmed(struct json_value list, struct show_out *out)
+{
+    struct show_out aux_out = show_for_aux(out);
+    if (json_size(list) > 0)
+        write_text(out->text, "\n");
+    for (struct json_value row = json_first(list); json_exists(row); row = json_next(row)) {
+        const struct show_out *coin = show_get_bool(row, "is_aux") ? &aux_out : out;
+        show_line(out, "unconfirmed", "%s in block %" PRId64,
+                  show_get_amount(row, "amount_sats", coin).value, show_get_number(row, "height"));
+    }
+}
+
+void show_payments(struct json_value document, struct show_out *out)
+{
+    struct json_value related = json_get(document, "related");
+    show_line(out, "months", "in %s; --csv lists each payment",
+              show_get_text(document, "zone").value);
+    show_notes(json_get(document, "gaps"), out);
+    show_notes(json_get(document, "notes"), out);
+    show_sums(document, out);
+    for (struct json_value v = json_first(related); json_exists(v); v = json_next(v))
+        show_sums(v, out);
+    show_unconfirmed(json_get(document, "unconfirmed"), out);
+}
+
+static void add_name(struct text_table *table, struct json_value row, const struct show_rows *rows)
+{
+    (void)rows;
+    struct show_text name = show_get_text(row, "name");
+    text_table_add(table, name.value[0] == '\0' ? "(unnamed)" : name.value);
+}
+
+static const struct show_cell statement_layout[] = {
+    {.member = "name", .add = add_name},
+    {.member = "shares"},
+    {.member = "part"},
+    {.member = "amount"},
+    {.member = NULL},
+};
+
+void show_statement(struct json_value document, struct show_out *out)
+{
+    struct show_rows rows = show_rows(document, "workers");
+    show_line(out, "address", "%s", show_get_payee(document).value);
+    show_line(out, "period", "%s to %s (UTC days)", show_get_text(document, "since").value,
+              show_get_text(document, "until").value);
+    show_line(out, "sum", "%s; %s left", show_get_text(document, "sum").value,
+              show_get_text(document, "rest").value);
+    show_line(out, "method", "%s", show_get_text(document, "explanation").value);
+    if (json_exists(json_get(document, "scope"))) // earlier releases have none
+        show_line(out, show_get_bool(document, "is_incomplete") ? "warning" : "scope", "%s",
+                  show_get_text(document, "scope").value);
+    write_text(out->text, "\n");
+    show_table(out, show_list_table(show_schema("statement", "workers"), statement_layout, &rows),
+               "No worker of this address has mined here in this period.\n");
+}

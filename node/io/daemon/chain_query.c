@@ -1,0 +1,224 @@
+// Blocks are looked up by height, because some daemons report confirmations for blocks that have
+// left the best chain.
+//
+// An address can lead to a daemon of another coin from one call to the next, without a failed call.
+// Its ids would make orphans of all blocks of the pool. So each request ends with the question for
+// the anchor, and the answers count only if that one is right.
+#include "node/io/daemon/chain_query.h"
+#include <stdlib.h>
+#include <string.h>
+#include "node/base/encoding/hex.h"
+#include "node/base/memory.h"
+#include "node/coin/block_payouts.h"
+#include "node/io/daemon/internal.h"
+
+#define HTTP_FORBIDDEN 403 // rpcwhitelist lacks the call
+// A block can be larger than any answer that the node accepts, and only its coinbase is needed.
+#define BLOCK_ANSWER_SIZE (2 * BLOCK_PAYOUTS_SIZE_MAX + 1024)
+
+_Static_assert(WATCH_QUESTIONS_MAX < MANY_CALLS_MAX, "the question for the anchor fits, too");
+
+const struct block_template *watch_template(const struct backend *backend)
+{
+    const struct templates_state *templates = &backend->templates;
+    return backend->active == NO_DAEMON || templates->is_doubted ? NULL : templates->current;
+}
+
+// The subsidy tells the pace. Only exactly the usual one shows slow blocks: four halvings by height
+// take it below that of fast ones.
+static enum watch_pace read_pace(const struct backend *backend,
+                                 const struct block_template *current)
+{
+    const struct chain_params *params = backend->config.params;
+    if (params->fast_time == 0)
+        return WATCH_PACE_OF_POOL;
+    uint64_t subsidy = block_template_subsidy(current);
+    uint64_t usual = chain_subsidy(params, PACE_USUAL, current->height);
+    bool disagrees = activation_disagrees(&backend->daemons[backend->active]);
+    if (current->min_time <= params->fast_time)
+        return subsidy < usual || disagrees ? WATCH_PACE_ALREADY_FAST : WATCH_PACE_OF_POOL;
+    return disagrees && subsidy == usual ? WATCH_PACE_STILL_SLOW : WATCH_PACE_OF_POOL;
+}
+
+bool watch_tip(const struct backend *backend, struct watch_tip *tip)
+{
+    const struct block_template *current = watch_template(backend);
+    if (current == NULL)
+        return false;
+    *tip = (struct watch_tip){current->prev, current->height - 1,
+                              current->min_time > 0 ? current->min_time - 1 : 0,
+                              read_pace(backend, current)};
+    return true;
+}
+
+bool watch_is_busy(const struct backend *backend)
+{
+    return backend->watch.many.is_running || daemon_call_is_pending(&backend->watch.block.call);
+}
+
+static void write_call(void *context, size_t i, struct json_writer *writer)
+{
+    const struct backend *backend = context;
+    const struct watch_question *question = &backend->watch.questions[i];
+    char text[65];
+    if (question->is_by_id) {
+        hash_to_display(&question->id, text);
+        rpc_begin_call(writer, i, "getblockheader");
+        json_write_text(writer, NULL, text);
+        json_write_bool(writer, NULL, true);
+    } else {
+        rpc_begin_call(writer, i, "getblockhash");
+        json_write_i64(writer, NULL, question->height);
+    }
+    rpc_end_call(writer);
+}
+
+static bool receive_reply(void *context, size_t i, const struct rpc_reply *reply)
+{
+    struct backend *backend = context;
+    const struct watch_question *question = &backend->watch.questions[i];
+    struct watch_answer *answer = &backend->watch.answers[i];
+    struct watch_tip tip;
+    char text[65] = "";
+    if (reply->is_error) {
+        // Daemons differ in their codes. An error about a block of the chain says nothing about it.
+        bool is_absent =
+            question->is_by_id || (watch_tip(backend, &tip) && question->height > tip.height);
+        answer->is_given = is_absent && reply->code != RPC_WARMING_UP;
+        return true;
+    }
+    answer->id = question->id;
+    answer->has_block = question->is_by_id || (json_to_text(reply->result, text, sizeof(text)) &&
+                                               hash_from_display(&answer->id, text));
+    answer->is_given = answer->has_block;
+    return true;
+}
+
+// The caller repeats the questions that got no answer.
+static void on_ended(void *context, const char *error)
+{
+    struct backend *backend = context;
+    const struct watch_state *watch = &backend->watch;
+    const struct watch_answer *anchor = &watch->answers[watch->count];
+    (void)error;
+    if (!hash_equal(&anchor->id, &backend->config.anchor)) {
+        if (anchor->has_block)
+            probe_doubt(backend_active(backend));
+        return;
+    }
+    for (size_t i = 0; i < watch->count; i++) {
+        const struct watch_answer *answer = &watch->answers[i];
+        if (answer->is_given)
+            watch->events.answered(watch->events.context, &watch->questions[i],
+                                   answer->has_block ? &answer->id : NULL);
+    }
+}
+
+void watch_ask(struct backend *backend, const struct watch_question *questions, size_t count,
+               const struct watch_events *events)
+{
+    struct coin_daemon *daemon = backend_active(backend);
+    struct watch_state *watch = &backend->watch;
+    struct error error;
+    watch->events = *events;
+    watch->count = count;
+    memcpy(watch->questions, questions, count * sizeof(*questions));
+    memset(watch->answers, 0, (count + 1) * sizeof(*watch->answers));
+    if (!hash_is_zero(&backend->config.anchor))
+        watch->questions[count++] = (struct watch_question){.height = backend->config.header_floor};
+    const struct many_spec spec = {.client = &daemon->client,
+                                   .has_batch = &daemon->has_batch,
+                                   .count = count,
+                                   .timeout_ms = coin_daemon_timeout_ms(daemon),
+                                   .write = write_call,
+                                   .take = receive_reply,
+                                   .ended = on_ended,
+                                   .context = backend};
+    many_start(&watch->many, &spec, &error);
+}
+
+// The beginning of the text in the member "result"; size 0 if that is no text. The answer for a
+// large block is cut, so a parser would refuse it.
+static struct bytes_view find_result(const struct buffer *body)
+{
+    static const char name[] = "\"result\"";
+    const uint8_t *at = memmem(body->data, body->size, name, sizeof(name) - 1);
+    const uint8_t *end = body->data + body->size;
+    if (at == NULL)
+        return (struct bytes_view){NULL, 0};
+    at += sizeof(name) - 1;
+    while (at < end && (*at == ':' || *at <= ' '))
+        at++;
+    if (at == end || *at++ != '"')
+        return (struct bytes_view){NULL, 0};
+    size_t size = (size_t)(end - at), size_max = 2 * (size_t)BLOCK_PAYOUTS_SIZE_MAX;
+    size = size < size_max ? size : size_max;
+    const uint8_t *quote = memchr(at, '"', size);
+    return (struct bytes_view){at, quote == NULL ? size : (size_t)(quote - at)};
+}
+
+static void on_block(void *context, const struct daemon_answer *answer)
+{
+    struct coin_daemon *daemon = context;
+    const struct watch_events *events = &daemon->backend->watch.events;
+    if (answer->body == NULL) {
+        if (answer->status == HTTP_FORBIDDEN)
+            events->block_arrived(events->context, NULL, 0, answer->error->text);
+        return;
+    }
+    struct bytes_view hex = find_result(answer->body);
+    size_t size = hex.size / 2;
+    uint8_t *bytes = memory_new(size + 1, 1);
+    if (size >= HEADER_SIZE && hex_decode((const char *)hex.data, hex.size, bytes, size)) {
+        events->block_arrived(events->context, bytes, size, NULL);
+    } else {
+        struct error error = {.text = "the answer to getblock is not a block"};
+        struct rpc_reply reply = {.is_error = false};
+        json_free(daemon_parse_reply(&daemon->client, answer, "getblock", &reply, &error));
+        if (reply.is_error && reply.code != RPC_WARMING_UP)
+            events->block_arrived(events->context, NULL, 0, error.text);
+    }
+    free(bytes);
+}
+
+static bool can_supply(const struct backend *backend, unsigned excluded, size_t daemon)
+{
+    return daemon < backend->config.daemons_count && (excluded >> daemon & 1) == 0 &&
+           (daemon == backend->active || backend->daemons[daemon].state == DAEMON_READY);
+}
+
+bool watch_choose_daemon(const struct backend *backend, unsigned excluded, size_t *daemon)
+{
+    if (!can_supply(backend, excluded, *daemon))
+        *daemon = backend->active;
+    for (size_t i = 0; i < backend->config.daemons_count && !can_supply(backend, excluded, *daemon);
+         i++)
+        *daemon = i;
+    return can_supply(backend, excluded, *daemon);
+}
+
+uint64_t watch_arrivals(const struct backend *backend)
+{
+    uint64_t sum = 0;
+    for (size_t i = 0; i < backend->config.daemons_count; i++)
+        sum += can_supply(backend, 0, i) ? backend->daemons[i].failures_count + 1 : 0;
+    return sum;
+}
+
+void watch_request_block(struct backend *backend, size_t daemon, const struct hash256 *id,
+                         const struct watch_events *events)
+{
+    char text[65];
+    hash_to_display(id, text);
+    backend->watch.events = *events;
+    struct json_writer *writer = call_slot_begin(&backend->watch.block, "getblock");
+    json_write_text(writer, NULL, text);
+    // Early releases of Dogecoin Core 1.14 accept only a boolean here, btcd only a number.
+    if (backend->config.is_aux)
+        json_write_bool(writer, NULL, false);
+    else
+        json_write_i64(writer, NULL, 0);
+    backend->watch.block.cut_size = BLOCK_ANSWER_SIZE;
+    call_slot_send(&backend->watch.block, &backend->daemons[daemon],
+                   backend->config.template_timeout_ms, on_block, false);
+}

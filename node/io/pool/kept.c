@@ -1,0 +1,204 @@
+// RECORD_RULES has no key. Its value is the pool file. RECORD_RULES_SPARE repeats it in another
+// table, because the payments and gaps of a store cannot be assigned to a coin without its pool.
+#include "node/io/pool/kept.h"
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <fnmatch.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+#include "node/base/encoding/hex.h"
+#include "node/base/limits.h"
+#include "node/base/memory.h"
+#include "sharechain/pool/built_in.h"
+#include "sharechain/store/record.h"
+
+#define PATH_SIZE (CONFIG_PATH_SIZE + 64)
+
+static int compare_ages(const void *a, const void *b)
+{
+    const struct pool_kept *left = a, *right = b;
+    if (left->changed_ns != right->changed_ns)
+        return left->changed_ns > right->changed_ns ? -1 : 1;
+    return strcmp(left->name, right->name);
+}
+
+static bool read_entry(DIR *folder, const char *name, struct pool_kept *kept)
+{
+    struct stat status = {.st_mode = S_IFREG}; // if it is unknown, pool_kept_open reports why
+    *kept = (struct pool_kept){.store = NULL};
+    if ((fnmatch("????????????????.mdb", name, 0) != 0 &&
+         fnmatch("????????????????.mdb.[0-9]*", name, 0) != 0) ||
+        strlen(name) >= sizeof(kept->name) ||
+        !hex_decode(name, 2 * sizeof(kept->id), kept->id, sizeof(kept->id)))
+        return false;
+    memcpy(kept->name, name, strlen(name));
+    (void)fstatat(dirfd(folder), name, &status, 0);
+    kept->bytes = (uint64_t)status.st_size;
+    kept->changed_ns =
+        (int64_t)((uint64_t)status.st_mtim.tv_sec * 1000000000 + (uint64_t)status.st_mtim.tv_nsec);
+    return S_ISREG(status.st_mode);
+}
+
+bool pool_kept_list(const char *data, struct pool_kept **items, size_t *count)
+{
+    char path[PATH_SIZE];
+    size_t capacity = 0;
+    snprintf(path, sizeof(path), "%s/chain", data);
+    *items = NULL;
+    *count = 0;
+    DIR *folder = opendir(path);
+    if (folder == NULL)
+        return false;
+    for (const struct dirent *entry; errno = 0, (entry = readdir(folder)) != NULL;) {
+        *items = memory_grow(*items, *count, &capacity, sizeof(**items));
+        *count += read_entry(folder, entry->d_name, &(*items)[*count]) ? 1 : 0;
+    }
+    int failure = errno;
+    closedir(folder);
+    if (*count > 0)
+        qsort(*items, *count, sizeof(**items), compare_ages);
+    errno = failure;
+    return failure == 0;
+}
+
+static bool copy_file(int from, const char *path)
+{
+    int to = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+    bool is_copied = to >= 0 && store_lmdb_copy_file(from, to);
+    return to >= 0 && close(to) == 0 && is_copied;
+}
+
+static void remove_folder(const char *path)
+{
+    DIR *folder = opendir(path);
+    for (const struct dirent *entry; folder != NULL && (entry = readdir(folder)) != NULL;)
+        (void)unlinkat(dirfd(folder), entry->d_name, 0);
+    if (folder != NULL)
+        closedir(folder);
+    (void)rmdir(path);
+}
+
+// A store needs a folder of its own, but only until it is open. Opening repairs it, so a damaged
+// one is copied. So is any on a file system without links.
+static void open_store(struct pool_kept *kept, const char *data)
+{
+    char path[PATH_SIZE], folder[PATH_SIZE], place[PATH_SIZE];
+    snprintf(path, sizeof(path), "%s/chain/%s", data, kept->name);
+    snprintf(folder, sizeof(folder), "%s/chain/reading", data);
+    snprintf(place, sizeof(place), "%s/chain/reading/store.mdb", data);
+    remove_folder(folder); // left by a crash
+    int file = open(path, O_RDONLY | O_CLOEXEC);
+    bool is_intact = file >= 0 && store_lmdb_is_intact(file);
+    const struct store_lmdb_options options = {.path = folder,
+                                               .lock = is_intact ? STORE_READ_ONLY : 0};
+    if (file >= 0 && mkdir(folder, 0700) == 0 &&
+        ((is_intact && linkat(AT_FDCWD, path, AT_FDCWD, place, AT_SYMLINK_FOLLOW) == 0) ||
+         copy_file(file, place)))
+        kept->store = store_lmdb_open(&options, &kept->error);
+    else
+        error_set(&kept->error, "%s", strerror(errno));
+    if (file >= 0)
+        close(file);
+    remove_folder(folder);
+}
+
+static bool note_loss(void *context, struct bytes_view key, struct bytes_view value)
+{
+    struct pool_kept *kept = context;
+    (void)value;
+    kept->has_lost |= key.size == 1 && (key.data[0] & STORE_OWN_TABLES) != 0;
+    return true;
+}
+
+// A mark is from the repair at this opening, or from one on which no node has acted.
+static enum found read_losses(struct pool_kept *kept)
+{
+    return record_each(
+        kept->store,
+        &(struct record_walk){.kind = RECORD_DAMAGE, .visitor = note_loss, .context = kept});
+}
+
+static enum found read_copy(struct store *store, enum record_kind kind, struct pool *pool)
+{
+    struct buffer text;
+    struct pool_error error;
+    buffer_init(&text, LIMIT_POOL_FILE_SIZE);
+    enum found found = record_get(store, kind, RECORD_NO_KEY, &text);
+    if (found == FOUND_YES && !pool_parse((const char *)text.data, text.size, pool, &error))
+        found = FOUND_NO;
+    buffer_clear(&text);
+    return found;
+}
+
+static enum found read_rules(struct store *store, struct pool *pool)
+{
+    enum found found = read_copy(store, RECORD_RULES, pool);
+    return found == FOUND_NO ? read_copy(store, RECORD_RULES_SPARE, pool) : found;
+}
+
+static bool has_id(const struct pool *pool, const struct hash256 *id)
+{
+    return memcmp(pool->id.bytes, id->bytes, POOL_KEPT_ID_SIZE) == 0;
+}
+
+static bool find_known(const char *data, const struct hash256 *id, struct pool *pool)
+{
+    if (pool_earlier_read(data, id, pool) && has_id(pool, id))
+        return true;
+    for (size_t i = 0; pool_built_in_name(i) != NULL; i++) {
+        if (pool_built_in_find(pool_built_in_name(i), pool) && has_id(pool, id))
+            return true;
+    }
+    return false;
+}
+
+static bool find_pool(struct pool_kept *kept, const char *data, const struct pool *current)
+{
+    struct hash256 id = {{0}};
+    memcpy(id.bytes, kept->id, sizeof(kept->id));
+    kept->pool = *current;
+    return has_id(current, &id) || find_known(data, &id, &kept->pool);
+}
+
+void pool_kept_open(struct pool_kept *kept, const char *data, const struct pool *current)
+{
+    open_store(kept, data);
+    enum found rules = kept->store == NULL ? FOUND_NO : read_rules(kept->store, &kept->pool);
+    if (rules == FOUND_LATER || (kept->store != NULL && read_losses(kept) == FOUND_LATER)) {
+        error_set(&kept->error, "a read has failed");
+        (void)store_close(kept->store);
+        kept->store = NULL;
+    }
+    kept->has_rules = rules == FOUND_YES;
+    kept->has_pool = kept->has_rules || find_pool(kept, data, current);
+}
+
+void pool_kept_identify(struct store *store, const char *data, const struct hash256 *id,
+                        struct pool *pool)
+{
+    if (read_rules(store, pool) != FOUND_YES && !find_known(data, id, pool))
+        *pool = (struct pool){.id = *id};
+}
+
+static bool save_copy(struct store *store, enum record_kind kind, const struct pool *pool)
+{
+    struct pool saved;
+    struct buffer text;
+    enum found found = read_copy(store, kind, &saved);
+    if (found != FOUND_NO)
+        return found == FOUND_YES;
+    buffer_init(&text, LIMIT_POOL_FILE_SIZE);
+    pool_write_text(pool, &text);
+    record_put(store, kind, RECORD_NO_KEY, (struct bytes_view){text.data, text.size});
+    buffer_clear(&text);
+    return true;
+}
+
+bool pool_kept_save_rules(struct store *store, const struct pool *pool)
+{
+    return save_copy(store, RECORD_RULES, pool) && save_copy(store, RECORD_RULES_SPARE, pool);
+}

@@ -1,0 +1,29 @@
+// Reports on the share-chain. Sync progress goes to the log and to systemd's status. A replaced
+// chain or a deep fork is published as an event.
+//
+// mining.c calls it at the end of each turn of the loop. The figures come from node/mining/swarm.
+#ifndef SHOAL_NODE_MINING_CHAIN_NEWS_H
+#define SHOAL_NODE_MINING_CHAIN_NEWS_H
+
+#include "node/mining/core.h"
+#include "node/mining/credit_watch.h"
+#include "node/mining/swarm/swarm.h"
+
+struct chain_watch {
+    // Borrowed
+    const struct node_core *core;
+    const struct credit_watch *credit;
+    // State
+    struct swarm_progress seen; // at the last check
+    struct mono_time look_at, log_at;
+    bool is_progress_logged;
+    bool is_synced; // no shares are to be expected from catching up
+};
+
+// Checks the progress once a second. Returns true if this call did so.
+bool chain_watch_turn_ended(struct chain_watch *watch, const struct swarm *swarm, struct now now);
+// One such check, with figures from the caller.
+void chain_watch_look(struct chain_watch *watch, const struct swarm_progress *progress,
+                      struct now now);
+
+#endif

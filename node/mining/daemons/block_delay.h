@@ -1,0 +1,41 @@
+// Measures the time or work spent on an outdated block: from when the node first saw a newer block
+// until a source of templates adopted it. Only the adoption proves a block, so an invented or
+// invalid one counts for nothing. No I/O.
+//
+// The measure is any total that never falls, such as the time or the accepted work.
+#ifndef SHOAL_NODE_MINING_DAEMONS_BLOCK_DELAY_H
+#define SHOAL_NODE_MINING_DAEMONS_BLOCK_DELAY_H
+
+#include "node/base/encoding/hash.h"
+
+#define LATENESS_AWAITED_MAX 32
+
+struct header_chain;
+
+struct seen_block {
+    struct hash256 id;
+    int64_t height;
+};
+
+// Starts zeroed.
+struct lateness {
+    struct seen_block tip; // the source's tip
+    double settled;        // the total up to which delays have been counted
+    size_t count;
+    struct awaited_block {
+        struct seen_block place;
+        double total; // the total when the node first saw the block
+    } awaited[LATENESS_AWAITED_MAX];
+};
+
+// Notes that the node has seen this block. Repeats, and blocks that the source has, are ignored.
+void lateness_note(struct lateness *lateness, const struct seen_block *block, double total);
+// Sets the source's tip. Returns how much of the total's latest growth was spent on an outdated
+// block. `headers` is NULL for the auxiliary chain, where a tip proves only itself and not its
+// ancestors.
+double lateness_follow(struct lateness *lateness, const struct seen_block *tip,
+                       const struct header_chain *headers, double total);
+// The source has no tip. Nothing counts until it has one again.
+void lateness_interrupt(struct lateness *lateness);
+
+#endif

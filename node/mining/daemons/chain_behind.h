@@ -1,0 +1,71 @@
+// Finds a daemon that answers, but does not get the coin's new blocks. Such a daemon reports no
+// trouble itself, and all work on its templates is wasted. node/io/daemon/health.c compares a
+// daemon with its own headers and with other daemons; this part compares it with the pool.
+//
+//   state      the pool's own coin                       the auxiliary chain, which has no headers
+//   UNKNOWN    no template on a known header yet         no new tip since a start
+//   NONE       the headers lead by less than two levels' the last new tip is recent
+//              work, or the daemon refuses their branch
+//   SUSPECTED  they lead by that work
+//   BEHIND     they have led for ten minutes             no new tip for 20 minutes
+//
+// A block of this pool or of a borrower does not count as a new tip, because it reaches the daemon
+// without the coin's peers. A lag outlasts a restart of the daemon and a live upgrade, because
+// neither solves it.
+//
+// For the pool's own coin, two signs are too weak to move miners, and only warn: `is_on_fork`,
+// `is_still`.
+//
+// Test chains need more evidence. Their headers may be cheap, so a daemon that gets blocks on
+// another branch is not behind. They may pause for hours, so an auxiliary daemon is behind only if
+// the share of another node names a higher tip.
+#ifndef SHOAL_NODE_MINING_DAEMONS_CHAIN_BEHIND_H
+#define SHOAL_NODE_MINING_DAEMONS_CHAIN_BEHIND_H
+
+#include "node/io/daemon/backend.h"
+#include "node/mining/core.h"
+
+struct ledger;
+
+enum lag_state { LAG_UNKNOWN, LAG_NONE, LAG_SUSPECTED, LAG_BEHIND };
+
+// Starts zeroed.
+struct chain_lag {
+    enum lag_state state;
+    struct mono_time since; // when the headers took the lead, or the auxiliary tip last changed
+    struct hash256 tip;     // of the daemon; zero before its first template
+    int64_t height;         // of that tip
+    // Height of the best header, or of the highest auxiliary tip named by a share since the
+    // daemon's last new tip.
+    int64_t pool_height;
+    bool is_on_fork; // the daemon refuses a branch that is far ahead; its rules may be wrong
+    bool is_still;   // the daemon has had no new block for hours, but no header is ahead
+    struct mono_time tip_at; // when its last tip came from the coin's network
+    struct hash256 dead_end; // a best header of a test chain that the daemon's peers do not follow
+};
+
+struct lag_evidence {
+    const struct node_core *core;
+    struct ledger *ledger;
+    struct backend *backend;
+    enum coin coin;
+    const struct block_template *block_template; // the daemon's newest
+    bool is_tip_handed;                          // it builds on the block of a borrower
+};
+
+// Call it at each turn of the loop in which the daemon has a template.
+void chain_lag_judge(struct chain_lag *lag, const struct lag_evidence *evidence, struct now now);
+// True if the daemon seems to get no blocks from the coin's network. This only delays payments, so
+// it needs less evidence than LAG_BEHIND, which moves miners.
+bool chain_lag_is_cut_off(const struct chain_lag *lag, enum coin coin, struct now now);
+// True if chain_lag_is_cut_off, or if the daemon's chain lacks blocks that the headers have.
+bool chain_lag_lacks_blocks(const struct chain_lag *lag, enum coin coin, struct now now);
+// Call when the daemon's template expires. If the next template shows a lag, the time in between
+// counts towards it.
+void chain_lag_interrupt(struct chain_lag *lag);
+// Writes or reads the state for a live upgrade.
+void chain_lag_fields(struct codec *codec, struct chain_lag *lag);
+// Notes the auxiliary tip of a share.
+void chain_lag_note_share(struct chain_lag *lag, const struct new_share *news);
+
+#endif

@@ -1,0 +1,129 @@
+// Borrowed templates: passes the node's wishes to the network engine, and keeps them until that has
+// started.
+#include "node/mining/swarm/state.h"
+
+#define POLL_MS 60000
+
+void swarm_trust(struct swarm *swarm, const struct loan_trust *trust)
+{
+    swarm->trust = *trust;
+    if (swarm->network != NULL)
+        network_trust(swarm->network, trust);
+}
+
+void swarm_borrow(struct swarm *swarm, enum coin coin, bool is_wanted)
+{
+    swarm->borrows[coin] = is_wanted;
+    if (swarm->network != NULL)
+        network_borrow(swarm->network, coin, is_wanted);
+}
+
+void swarm_poll_headers(struct swarm *swarm, struct now now)
+{
+    if (swarm->network == NULL || !mono_is_due(swarm->poll_headers_at, now))
+        return;
+    swarm->poll_headers_at = mono_after(now.mono, POLL_MS);
+    network_poll_headers(swarm->network);
+}
+
+// After a live upgrade, miners have jobs while the names of the seeds are being resolved.
+static void keep_block(struct swarm *swarm, const struct loan_block *block)
+{
+    const struct loan_borrower_events *events = &swarm->events.borrower;
+    if (swarm->early_blocks_count == SWARM_EARLY_BLOCKS_MAX) {
+        events->handed_over(events->context, block, LOAN_RECEIPT_NONE);
+        return;
+    }
+    struct shared_bytes *bytes = shared_bytes_new(block->bytes.data, block->bytes.size);
+    swarm->early_blocks[swarm->early_blocks_count++] = (struct swarm_early_block){
+        {block->coin, block->lender, block->id, {bytes->data, bytes->size}}, bytes};
+}
+
+void swarm_hand_over(struct swarm *swarm, const struct loan_block *block)
+{
+    if (swarm->network == NULL) {
+        keep_block(swarm, block);
+        return;
+    }
+    network_hand_over(swarm->network, block);
+    network_flush(swarm->network, net_loop_now(swarm->core->loop));
+}
+
+bool swarm_offer_block(struct swarm *swarm, struct bytes_view block, bool is_solo)
+{
+    struct header header;
+    struct share share;
+    struct hash256 pow;
+    uint8_t bytes[SHARE_SIZE_MAX];
+    struct buffer encoded;
+    header_decode(block.data, &header);
+    struct loan_offer offer = {.prev = header.prev, .block = block};
+    header_id(block.data, &offer.id);
+    enum found stored =
+        is_solo ? FOUND_NO
+                : sharechain_block_share(swarm->core->sharechain, &offer.id, &share, &pow);
+    if (swarm->network == NULL || stored == FOUND_LATER)
+        return false;
+    buffer_init_fixed(&encoded, bytes, sizeof(bytes));
+    if (stored == FOUND_YES)
+        share_encode(&share, &encoded);
+    offer.share = (struct bytes_view){bytes, encoded.size};
+    network_offer_block(swarm->network, &offer);
+    return true;
+}
+
+void swarm_withdraw_block(struct swarm *swarm, const struct hash256 *id)
+{
+    if (swarm->network != NULL)
+        network_withdraw_block(swarm->network, id);
+}
+
+void swarm_leave_lender(struct swarm *swarm, enum coin coin, const struct node_id *id)
+{
+    if (swarm->network != NULL)
+        network_leave_lender(swarm->network, coin, id);
+}
+
+void swarm_lend(struct swarm *swarm, enum coin coin, const struct bytes_view *bytes)
+{
+    if (swarm->network != NULL) {
+        network_lend(swarm->network, coin, bytes);
+        return;
+    }
+    shared_bytes_release(swarm->to_lend[coin]);
+    swarm->to_lend[coin] = bytes == NULL ? NULL : shared_bytes_new(bytes->data, bytes->size);
+}
+
+void swarm_send_receipts(struct swarm *swarm, struct now now)
+{
+    if (swarm->network != NULL)
+        network_send_receipts(swarm->network, now);
+}
+
+struct loan_stats swarm_loans(const struct swarm *swarm, enum coin coin)
+{
+    if (swarm->network == NULL)
+        return (struct loan_stats){0};
+    return network_loans(swarm->network, coin, net_loop_now(swarm->core->loop));
+}
+
+void swarm_loans_begin(struct swarm *swarm)
+{
+    network_trust(swarm->network, &swarm->trust);
+    for (enum coin coin = 0; coin < COINS_COUNT; coin++) {
+        const struct shared_bytes *bytes = swarm->to_lend[coin];
+        network_borrow(swarm->network, coin, swarm->borrows[coin]);
+        if (bytes != NULL)
+            network_lend(swarm->network, coin, &(struct bytes_view){bytes->data, bytes->size});
+    }
+    for (size_t i = 0; i < swarm->early_blocks_count; i++)
+        network_hand_over(swarm->network, &swarm->early_blocks[i].block);
+}
+
+void swarm_loans_clear(struct swarm *swarm)
+{
+    for (enum coin coin = 0; coin < COINS_COUNT; coin++)
+        shared_bytes_release(swarm->to_lend[coin]);
+    for (size_t i = 0; i < swarm->early_blocks_count; i++)
+        shared_bytes_release(swarm->early_blocks[i].bytes);
+}

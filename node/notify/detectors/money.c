@@ -1,0 +1,507 @@
+#include "node/notify/detectors/money.h"
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include "node/base/collections/map.h"
+#include "node/base/memory.h"
+#include "node/coin/script.h"
+#include "node/notify/detectors/open_news.h"
+#include "node/view/work/borrowing.h"
+#include "node/view/money/earnings.h"
+#include "node/view/money/news.h"
+#include "node/view/miners/workers.h"
+
+#define DAY_S        86400
+#define SUMMARY_HOUR 8 // local time
+// A miner beats its best share often in its first days; a later record is rare.
+#define RECORD_MS (INT64_C(3) * DAY_S * 1000)
+// Blocks in quick succession, as on a test chain, are one event.
+#define PAUSE_MS (INT64_C(10) * 60 * 1000)
+
+// One payout address.
+struct payee_day {
+    struct hash256 key;
+    struct script payout;
+    double best_difficulty;
+    struct wall_time best_at;
+    // Since the last summary, by coin
+    uint64_t sats[COINS_COUNT], payments;
+    uint64_t look; // number of the last look that found the address
+};
+
+struct facts {
+    struct notify_fact *items;
+    size_t count, capacity;
+};
+
+// Up to where the blocks of a coin are reported.
+struct coin_progress {
+    bool has_begun;
+    struct paid_marks paid;
+    uint64_t block_number;
+    struct mono_time payments_from, blocks_from;
+    // This mark is not saved. The payments that a restart skips are reported once confirmed.
+    bool is_borrowing;
+    int64_t unconfirmed_mark;
+    struct mono_time unconfirmed_from;
+    struct open_news open;
+    struct mono_time losses_from;
+};
+
+struct watch_money {
+    notify_happened *happened;
+    void *context;
+    struct map *payees; // SHA-256 of the script -> struct payee_day
+    uint64_t look;
+    struct coin_progress progress[COINS_COUNT];
+    char coins[COINS_COUNT][12]; // names, known from the first payment on
+    int64_t summary_day;         // local day of the last summary
+    bool has_changed;
+};
+
+struct money_check {
+    struct watch_money *watch;
+    struct facts facts, unconfirmed, doubted;
+    const struct look *look;
+    enum coin coin; // whose news is visited
+};
+
+struct watch_money *watch_money_new(const struct env *env, notify_happened *happened, void *context)
+{
+    struct watch_money *watch = memory_new(1, sizeof(*watch));
+    watch->happened = happened;
+    watch->context = context;
+    watch->payees = map_new(env);
+    return watch;
+}
+
+void watch_money_free(struct watch_money *watch)
+{
+    if (watch == NULL)
+        return;
+    map_free_with_values(watch->payees);
+    free(watch);
+}
+
+static struct payee_day *payee_of(struct watch_money *watch, const struct script *payout)
+{
+    struct hash256 key = worker_key(payout, "");
+    struct payee_day *payee = map_find(watch->payees, &key);
+    if (payee != NULL)
+        return payee;
+    payee = memory_new(1, sizeof(*payee));
+    payee->key = key;
+    payee->payout = *payout;
+    map_set(watch->payees, &payee->key, payee);
+    return payee;
+}
+
+static struct notify_fact *add_fact(struct facts *facts, const struct script *payout)
+{
+    facts->items = memory_grow(facts->items, facts->count, &facts->capacity, sizeof(*facts->items));
+    struct notify_fact *fact = &facts->items[facts->count++];
+    *fact = (struct notify_fact){.payout = *payout};
+    return fact;
+}
+
+// A guest's news begins no pause, because that would delay the owner's.
+static bool begins_pause(const struct facts *facts)
+{
+    for (size_t i = 0; i < facts->count; i++) {
+        if (!facts->items[i].is_guest)
+            return true;
+    }
+    return false;
+}
+
+// Reports the facts, if any, and frees them.
+static void notify(struct money_check *check, struct facts *facts, const char *kind)
+{
+    struct notify_event event = {
+        .kind = kind, .at = check->look->now.wall, .facts = facts->items, .count = facts->count};
+    if (event.count > 0)
+        check->watch->happened(check->watch->context, &event);
+    free(facts->items);
+    *facts = (struct facts){.items = NULL};
+}
+
+static void add_news(struct facts *facts, const struct view_news *payment)
+{
+    struct notify_fact *fact = add_fact(facts, payment->payout);
+    fact->loss = payment->loss;
+    fact->sats = payment->sats;
+    fact->height = payment->height;
+    fact->is_guest = payment->is_guest;
+    fact->is_solo = payment->is_solo;
+    fact->is_repeated = payment->is_repeated;
+    if (payment->aux_script != NULL)
+        fact->aux_script = *payment->aux_script;
+    snprintf(fact->coin, sizeof(fact->coin), "%s", payment->coin);
+    snprintf(fact->name, sizeof(fact->name), "%s", payment->user == NULL ? "" : payment->user);
+}
+
+static struct open_block *follow(const struct money_check *check, const struct view_news *news)
+{
+    check->watch->has_changed = true;
+    return open_news_get(&check->watch->progress[check->coin].open, &news->id);
+}
+
+static void see_news(void *context, const struct view_news *news)
+{
+    struct money_check *check = context;
+    add_news(news->is_unconfirmed ? &check->unconfirmed : &check->facts, news);
+}
+
+static struct paid_marks *marks_of(const struct money_check *check)
+{
+    return &check->watch->progress[check->coin].paid;
+}
+
+static bool is_unreported(void *context, const struct view_news *block)
+{
+    const struct money_check *check = context;
+    const struct open_news *open = &check->watch->progress[check->coin].open;
+    const struct paid_mark *mark = paid_marks_find(marks_of(check), block->height, &block->id);
+    if (block->is_unconfirmed)
+        return mark == NULL && !open_news_has_payment(open, &block->id);
+    return mark == NULL || mark->is_doubted;
+}
+
+static void add_to_day(const struct money_check *check, const struct view_news *payment)
+{
+    struct watch_money *watch = check->watch;
+    if (payment->is_repeated) // the summary adds up all miners
+        return;
+    struct payee_day *payee = payee_of(watch, payment->payout);
+    payee->sats[check->coin] += payment->sats;
+    payee->payments++;
+    snprintf(watch->coins[check->coin], sizeof(watch->coins[0]), "%s", payment->coin);
+}
+
+static void see_payment(void *context, const struct view_news *payment)
+{
+    struct money_check *check = context;
+    bool is_marked = paid_marks_find(marks_of(check), payment->height, &payment->id) != NULL;
+    bool is_in_doubt = is_marked || payment->height <= marks_of(check)->doubt_height ||
+                       payment->at_s < wall_seconds(marks_of(check)->restored_at);
+    bool is_recent = payment->at_s > wall_seconds(check->look->now.wall) - DAY_S;
+    add_news(is_in_doubt ? &check->doubted : &check->facts, payment);
+    follow(check, payment)->is_payment_reported = true;
+    // A backup can be months old, and its sums have the marked blocks already.
+    if (!is_in_doubt || (is_recent && !is_marked))
+        add_to_day(check, payment);
+}
+
+static void mark_block(void *context, const struct view_news *block)
+{
+    const struct money_check *check = context;
+    paid_marks_add(marks_of(check), block->height, &block->id, check->look->now.wall);
+    check->watch->has_changed = true;
+}
+
+static void look_for_payments(struct money_check *check, enum coin coin)
+{
+    struct coin_progress *progress = &check->watch->progress[coin];
+    struct paid_marks *marks = &progress->paid;
+    if (!mono_is_due(progress->payments_from, check->look->now))
+        return;
+    const struct view_news_reader reader = {.wants = is_unreported,
+                                            .visit = see_payment,
+                                            .finish = mark_block,
+                                            .context = check,
+                                            .needs_all = marks->doubt_height == INT64_MAX};
+    int64_t above = marks->history_height;
+    int64_t height = view_each_new_payment(check->look->view, coin, above, &reader);
+    if (height < 0)
+        return;
+    if (height < above) { // the beginning was that of another chain
+        paid_marks_begin(marks, height);
+        check->watch->has_changed = true;
+    }
+    if (height < marks->doubt_height)
+        paid_marks_doubt_up_to(marks, height);
+    if (begins_pause(&check->facts) || begins_pause(&check->doubted))
+        progress->payments_from = mono_after(check->look->now.mono, PAUSE_MS);
+    notify(check, &check->doubted, "restored_payments");
+    notify(check, &check->facts, "payment");
+}
+
+static void see_unconfirmed(void *context, const struct view_news *payment)
+{
+    see_news(context, payment);
+    follow(context, payment)->is_payment_reported = true;
+}
+
+// These blocks get no mark, so that a daemon's confirmation is reported, too.
+static void look_for_unconfirmed(struct money_check *check, enum coin coin)
+{
+    struct coin_progress *progress = &check->watch->progress[coin];
+    if (!mono_is_due(progress->unconfirmed_from, check->look->now))
+        return;
+    const struct view_news_reader reader = {
+        .wants = is_unreported, .visit = see_unconfirmed, .context = check};
+    int64_t above = progress->is_borrowing ? progress->unconfirmed_mark : INT64_MAX;
+    int64_t mark = view_each_new_unconfirmed(check->look->view, coin, above, &reader);
+    if (mark >= 0) {
+        progress->is_borrowing = true;
+        progress->unconfirmed_mark = mark;
+    }
+    if (begins_pause(&check->unconfirmed))
+        progress->unconfirmed_from = mono_after(check->look->now.mono, PAUSE_MS);
+    notify(check, &check->unconfirmed, "unconfirmed_payment");
+}
+
+// History is no news. But only a lender vouches for the height of a borrowed auxiliary template,
+// so the first daemon of that chain reports all payments that it finds.
+static void begin(struct money_check *check, enum coin coin)
+{
+    struct coin_progress *progress = &check->watch->progress[coin];
+    const struct view *view = check->look->view;
+    int64_t height = view_each_new_payment(view, coin, INT64_MAX, NULL);
+    if (height < 0 && progress->is_borrowing)
+        height = coin == COIN_AUX ? 0 : progress->unconfirmed_mark;
+    if (height < 0)
+        return;
+    if (!progress->paid.has_begun) // otherwise they come from an earlier pool
+        paid_marks_begin(&progress->paid, height);
+    progress->block_number = view_each_new_block(view, coin, UINT64_MAX, see_news, check);
+    progress->has_begun = check->watch->has_changed = true;
+}
+
+static void look_for_blocks(struct money_check *check, enum coin coin)
+{
+    struct coin_progress *progress = &check->watch->progress[coin];
+    if (!mono_is_due(progress->blocks_from, check->look->now))
+        return;
+    uint64_t number =
+        view_each_new_block(check->look->view, coin, progress->block_number, see_news, check);
+    if (number != progress->block_number)
+        check->watch->has_changed = true;
+    progress->block_number = number;
+    if (check->facts.count + check->unconfirmed.count > 0)
+        progress->blocks_from = mono_after(check->look->now.mono, PAUSE_MS);
+    notify(check, &check->facts, "block");
+    notify(check, &check->unconfirmed, "unconfirmed_block");
+}
+
+static void see_find(void *context, const struct view_news *block)
+{
+    follow(context, block)->is_found_here = true;
+}
+
+// The blocks that were lost before the first look are history.
+static void follow_finds(struct money_check *check, enum coin coin)
+{
+    struct open_news *open = &check->watch->progress[coin].open;
+    uint64_t after = open->has_begun ? open->find_number : UINT64_MAX;
+    open->find_number = view_each_find(check->look->view, coin, after, see_find, check);
+    check->watch->has_changed |= !open->has_begun;
+    open->has_begun = true;
+}
+
+struct loss_check {
+    const struct open_block *block;
+    struct paid_marks *marks;
+    struct facts blocks, payments;
+};
+
+static void see_loss(void *context, const struct view_news *news)
+{
+    struct loss_check *lost = context;
+    if (news->user != NULL && lost->block->is_found_here)
+        add_news(&lost->blocks, news);
+    if (news->user == NULL && lost->block->is_payment_reported)
+        add_news(&lost->payments, news);
+    // If the block reaches the chain after all, its payments are news again.
+    paid_marks_remove(lost->marks, news->height, &news->id);
+}
+
+static void look_for_losses(struct money_check *check, enum coin coin)
+{
+    struct coin_progress *progress = &check->watch->progress[coin];
+    struct open_news *open = &progress->open;
+    struct loss_check lost = {.marks = &progress->paid};
+    size_t kept = 0;
+    if (!mono_is_due(progress->losses_from, check->look->now))
+        return;
+    for (size_t i = 0; i < open->count; i++) {
+        lost.block = &open->blocks[i];
+        if (!view_block_outcome(check->look->view, coin, &lost.block->id, see_loss, &lost))
+            open->blocks[kept++] = *lost.block;
+    }
+    check->watch->has_changed |= kept < open->count;
+    open->count = kept;
+    if (lost.blocks.count > 0 || begins_pause(&lost.payments))
+        progress->losses_from = mono_after(check->look->now.mono, PAUSE_MS);
+    notify(check, &lost.blocks, "lost_block");
+    notify(check, &lost.payments, "lost_payment");
+}
+
+static void see_best(void *context, const struct view_miner *miner)
+{
+    struct money_check *check = context;
+    struct payee_day *payee = payee_of(check->watch, &miner->book.payout);
+    payee->look = check->watch->look;
+    if (miner->book.figures.best_difficulty <= payee->best_difficulty)
+        return;
+    bool is_record = payee->best_difficulty > 0 &&
+                     miner->book.figures.best_at.ms - payee->best_at.ms >= RECORD_MS;
+    struct notify_fact *fact = is_record ? add_fact(&check->facts, &miner->book.payout) : NULL;
+    if (fact != NULL) {
+        fact->value = miner->book.figures.best_difficulty;
+        fact->is_guest = miner->book.is_guest;
+        fact->since = payee->best_at;
+    }
+    payee->best_difficulty = miner->book.figures.best_difficulty;
+    payee->best_at = miner->book.figures.best_at;
+}
+
+static void see_day(void *context, const struct view_miner *miner)
+{
+    struct money_check *check = context;
+    struct payee_day *payee = payee_of(check->watch, &miner->book.payout);
+    uint64_t workers =
+        miner->workers_mining + miner->workers.of[WORKER_SILENT] + miner->workers.of[WORKER_AWAY];
+    if (workers == 0 && payee->payments == 0)
+        return;
+    struct notify_fact *fact = add_fact(&check->facts, &miner->book.payout);
+    fact->is_guest = miner->book.is_guest;
+    fact->workers = workers;
+    fact->mining = miner->workers_mining;
+    fact->value = miner->book.figures.hashrates[RATE_1D];
+    fact->foreign_hashrate = miner->book.foreign_hashrate_1d;
+    fact->payments = payee->payments;
+    fact->is_borrowing = view_is_borrowing(check->look->view, COIN_OWN) ||
+                         view_is_borrowing(check->look->view, COIN_AUX);
+    fact->sats = payee->sats[COIN_OWN];
+    fact->aux_sats = payee->sats[COIN_AUX];
+    memcpy(fact->coin, check->watch->coins[COIN_OWN], sizeof(fact->coin));
+    memcpy(fact->aux_coin, check->watch->coins[COIN_AUX], sizeof(fact->aux_coin));
+    payee->sats[COIN_OWN] = payee->sats[COIN_AUX] = payee->payments = 0;
+}
+
+static void look_for_summary(struct money_check *check, int64_t zone_s)
+{
+    struct watch_money *watch = check->watch;
+    int64_t day = (wall_seconds(check->look->now.wall) + zone_s - SUMMARY_HOUR * 3600) / DAY_S;
+    // A clock that was set back over the hour of the summary must not repeat it.
+    if (!book_clock_is_confirmed(check->look->clock) || day == watch->summary_day ||
+        day + 1 == watch->summary_day)
+        return;
+    bool is_news = watch->summary_day != 0 && day > watch->summary_day;
+    watch->summary_day = day;
+    watch->has_changed = true;
+    if (!is_news)
+        return;
+    view_each_miner(check->look->view, check->look->now, see_day, check);
+    notify(check, &check->facts, "summary");
+}
+
+void watch_money_look(struct watch_money *watch, const struct look *look, int64_t zone_s)
+{
+    struct money_check check = {.watch = watch, .look = look};
+    watch->look++;
+    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
+        check.coin = coin;
+        follow_finds(&check, coin);
+        look_for_losses(&check, coin);
+        look_for_unconfirmed(&check, coin);
+        if (!watch->progress[coin].has_begun) {
+            begin(&check, coin);
+            continue;
+        }
+        look_for_blocks(&check, coin);
+        look_for_payments(&check, coin);
+    }
+    view_each_address(look->view, look->now, see_best, &check);
+    double difficulty = view_network_difficulty(look->view);
+    for (size_t i = 0; i < check.facts.count; i++)
+        check.facts.items[i].usual = difficulty;
+    notify(&check, &check.facts, "best_share");
+    look_for_summary(&check, zone_s);
+    // Remove addresses that the node has forgotten: strangers can invent any number.
+    size_t cursor = 0;
+    struct hash256 key;
+    void *at;
+    while (map_next(watch->payees, &cursor, &key, &at)) {
+        const struct payee_day *payee = at;
+        if (payee->look != watch->look)
+            free(map_remove(watch->payees, &payee->key));
+    }
+}
+
+struct paid_marks *watch_money_marks(struct watch_money *watch, enum coin coin)
+{
+    return &watch->progress[coin].paid;
+}
+
+bool watch_money_has_changed(struct watch_money *watch)
+{
+    bool has_changed = watch->has_changed;
+    watch->has_changed = false;
+    return has_changed;
+}
+
+// Earlier releases have only this height. If it is above the marks, one of them has run last.
+static void paid_height_field(struct codec *codec, struct coin_progress *progress)
+{
+    int64_t top = paid_marks_top(&progress->paid), height = top;
+    codec_i64(codec, "paid_height", &height);
+    if (progress->has_begun && (!progress->paid.has_begun || height > top))
+        paid_marks_begin(&progress->paid, height);
+}
+
+static void progress_fields(struct codec *codec, struct watch_money *watch)
+{
+    for (int i = 0; i < COINS_COUNT; i++) {
+        struct coin_progress *progress = &watch->progress[i];
+        codec_bool(codec, "has_begun", &progress->has_begun);
+        paid_height_field(codec, progress);
+        codec_u64(codec, "block_number", &progress->block_number);
+        codec_text16(codec, "coin", watch->coins[i], sizeof(watch->coins[i]));
+    }
+    codec_i64(codec, "summary_day", &watch->summary_day);
+}
+
+// False at the end of the list, which is an empty script.
+static bool payee_fields(struct codec *codec, struct payee_day *payee)
+{
+    codec_script_or_none(codec, "payout", &payee->payout);
+    if (payee->payout.size == 0)
+        return false;
+    codec_u64(codec, "sats", &payee->sats[COIN_OWN]);
+    codec_u64(codec, "aux_sats", &payee->sats[COIN_AUX]);
+    codec_u64(codec, "payments", &payee->payments);
+    return codec_is_ok(codec);
+}
+
+void watch_money_save(struct watch_money *watch, struct codec *codec)
+{
+    size_t cursor = 0;
+    struct hash256 key;
+    void *at;
+    progress_fields(codec, watch);
+    while (map_next(watch->payees, &cursor, &key, &at)) {
+        struct payee_day *payee = at;
+        if (payee->payments > 0)
+            payee_fields(codec, payee);
+    }
+    payee_fields(codec, &(struct payee_day){.payments = 0});
+}
+
+void watch_money_load(struct watch_money *watch, struct codec *codec)
+{
+    struct payee_day saved = {.payments = 0};
+    progress_fields(codec, watch);
+    while (payee_fields(codec, &saved)) {
+        struct payee_day *payee = payee_of(watch, &saved.payout);
+        saved.key = payee->key;
+        *payee = saved;
+    }
+}
+
+void watch_money_open_fields(struct codec *codec, struct watch_money *watch)
+{
+    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
+        open_news_fields(codec, &watch->progress[coin].open);
+}

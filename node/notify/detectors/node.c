@@ -1,0 +1,304 @@
+#include "node/notify/detectors/node.h"
+#include <assert.h>
+#include <stdio.h>
+#include <string.h>
+#include "node/notify/messages/message.h"
+#include "node/view/problems/alerts.h"
+#include "node/view/problems/problems.h"
+
+// A problem that is not urgent is reported after this time, and so is the end of any problem.
+static int64_t wait_ms_of(const struct look *look)
+{
+    return look->away_ms / 10;
+}
+
+static void set_there(struct watched_problem *problem, bool is_there, struct now now)
+{
+    if (problem->is_there == is_there)
+        return;
+    problem->is_there = is_there;
+    problem->since = now.mono;
+    problem->ended_at = now.wall;
+}
+
+static bool has_lasted(const struct watched_problem *problem, int64_t wait_ms, struct now now)
+{
+    return now.mono.ms - problem->since.ms >= wait_ms;
+}
+
+static struct watched_problem *find(struct watch_node *watch, const char *code)
+{
+    for (size_t i = 0; i < watch->count; i++) {
+        if (strcmp(watch->problems[i].code, code) == 0)
+            return &watch->problems[i];
+    }
+    return NULL;
+}
+
+// An incident begins when it happens, so the stored beginning tells which one was reported last.
+// A further one waits, because on a test chain nearly each share is a block.
+static bool has_happened_again(const struct watched_problem *problem,
+                               const struct watch_problem *seen, const struct look *look)
+{
+    bool is_new = seen->happened_at.ms != 0 && seen->happened_at.ms != problem->began_at.ms;
+    return (is_new || seen->affected > problem->affected) &&
+           has_lasted(problem, wait_ms_of(look), look->now);
+}
+
+void watch_node_see(struct watch_node *watch, const struct watch_problem *seen,
+                    const struct look *look)
+{
+    struct watched_problem *problem = find(watch, seen->code);
+    if (problem == NULL && watch->count == WATCH_PROBLEMS_MAX)
+        return;
+    if (problem == NULL) {
+        problem = &watch->problems[watch->count++];
+        *problem = (struct watched_problem){.began_at = look->now.wall};
+        snprintf(problem->code, sizeof(problem->code), "%s", seen->code);
+    }
+    if (problem->affected == 0)
+        problem->affected = seen->affected;
+    if (problem->is_notified && has_happened_again(problem, seen, look)) {
+        problem->is_notified = false;
+        problem->since = look->now.mono;
+    }
+    // A later text may be more precise. Once one is sent it stays, because the reader matches the
+    // message about the end with the last one by its title.
+    if (!problem->is_notified) {
+        snprintf(problem->text, sizeof(problem->text), "%s", seen->text);
+        snprintf(problem->advice, sizeof(problem->advice), "%s", seen->advice);
+        if (seen->happened_at.ms != 0)
+            problem->began_at = seen->happened_at;
+        if (seen->affected > problem->affected)
+            problem->affected = seen->affected;
+    }
+    snprintf(problem->payee, sizeof(problem->payee), "%s", seen->payee != NULL ? seen->payee : "");
+    problem->is_urgent = seen->is_urgent;
+    problem->effect = seen->effect;
+    problem->is_seen = true;
+    set_there(problem, true, look->now);
+}
+
+static void append(char out[MESSAGE_TEXT_SIZE], const char *text)
+{
+    size_t size = strlen(out);
+    snprintf(out + size, MESSAGE_TEXT_SIZE - size, "%s%s", size == 0 ? "" : " ", text);
+}
+
+// News: a problem that is there and was not reported, or the reverse.
+static bool is_news(const struct watched_problem *problem, bool is_there)
+{
+    return problem->is_there == is_there && problem->is_notified != is_there;
+}
+
+// Whether the news of a problem that is not urgent has lasted for `wait_ms`.
+static bool is_due(const struct watch_node *watch, bool is_there, int64_t wait_ms, struct now now)
+{
+    for (size_t i = 0; i < watch->count; i++) {
+        const struct watched_problem *problem = &watch->problems[i];
+        if (!problem->is_urgent && is_news(problem, is_there) && has_lasted(problem, wait_ms, now))
+            return true;
+    }
+    return false;
+}
+
+// Reports the news in one message: that of `only`, or with NULL of all problems that are not
+// urgent. Later problems are often effects of the first one, so only that one gives advice. They
+// follow that advice, whose words refer to its own problem.
+static void notify(struct watch_node *watch, const struct watched_problem *only, bool is_there,
+                   struct now now)
+{
+    char rest[MESSAGE_TEXT_SIZE] = "";
+    const struct watched_problem *first = NULL;
+    const char *payee = NULL;
+    for (size_t i = 0; i < watch->count; i++) {
+        struct watched_problem *problem = &watch->problems[i];
+        problem->is_loss_told |= is_there && problem->is_loss; // usually by its effect
+        if (!is_news(problem, is_there) || (only != NULL ? problem != only : problem->is_urgent))
+            continue;
+        append(rest, first == NULL ? problem->advice : problem->text);
+        first = first == NULL ? problem : first;
+        payee = problem->payee[0] != '\0' ? problem->payee : payee;
+        problem->is_notified = is_there;
+    }
+    watch->has_changed = true;
+    assert(first != NULL); // the caller has found one
+    struct notify_fact fact = {.since = first->began_at, .until = first->ended_at};
+    struct notify_event event = {
+        .kind = is_there ? "problem" : "solved",
+        .at = now.wall,
+        .facts = &fact,
+        .count = 1,
+        .code = first->code,
+        .text = first->text,
+        .advice = rest,
+        .payee = payee,
+    };
+    watch->happened(watch->context, &event);
+}
+
+// The message of an urgent problem can name its effect, which is then no news. Its end still is.
+static void skip_told_effect(struct watch_node *watch, const struct watched_problem *cause)
+{
+    struct watched_problem *effect = cause->effect == NULL ? NULL : find(watch, cause->effect);
+    if (effect != NULL)
+        effect->is_notified = true;
+}
+
+// The end waits as that of any problem does, so that one that comes and goes causes one message.
+static void notify_urgent(struct watch_node *watch, int64_t wait_ms, struct now now)
+{
+    for (size_t i = 0; i < watch->count; i++) {
+        const struct watched_problem *problem = &watch->problems[i];
+        if (!problem->is_urgent)
+            continue;
+        if (is_news(problem, true)) {
+            notify(watch, problem, true, now);
+            skip_told_effect(watch, problem);
+        } else if (is_news(problem, false) && has_lasted(problem, wait_ms, now)) {
+            notify(watch, problem, false, now);
+        }
+    }
+}
+
+// A loss that comes and goes is news again only after a longer pause.
+static void follow_loss(struct watched_problem *problem, const struct look *look)
+{
+    if (problem->is_loss != problem->is_loss_seen)
+        problem->loss_changed = look->now.mono;
+    problem->is_loss = problem->is_loss_seen;
+    if (!problem->is_loss &&
+        mono_is_due(mono_after(problem->loss_changed, look->away_ms), look->now))
+        problem->is_loss_told = false;
+}
+
+void watch_node_report(struct watch_node *watch, const struct look *look)
+{
+    const int64_t wait_ms = wait_ms_of(look);
+    const struct now now = look->now;
+    for (size_t i = 0; i < watch->count; i++) {
+        if (!watch->problems[i].is_seen)
+            set_there(&watch->problems[i], false, now);
+        follow_loss(&watch->problems[i], look);
+        watch->problems[i].is_seen = watch->problems[i].is_loss_seen = false;
+    }
+    notify_urgent(watch, wait_ms, now);
+    if (is_due(watch, true, wait_ms, now))
+        notify(watch, NULL, true, now);
+    if (is_due(watch, false, wait_ms, now))
+        notify(watch, NULL, false, now);
+    size_t kept = 0;
+    for (size_t i = 0; i < watch->count; i++) {
+        if (watch->problems[i].is_there || watch->problems[i].is_notified)
+            watch->problems[kept++] = watch->problems[i];
+    }
+    watch->count = kept;
+}
+
+void watch_node_keep(struct watch_node *watch, const char *code)
+{
+    struct watched_problem *problem = find(watch, code);
+    if (problem != NULL && problem->is_notified)
+        problem->is_seen = problem->is_there = true;
+}
+
+struct problems_check {
+    struct watch_node *watch;
+    const struct look *look;
+    bool is_work_refused;
+};
+
+static void see_problem(void *context, const struct view_problem *problem)
+{
+    struct problems_check *check = context;
+    check->is_work_refused |= problem->kind == PROBLEM_WORK_REFUSED && problem->coin == COIN_OWN;
+    // The message about refused work, which is visited earlier, says that miners are not served.
+    if (problem->is_intended || problem->is_step ||
+        (problem->kind == PROBLEM_PAUSED && check->is_work_refused))
+        return;
+    // A refused or lost block is no short interruption that might end by itself.
+    const struct watch_problem seen = {
+        .code = view_problem_code(problem->kind, problem->coin),
+        .text = problem->text,
+        .advice = problem->advice,
+        .payee = problem->payee,
+        .effect = problem->names_upstream ? view_problem_code(PROBLEM_UPSTREAM, COIN_OWN) : NULL,
+        .is_urgent = view_problem_row(problem->kind)->is_about_block || problem->is_urgent,
+        .happened_at = problem->happened_at,
+        .affected = problem->affected};
+    watch_node_see(check->watch, &seen, check->look);
+}
+
+// A warning that has become a loss is reported again. That waits for the message about an effect,
+// such as idle miners, which would say the same.
+static void see_loss(struct watched_problem *problem, const struct view_alert *alert,
+                     const struct look *look)
+{
+    problem->is_loss_seen = true;
+    if (!problem->is_notified || !problem->is_loss || problem->is_loss_told ||
+        !mono_is_due(mono_after(problem->loss_changed, 2 * wait_ms_of(look)), look->now))
+        return;
+    problem->is_notified = false;
+    snprintf(problem->text, sizeof(problem->text), "%s", alert->text);
+    snprintf(problem->advice, sizeof(problem->advice), "You are losing money now. %s",
+             alert->advice);
+}
+
+static void see_alert(void *context, const struct view_alert *alert)
+{
+    const struct problems_check *check = context;
+    struct watched_problem *problem = find(check->watch, alert->code);
+    if (alert->is_loss && problem != NULL && problem->is_there)
+        see_loss(problem, alert, check->look);
+}
+
+void watch_node_look(struct watch_node *watch, const struct look *look)
+{
+    struct problems_check check = {.watch = watch, .look = look};
+    struct findings findings = view_each_problem(look->view, false, see_problem, &check);
+    view_each_alert(look->view, false, see_alert, &check);
+    for (enum problem_kind kind = 0; kind < PROBLEM_KINDS_COUNT; kind++) {
+        for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
+            if (findings.of[kind][coin] != FINDING_ABSENT)
+                watch_node_keep(watch, view_problem_code(kind, coin));
+        }
+    }
+    watch_node_report(watch, look);
+}
+
+bool watch_node_has_changed(struct watch_node *watch)
+{
+    bool has_changed = watch->has_changed;
+    watch->has_changed = false;
+    return has_changed;
+}
+
+// False at the end of the list, which is written for a problem that was not reported.
+static bool problem_fields(struct codec *codec, struct watched_problem *problem)
+{
+    codec_bool(codec, "is_reported", &problem->is_notified);
+    if (!problem->is_notified)
+        return false;
+    codec_text16(codec, "code", problem->code, sizeof(problem->code));
+    codec_text16(codec, "text", problem->text, sizeof(problem->text));
+    codec_text16(codec, "advice", problem->advice, sizeof(problem->advice));
+    codec_wall(codec, "began_at", &problem->began_at);
+    return codec_is_ok(codec);
+}
+
+void watch_node_save(struct watch_node *watch, struct codec *codec)
+{
+    for (size_t i = 0; i < watch->count; i++) {
+        if (watch->problems[i].is_notified)
+            problem_fields(codec, &watch->problems[i]);
+    }
+    problem_fields(codec, &(struct watched_problem){.is_notified = false});
+}
+
+void watch_node_load(struct watch_node *watch, struct codec *codec, struct now now)
+{
+    struct watched_problem problem = {
+        .is_there = true, .since = now.mono, .is_loss_told = true, .loss_changed = now.mono};
+    while (problem_fields(codec, &problem) && watch->count < WATCH_PROBLEMS_MAX)
+        watch->problems[watch->count++] = problem;
+}

@@ -1,0 +1,73 @@
+// Reports problems of the node that last, and their end. Short interruptions are not reported,
+// unless the problem is urgent. The end of a problem is reported with the text of its beginning.
+// The state survives a restart.
+#ifndef SHOAL_NODE_NOTIFY_DETECTORS_NODE_H
+#define SHOAL_NODE_NOTIFY_DETECTORS_NODE_H
+
+#include "node/base/encoding/codec.h"
+#include "node/base/error.h"
+#include "node/notify/messages/event.h"
+#include "node/notify/detectors/look.h"
+
+#define WATCH_PROBLEMS_MAX 24
+#define WATCH_TEXT_SIZE    400
+#define WATCH_ADVICE_SIZE  ERROR_TEXT_SIZE
+
+// A problem as one look finds it.
+struct watch_problem {
+    // The code stays the same for as long as the problem lasts.
+    const char *code;
+    const char *text, *advice;
+    // This sentence names the user at the fall-back pool. It may be NULL.
+    const char *payee;
+    // If the text also names another problem, this is its code, a static string. Else it is NULL.
+    const char *effect;
+    // An urgent problem is reported at once, in a message of its own.
+    bool is_urgent;
+    // The problem is reported again when this time changes, or `affected` reaches a new maximum.
+    struct wall_time happened_at;
+    size_t affected;
+};
+
+// A problem that is followed from look to look. Only reported problems are saved, and only their
+// code, text, advice and began_at.
+struct watched_problem {
+    char code[24];
+    char text[WATCH_TEXT_SIZE], advice[WATCH_ADVICE_SIZE];
+    char payee[WATCH_TEXT_SIZE];
+    struct wall_time began_at, ended_at;
+    struct mono_time since; // is_there last changed, or the problem recurred, at this time.
+    bool is_there, is_notified;
+    bool is_urgent;
+    const char *effect;
+    size_t affected; // Only a higher number is reported again. 0 means unknown.
+    bool is_seen;    // The current look has found the problem.
+    // These say whether the problem's alert meant a loss of money in the last look, whether it does
+    // in the current one, and whether that was reported. A restart counts the loss as reported.
+    bool is_loss, is_loss_seen, is_loss_told;
+    struct mono_time loss_changed;
+};
+
+// The caller zeroes this struct, and sets `happened` and `context`.
+struct watch_node {
+    notify_happened *happened;
+    void *context;
+    struct watched_problem problems[WATCH_PROBLEMS_MAX]; // Each look adds the worst first.
+    size_t count;
+    bool has_changed;
+};
+
+// Finds the problems of the view, except those that the operator intends, and reports them.
+void watch_node_look(struct watch_node *watch, const struct look *look);
+// Notes a problem that is present. Call this for each one, the worst first, and then call
+// watch_node_report.
+void watch_node_see(struct watch_node *watch, const struct watch_problem *seen,
+                    const struct look *look);
+// Keeps a reported problem open in this look, even if the look has not found it.
+void watch_node_keep(struct watch_node *watch, const char *code);
+void watch_node_report(struct watch_node *watch, const struct look *look);
+bool watch_node_has_changed(struct watch_node *watch);
+void watch_node_save(struct watch_node *watch, struct codec *codec);
+void watch_node_load(struct watch_node *watch, struct codec *codec, struct now now);
+
+#endif

@@ -1,0 +1,326 @@
+// Keeps the table of watched workers, and saves and loads it.
+#include "node/notify/detectors/workers_state.h"
+#include <assert.h>
+#include <stdlib.h>
+#include <string.h>
+#include "node/base/memory.h"
+
+// Each list has at most this many workers, to fit in one record. A restart forgets the others.
+#define SAVED_MAX 20000
+
+static void reset_saving(struct save_progress *saving)
+{
+    buffer_clear(&saving->reported);
+    buffer_clear(&saving->details);
+    *saving = (struct save_progress){.origin = OF_OWNER};
+    buffer_init(&saving->reported, SIZE_MAX);
+    buffer_init(&saving->details, SIZE_MAX);
+}
+
+struct watch_workers *watch_workers_new(const struct env *env, notify_happened *happened,
+                                        void *context, struct now now)
+{
+    struct watch_workers *watch = memory_new(1, sizeof(*watch));
+    watch->happened = happened;
+    watch->context = context;
+    watch->began_at = now.wall;
+    watch->watched = map_new_of_numbered(env);
+    reset_saving(&watch->saving);
+    const struct notify_kind *kind;
+    for (size_t i = 0; (kind = notify_kind_row(i)) != NULL; i++) {
+        if (kind->examine == NULL)
+            continue;
+        assert(watch->kinds_count < TROUBLES_MAX);
+        watch->kinds[watch->kinds_count++] = kind;
+    }
+    return watch;
+}
+
+void watch_workers_free(struct watch_workers *watch)
+{
+    size_t cursor = 0;
+    struct hash256 key;
+    void *watched;
+    if (watch == NULL)
+        return;
+    while (map_next(watch->watched, &cursor, &key, &watched))
+        watched_free(watch, watched);
+    map_free(watch->watched);
+    digest_clear(&watch->progress.digest);
+    free(watch->progress.gathered);
+    reset_saving(&watch->saving);
+    free(watch);
+}
+
+void watched_end_trouble(struct watched *watched, size_t kind)
+{
+    free(watched->troubles[kind]);
+    watched->troubles[kind] = NULL;
+}
+
+void watched_set_trouble(struct watched *watched, size_t kind,
+                         const struct watched_trouble *trouble)
+{
+    if (trouble->stage == QUIET)
+        watched_end_trouble(watched, kind);
+    else if (watched->troubles[kind] == NULL)
+        watched->troubles[kind] = memory_copy(trouble, sizeof(*trouble));
+    else
+        *watched->troubles[kind] = *trouble;
+}
+
+const struct watched_device *watched_device(const struct watched *watched)
+{
+    static const struct watched_device none = {.address.family = IP_NONE};
+    return watched->device != NULL ? watched->device : &none;
+}
+
+size_t watched_name_class(const char *name)
+{
+    size_t sum = 0;
+    for (size_t i = 0; i < NOTIFY_NAME_SIZE - 1 && name[i] != '\0'; i++)
+        sum = 31 * sum + (uint8_t)name[i];
+    return sum % NAME_CLASSES;
+}
+
+void watched_free(struct watch_workers *watch, struct watched *watched)
+{
+    if (watched == NULL)
+        return;
+    for (size_t i = 0; i < watch->kinds_count; i++)
+        watched_end_trouble(watched, i);
+    watch->watched_by_class[watched_name_class(watched->name)]--;
+    free(watched->device);
+    free(watched);
+}
+
+static uint64_t key_of(const struct watch_workers *watch, const struct script *payout,
+                       const char *name)
+{
+    uint8_t bytes[1 + SCRIPT_SIZE_MAX + NOTIFY_NAME_SIZE] = {payout->size};
+    size_t size = strnlen(name, NOTIFY_NAME_SIZE - 1);
+    memcpy(bytes + 1, payout->bytes, payout->size);
+    memcpy(bytes + 1 + payout->size, name, size);
+    return map_number_of(watch->watched, bytes, 1 + (size_t)payout->size + size);
+}
+
+struct watched *watched_find(const struct watch_workers *watch, const struct script *payout,
+                             const char *name)
+{
+    return map_find_number(watch->watched, key_of(watch, payout, name));
+}
+
+struct watched *watched_add(struct watch_workers *watch, const struct script *payout,
+                            const char *name)
+{
+    size_t size = sizeof(struct watched) + watch->kinds_count * sizeof(struct watched_trouble *);
+    size_t name_size = strnlen(name, NOTIFY_NAME_SIZE - 1);
+    struct watched *watched = memory_new(1, size + name_size + 1);
+    watched->key = key_of(watch, payout, name);
+    watched->name = memcpy((char *)watched + size, name, name_size);
+    watched->payout = *payout;
+    watch->watched_by_class[watched_name_class(name)]++;
+    watched_free(watch, map_set_number(watch->watched, watched->key, watched));
+    return watched;
+}
+
+bool watched_is_reported(const struct watched_trouble *trouble)
+{
+    return trouble != NULL && (trouble->stage == REPORTED || trouble->stage == ENDED);
+}
+
+// The record has two lists, each with some of these fields. The first has the workers with reported
+// troubles. The second, which earlier releases lack, adds devices and the time at which each
+// trouble began.
+struct saved_worker {
+    size_t count;
+    struct saved_trouble {
+        char kind[NOTIFY_KIND_SIZE];
+        double usual;
+        struct wall_time began_at;
+    } troubles[TROUBLES_MAX];
+    struct script payout;
+    char name[NOTIFY_NAME_SIZE];
+    struct wall_time stopped_at;
+    struct ip device;
+    struct efficiency efficiency;
+    bool has_details;
+};
+
+static void add_saved_trouble(struct saved_worker *saved, const char *kind, double usual)
+{
+    struct saved_trouble *trouble = &saved->troubles[saved->count++];
+    size_t size = strnlen(kind, sizeof(trouble->kind) - 1);
+    memcpy(trouble->kind, kind, size);
+    trouble->kind[size] = '\0';
+    trouble->usual = usual;
+}
+
+static void identity_fields(struct codec *codec, struct saved_worker *saved)
+{
+    codec_script(codec, "payout", &saved->payout);
+    codec_text(codec, "name", saved->name, sizeof(saved->name));
+    codec_wall(codec, "stopped_at", &saved->stopped_at);
+}
+
+// Reads or writes an entry of the first list. Returns false for the entry without troubles that
+// ends the list.
+static bool worker_fields(struct codec *codec, struct saved_worker *saved)
+{
+    codec_count(codec, "troubles", &saved->count, TROUBLES_MAX);
+    if (saved->count == 0)
+        return false;
+    for (size_t i = 0; i < saved->count; i++) {
+        codec_text(codec, "kind", saved->troubles[i].kind, sizeof(saved->troubles[i].kind));
+        codec_double(codec, "usual", &saved->troubles[i].usual);
+    }
+    identity_fields(codec, saved);
+    return codec_is_ok(codec);
+}
+
+// Reads an entry of the first list in version 2, which has a bit for each kind of trouble.
+static bool read_worker_with_bits(struct codec *codec, struct saved_worker *saved)
+{
+    static const char *const kinds[] = {"worker_away", "worker_low", "worker_rejects",
+                                        "worker_unprofitable"};
+    uint8_t bits = 0;
+    double usual = 0;
+    codec_u8(codec, "troubles", &bits);
+    if (bits == 0)
+        return false;
+    identity_fields(codec, saved);
+    codec_double(codec, "usual", &usual);
+    saved->count = 0;
+    for (unsigned i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++) {
+        if ((bits & 1u << i) != 0)
+            add_saved_trouble(saved, kinds[i], usual);
+    }
+    return codec_is_ok(codec);
+}
+
+// Reads or writes an entry of the second list. Returns false at the end of the list.
+static bool details_fields(struct codec *codec, struct saved_worker *saved)
+{
+    codec_bool(codec, "is_there", &saved->has_details);
+    if (!saved->has_details)
+        return false;
+    identity_fields(codec, saved);
+    saved->device.family = codec_enum(codec, "family", saved->device.family, IP_V6 + 1);
+    codec_bytes(codec, "device", saved->device.bytes, sizeof(saved->device.bytes));
+    codec_double(codec, "hashrate", &saved->efficiency.hashrate);
+    codec_double(codec, "watts", &saved->efficiency.watts);
+    codec_double(codec, "aux_part", &saved->efficiency.aux_part);
+    codec_count(codec, "troubles", &saved->count, TROUBLES_MAX);
+    for (size_t i = 0; i < saved->count; i++) {
+        codec_text(codec, "kind", saved->troubles[i].kind, sizeof(saved->troubles[i].kind));
+        codec_wall(codec, "began_at", &saved->troubles[i].began_at);
+    }
+    return codec_is_ok(codec);
+}
+
+static void save_watched(struct watch_workers *watch, struct watched *watched)
+{
+    struct save_progress *saving = &watch->saving;
+    struct codec reported = codec_writer(CODEC_PACKED, &saving->reported);
+    struct codec details = codec_writer(CODEC_PACKED, &saving->details);
+    struct saved_worker saved = {.payout = watched->payout,
+                                 .stopped_at = watched->stopped_at,
+                                 .device = watched_device(watched)->address,
+                                 .efficiency = watched_device(watched)->efficiency};
+    memcpy(saved.name, watched->name, strlen(watched->name) + 1);
+    for (size_t i = 0; i < watch->kinds_count; i++) {
+        const struct watched_trouble *trouble = watched->troubles[i];
+        if (!watched_is_reported(trouble))
+            continue;
+        saved.troubles[saved.count].began_at = trouble->began_at;
+        add_saved_trouble(&saved, watch->kinds[i]->name, trouble->finding.usual);
+    }
+    saved.has_details = saved.count > 0 || saved.device.family != IP_NONE;
+    if (watched->device != NULL)
+        watched->device->saved_efficiency = watched->device->efficiency;
+    if (saved.count > 0 && saving->reported_count++ < SAVED_MAX)
+        worker_fields(&reported, &saved);
+    if (saved.has_details && saving->details_count++ < SAVED_MAX)
+        details_fields(&details, &saved);
+}
+
+bool watch_workers_prepare(struct watch_workers *watch)
+{
+    struct save_progress *saving = &watch->saving;
+    struct hash256 key;
+    void *at;
+    for (size_t i = 0; i < WATCH_WORKERS_AT_ONCE && saving->origin < ORIGINS_COUNT; i++) {
+        if (!map_next(watch->watched, &saving->cursor, &key, &at)) {
+            saving->origin++;
+            saving->cursor = 0;
+        } else if (((const struct watched *)at)->origin == saving->origin) {
+            save_watched(watch, at);
+        }
+    }
+    return saving->origin == ORIGINS_COUNT;
+}
+
+void watch_workers_save(struct watch_workers *watch, struct codec *codec)
+{
+    struct save_progress *saving = &watch->saving;
+    while (!watch_workers_prepare(watch))
+        continue;
+    codec_wall(codec, "began_at", &watch->began_at);
+    codec_bytes(codec, "reported", saving->reported.data, saving->reported.size);
+    worker_fields(codec, &(struct saved_worker){.count = 0});
+    codec_bytes(codec, "details", saving->details.data, saving->details.size);
+    reset_saving(saving);
+    details_fields(codec, &(struct saved_worker){.has_details = false});
+}
+
+// Returns kinds_count if this release has no kind of that name.
+static size_t find_kind(const struct watch_workers *watch, const char *name)
+{
+    size_t i = 0;
+    while (i < watch->kinds_count && strcmp(name, watch->kinds[i]->name) != 0)
+        i++;
+    return i;
+}
+
+static void restore(struct watch_workers *watch, const struct saved_worker *saved, struct now now)
+{
+    struct watched *watched = watched_add(watch, &saved->payout, saved->name);
+    watched->stopped_at = saved->stopped_at;
+    for (size_t i = 0; i < saved->count; i++) {
+        size_t kind = find_kind(watch, saved->troubles[i].kind);
+        const struct watched_trouble trouble = {.finding.usual = saved->troubles[i].usual,
+                                                .stage = REPORTED,
+                                                .since = now.mono,
+                                                .began_at = saved->stopped_at};
+        if (kind < watch->kinds_count)
+            watched_set_trouble(watched, kind, &trouble);
+    }
+}
+
+static void restore_details(struct watch_workers *watch, const struct saved_worker *saved)
+{
+    struct watched *watched = watched_find(watch, &saved->payout, saved->name);
+    if (watched == NULL)
+        watched = watched_add(watch, &saved->payout, saved->name);
+    const struct watched_device device = {saved->device, .efficiency = saved->efficiency,
+                                          .saved_efficiency = saved->efficiency};
+    free(watched->device);
+    watched->device = memory_copy(&device, sizeof(device));
+    for (size_t i = 0; i < saved->count; i++) {
+        size_t kind = find_kind(watch, saved->troubles[i].kind);
+        if (kind < watch->kinds_count && watched->troubles[kind] != NULL)
+            watched->troubles[kind]->began_at = saved->troubles[i].began_at;
+    }
+}
+
+void watch_workers_load(struct watch_workers *watch, struct codec *codec, bool has_bits,
+                        struct now now)
+{
+    struct saved_worker saved = {.count = 0};
+    codec_wall(codec, "began_at", &watch->began_at);
+    while (has_bits ? read_worker_with_bits(codec, &saved) : worker_fields(codec, &saved))
+        restore(watch, &saved, now);
+    struct saved_worker details = {.has_details = false};
+    while (codec_has_more(codec) && details_fields(codec, &details))
+        restore_details(watch, &details);
+}

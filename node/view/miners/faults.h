@@ -1,0 +1,29 @@
+// What the fault report needs besides the documents.
+#ifndef SHOAL_NODE_VIEW_MINERS_FAULTS_H
+#define SHOAL_NODE_VIEW_MINERS_FAULTS_H
+
+#include "node/view/view.h"
+#include "stratum/connections/recording.h"
+
+// More than all kinds of stratum/devices/miner_kind.c with both protocols.
+#define VIEW_KINDS_MAX 128
+
+// The connected devices by kind and protocol.
+struct view_kinds {
+    struct view_kind {
+        const char *name, *protocol;
+        char user_agent[96];   // of the connection with the most rejected shares
+        uint64_t rejected_max; // that connection's rejected shares
+        uint64_t connections, shares[STRATUM_VERDICTS_COUNT];
+    } items[VIEW_KINDS_MAX];
+    size_t count;
+    // Private
+    struct stratum_walk walk;
+    const struct view *view;
+};
+bool view_kinds_step(struct view_kinds *kinds, const struct view *view);
+
+const struct recording *view_recording(const struct view *view);       // NULL: none
+void view_write_warnings(const struct view *view, struct buffer *out); // see log_warnings.h
+
+#endif

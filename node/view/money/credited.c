@@ -1,0 +1,68 @@
+// Shares do not name their node, so the node infers work at other nodes from its own records. Both
+// tests below err about once in a thousand times; in doubt an address mines, and mines only here.
+#include "node/view/money/credited.h"
+#include <math.h>
+#include "node/view/state.h"
+
+#define CREDIT_DELAY_S 600   // the longest usual time from a share to the link that credits it
+#define ERROR_CHANCE   0.001 // of calling a miner stopped
+// Work counts as more than expected from this many standard deviations and further shares on. The
+// shares cover small counts, whose distribution has a long tail.
+#define EXCESS_DEVIATIONS 3
+#define EXCESS_SHARES     4
+
+// The chance that a miner finds no share in `silent_s`, after it has found n in `active_s`, is
+// (active_s / (active_s + silent_s))^n. That allows for a rate that few shares tell only roughly.
+static bool is_mining(const struct standings_pace *pace, int64_t now_s)
+{
+    double silent_s = (double)(now_s - pace->last_at - CREDIT_DELAY_S);
+    double active_s = fmax((double)pace->last_at - pace->since, CREDIT_DELAY_S);
+    if (pace->shares == 0 || silent_s <= 0)
+        return pace->shares > 0;
+    return pow(active_s / (active_s + silent_s), (double)pace->shares) > ERROR_CHANCE;
+}
+
+struct hashes_sum {
+    int64_t since;
+    double hashes;
+};
+
+static void add_stretch(void *context, const struct miner_stretch *stretch)
+{
+    struct hashes_sum *sum = context;
+    if (stretch->begins_at + stretch->length_s > sum->since)
+        sum->hashes += stretch->hashes;
+}
+
+// The work that this node has accepted from the address since that time, or a little earlier.
+// Infinite while the read is late, so that no credit seems to exceed it.
+static double hashes_here(const struct view *view, const struct script *payout, int64_t since)
+{
+    struct now now = view_now(view);
+    struct hashes_sum sum = {.since = since - CREDIT_DELAY_S};
+    bool is_within_day = wall_seconds(now.wall) - sum.since < 23 * 3600;
+    const struct miner_span span = {is_within_day ? MINER_DAY : MINER_WEEK, now, NULL};
+    if (!miner_book_each_stretch(view->books->miner_book, payout, &span, add_stretch, &sum))
+        return HUGE_VAL;
+    return sum.hashes;
+}
+
+static bool exceeds(const struct standings_pace *pace, double hashes)
+{
+    double expected = (double)pace->shares * hashes / pace->work;
+    return (double)pace->shares > expected + EXCESS_DEVIATIONS * sqrt(expected) + EXCESS_SHARES;
+}
+
+struct view_credited view_credited(const struct view *view, const struct miner_view *miner,
+                                   double pool_part)
+{
+    struct view_credited credited = {.pace =
+                                         standings_pace(view->books->standings, &miner->payout)};
+    const struct standings_pace *pace = &credited.pace;
+    credited.is_mining = is_mining(pace, wall_seconds(view_now(view).wall));
+    credited.is_elsewhere =
+        credited.is_mining &&
+        (pace->last_at > wall_seconds(miner->figures.share_at) + CREDIT_DELAY_S ||
+         exceeds(pace, pool_part * hashes_here(view, &miner->payout, pace->since)));
+    return credited;
+}

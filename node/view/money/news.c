@@ -1,0 +1,394 @@
+#include "node/view/money/news.h"
+#include <stdlib.h>
+#include <string.h>
+#include "node/base/memory.h"
+#include "node/base/collections/sorted.h"
+#include "node/io/pool/coins.h"
+#include "node/view/work/borrowing.h"
+#include "node/view/money/payments.h"
+#include "node/view/state.h"
+#include "node/view/work/work.h"
+
+// The depth at which a payment is reported; hardly any block is replaced then.
+#define PAYMENT_LEVELS 6
+// A backlog is reported in parts. Each ends with the block that reaches this number of payments.
+#define PAYMENTS_AT_ONCE 4096
+// A daemon that is more than a day behind gives no templates, so its tip is never this far back.
+#define AHEAD_MAX_S (INT64_C(2) * 86400)
+// A block of this age without an answer from a daemon does not hold back the next ones.
+#define UNDECIDED_S 3600
+
+// Coins of test chains have no name.
+static const char *coin_name(const struct view *view, enum coin coin)
+{
+    const char *name = pool_coins_chain(view->pool, coin)->coin;
+    const char *unnamed = coin == COIN_AUX ? "aux coins" : "coins";
+    return name != NULL ? name : unnamed;
+}
+
+struct pair_list {
+    struct aux_pair *items;
+    size_t count, capacity;
+};
+
+struct news_walk {
+    const struct view *view;
+    enum coin coin;
+    const struct view_news_reader *reader;
+    bool is_unconfirmed; // it visits those payments, and no confirmed ones
+    const char *loss;    // of the block whose payments it visits
+    size_t count;        // of the visited payments
+    // Whether the current output was visited, by is_guest. A guest that names the owner's auxiliary
+    // address must not turn the owner's payment into a repetition.
+    bool has_visited[2];
+    // The pairs of the window, and those of this node's miners that the current block pays.
+    struct pair_list window, paid;
+};
+
+static void clear_walk(struct news_walk *walk)
+{
+    free(walk->window.items);
+    free(walk->paid.items);
+}
+
+static void add_pair(struct pair_list *list, const struct aux_pair *pair)
+{
+    list->items = memory_grow(list->items, list->count, &list->capacity, sizeof(*pair));
+    list->items[list->count++] = *pair;
+}
+
+static void sort_pairs(struct pair_list *list)
+{
+    if (list->count > 0)
+        qsort(list->items, list->count, sizeof(*list->items), aux_pair_compare_by_aux);
+}
+
+static bool is_before_aux(const void *pair, const void *aux)
+{
+    return script_compare(&((const struct aux_pair *)pair)->aux, aux) < 0;
+}
+
+// A miner's last payment can be confirmed after its shares have left the window, or after the node
+// has left the pool. Only the ledger's records then have its pair. False if their read is late.
+static bool find_miners(struct news_walk *walk, const struct script *aux)
+{
+    const struct pair_list *window = &walk->window;
+    struct payments_scripts payouts;
+    size_t first =
+        sorted_index(aux, window->items, window->count, sizeof(*window->items), is_before_aux);
+    size_t end = first;
+    for (; end < window->count && script_equal(&window->items[end].aux, aux); end++) {
+        if (view_mines_here(walk->view, &window->items[end].payout))
+            add_pair(&walk->paid, &window->items[end]);
+    }
+    if (end > first)
+        return true;
+    if (payments_read_payouts(walk->view->core->store, aux, NULL, &payouts) == FOUND_LATER)
+        return false;
+    for (size_t i = 0; i < payouts.count; i++) {
+        if (view_mines_here(walk->view, &payouts.items[i]))
+            add_pair(&walk->paid, &(struct aux_pair){.payout = payouts.items[i], .aux = *aux});
+    }
+    return true;
+}
+
+// Fills `paid`. False if a payment could miss its miner, and so would never be reported.
+static bool list_pairs(struct news_walk *walk, const struct ledger_block *block)
+{
+    const struct aux_book *book = walk->view->books->aux_book;
+    const struct aux_pair *pair;
+    bool is_whole = true;
+    if (walk->coin != COIN_AUX || block->is_solo)
+        return true;
+    if (!aux_book_is_current(book))
+        return false;
+    if (walk->window.count == 0) {
+        for (size_t cursor = 0; (pair = aux_book_next(book, &cursor)) != NULL;)
+            add_pair(&walk->window, pair);
+        sort_pairs(&walk->window);
+    }
+    walk->paid.count = 0;
+    // The loop goes on after a late read, so that the store fetches those of all outputs at once.
+    for (size_t i = 0; i < block->outputs_count; i++)
+        is_whole &= find_miners(walk, &block->outputs[i].script);
+    sort_pairs(&walk->paid);
+    return is_whole;
+}
+
+// A guest can log in with any address that the pool pays.
+static bool is_of_guest(const struct view *view, const struct script *payout)
+{
+    const struct earlier_book *earlier = ledger_earlier(view->books->ledger);
+    struct miner_view miner;
+    if (earlier_book_has_owner(earlier, payout))
+        return false;
+    return miner_book_find(view->books->miner_book, payout, view_now(view), &miner)
+               ? miner.is_guest
+               : earlier_book_has_miner(earlier, payout);
+}
+
+static void see_payment(void *context, const struct view_payment *payment)
+{
+    struct news_walk *walk = context;
+    bool is_guest = is_of_guest(walk->view, payment->payout);
+    if (!payment->is_repeated)
+        memset(walk->has_visited, 0, sizeof(walk->has_visited));
+    const struct view_news news = {
+        .payout = payment->payout,
+        .aux_script = walk->coin == COIN_AUX ? &payment->script : NULL,
+        .coin = coin_name(walk->view, walk->coin),
+        .height = payment->height,
+        .sats = payment->amount_sats,
+        .at_s = payment->time_s,
+        .is_solo = payment->is_solo,
+        .is_repeated = walk->has_visited[is_guest],
+        .is_guest = is_guest,
+        .is_unconfirmed = walk->is_unconfirmed,
+        .id = payment->id,
+        .loss = walk->loss,
+    };
+    walk->has_visited[is_guest] = true;
+    // With another kind of script, the finder has declined these coins.
+    if (script_kind(payment->script.bytes, payment->script.size) != SCRIPT_OTHER)
+        walk->reader->visit(walk->reader->context, &news);
+}
+
+static struct view_news head_of(const struct news_walk *walk, const struct ledger_block *block)
+{
+    return (struct view_news){
+        .height = block->height, .id = block->id, .is_unconfirmed = walk->is_unconfirmed};
+}
+
+static bool is_wanted(const struct news_walk *walk, const struct ledger_block *block)
+{
+    const struct view_news_reader *reader = walk->reader;
+    const struct view_news head = head_of(walk, block);
+    if (block->outputs == NULL || (reader->wants != NULL && !reader->wants(reader->context, &head)))
+        return false;
+    if (view_maturity(walk->view, block).is_unconfirmed)
+        return walk->is_unconfirmed;
+    return !walk->is_unconfirmed && block_is_paying(block) && !block_is_lost(block);
+}
+
+// False if the block has to wait for its pairs.
+static bool visit_payments(struct news_walk *walk, const struct ledger_block *block)
+{
+    if (!list_pairs(walk, block))
+        return false;
+    const struct view_payment_filter filter = {walk->coin, NULL, walk->paid.items,
+                                               walk->paid.count};
+    const struct view_news head = head_of(walk, block);
+    walk->count += view_each_block_payment(walk->view, block, &filter, see_payment, walk);
+    if (walk->reader->finish != NULL)
+        walk->reader->finish(walk->reader->context, &head);
+    return true;
+}
+
+// Visits the payments of the blocks above one height, up to the other. Returns the height at which
+// it has stopped.
+static int64_t walk_payments(struct news_walk *walk, int64_t above, int64_t deep)
+{
+    struct ledger_list blocks = ledger_blocks(walk->view->books->ledger, walk->coin);
+    for (size_t i = 0; i < blocks.count && blocks.items[i]->height <= deep; i++) {
+        const struct ledger_block *block = blocks.items[i];
+        if (block->height > above && is_wanted(walk, block))
+            visit_payments(walk, block);
+        if (walk->count >= PAYMENTS_AT_ONCE && !walk->reader->needs_all)
+            deep = block->height;
+    }
+    return deep > above ? deep : above;
+}
+
+static bool can_visit_all(struct news_walk *walk, int64_t above, int64_t deep)
+{
+    struct ledger *ledger = walk->view->books->ledger;
+    struct ledger_list blocks = ledger_blocks(ledger, walk->coin);
+    int64_t unread;
+    bool has_pairs = true;
+    if (ledger_complete_height(ledger, walk->coin) < deep ||
+        ledger_unread_height(ledger, walk->coin, &unread))
+        return false;
+    for (size_t i = 0; i < blocks.count && blocks.items[i]->height <= deep; i++) {
+        if (blocks.items[i]->height > above && is_wanted(walk, blocks.items[i]))
+            has_pairs &= list_pairs(walk, blocks.items[i]);
+    }
+    return has_pairs;
+}
+
+// A mark this far above the tip is no beginning (INT64_MAX), or is of another chain.
+static bool is_far_ahead(const struct view *view, enum coin coin, int64_t mark, int64_t deep)
+{
+    int64_t levels = AHEAD_MAX_S / pool_coins_chain(view->pool, coin)->spacing;
+    return mark > ledger_height_above(view->books->ledger, coin, deep, levels);
+}
+
+// The highest block whose payments are reported while the one at next_height is being mined.
+static int64_t deep_height(const struct view *view, enum coin coin, int64_t next_height)
+{
+    return ledger_height_below(view->books->ledger, coin, next_height, PAYMENT_LEVELS);
+}
+
+// Without a beginning, blocks that the ledger does not have yet are history, too.
+int64_t view_each_new_payment(const struct view *view, enum coin coin, int64_t above,
+                              const struct view_news_reader *reader)
+{
+    // Known payments do not wait for the scan, which may be far behind.
+    int64_t checked = ledger_checked_height(view->books->ledger, coin);
+    int64_t deep = deep_height(view, coin, ledger_tip_height(view->books->ledger, coin) + 1);
+    if (!ledger_has_tip(view->books->ledger, coin))
+        return -1;
+    if (is_far_ahead(view, coin, above, deep))
+        return deep > 0 ? deep : 0;
+    struct news_walk walk = {.view = view, .coin = coin, .reader = reader};
+    bool is_ready = !reader->needs_all || can_visit_all(&walk, above, deep);
+    if (is_ready)
+        walk_payments(&walk, above, deep < checked ? deep : checked);
+    clear_walk(&walk);
+    if (!is_ready)
+        return -1;
+    return deep > above ? deep : above;
+}
+
+static const struct block_template *find_borrowed(const struct view *view, enum coin coin)
+{
+    const struct block_template *newest = view_work(view).templates[coin];
+    return block_template_is_borrowed(newest) ? newest : NULL;
+}
+
+static bool is_undecided(const struct view *view, const struct ledger_block *block)
+{
+    int64_t now_s = wall_seconds(book_clock_now(&view->books->clock, view_now(view)).wall);
+    return block_is_found_here(block) && !block_is_taken(block) && !block_is_refused(block) &&
+           !ledger_loss_is_settled(view->books->ledger, block) &&
+           now_s - block->find.found_at < UNDECIDED_S;
+}
+
+// No header proves the height of an auxiliary block or template, so the mark is the ledger's own
+// count of arrivals. It begins once the node is synced, and so has the pool's earlier shares.
+static int64_t walk_aux_claims(struct news_walk walk, int64_t after)
+{
+    const struct view *view = walk.view;
+    int64_t last = ledger_last_arrival(view->books->ledger, COIN_AUX);
+    if (last < 0 || view->mining->work.facts.not_synced != NULL)
+        return -1;
+    if (after == INT64_MAX)
+        return last;
+    if (last == after)
+        return after;
+    struct ledger_list blocks = ledger_blocks(view->books->ledger, COIN_AUX);
+    for (size_t i = 0; i < blocks.count; i++) {
+        int64_t arrival = ledger_arrival(blocks.items[i]);
+        if (arrival > after && arrival <= last && is_undecided(view, blocks.items[i]))
+            last = arrival - 1;
+    }
+    bool is_whole = true;
+    for (size_t i = 0; i < blocks.count; i++) {
+        int64_t arrival = ledger_arrival(blocks.items[i]);
+        if (arrival > after && arrival <= last && is_wanted(&walk, blocks.items[i]))
+            is_whole &= visit_payments(&walk, blocks.items[i]);
+    }
+    clear_walk(&walk);
+    return is_whole ? last : after;
+}
+
+int64_t view_each_new_unconfirmed(const struct view *view, enum coin coin, int64_t above,
+                                  const struct view_news_reader *reader)
+{
+    const struct block_template *borrowed = find_borrowed(view, coin);
+    if (borrowed == NULL)
+        return -1;
+    struct news_walk walk = {view, coin, reader, .is_unconfirmed = true};
+    if (coin == COIN_AUX)
+        return walk_aux_claims(walk, above);
+    int64_t deep = deep_height(view, coin, borrowed->height); // the headers prove this height
+    if (is_far_ahead(view, coin, above, deep))
+        return deep > 0 ? deep : 0;
+    int64_t mark = walk_payments(&walk, above, deep);
+    clear_walk(&walk);
+    return mark;
+}
+
+// The user name is ADDRESS.WORKER.
+static const char *worker_of(const struct ledger_block *block)
+{
+    const char *point = strchr(block->find.user, '.');
+    return point == NULL ? "" : point + 1;
+}
+
+static const char *settled_loss(const struct view *view, const struct ledger_block *block)
+{
+    return ledger_loss_is_settled(view->books->ledger, block)
+               ? view_loss_sentence(block->loss.verdict)
+               : NULL;
+}
+
+static void visit_find(const struct view *view, const struct ledger_block *block,
+                       view_news_visit *visit, void *context)
+{
+    const struct view_news news = {
+        .payout = &block->payout_script,
+        .coin = coin_name(view, block->coin),
+        .height = block->height,
+        .sats = block->value_sats,
+        .at_s = block->find.found_at,
+        .user = worker_of(block),
+        .is_solo = block->is_solo,
+        .is_unconfirmed = block_is_disputed(block) ||
+                          (!block_is_paying(block) && view_lacks_own_work(view, block->coin)),
+        .id = block->id,
+        .loss = settled_loss(view, block),
+    };
+    visit(context, &news);
+}
+
+uint64_t view_each_new_block(const struct view *view, enum coin coin, uint64_t after,
+                             view_news_visit *visit, void *context)
+{
+    struct ledger_list found = ledger_found(view->books->ledger, coin);
+    if (after == UINT64_MAX)
+        return found.count == 0 ? 0 : found.items[found.count - 1]->find.number;
+    for (size_t i = 0; i < found.count; i++) {
+        const struct ledger_block *block = found.items[i];
+        if (block->find.number <= after)
+            continue;
+        if (is_undecided(view, block))
+            break;
+        if (block_is_taken(block) && !block->find.is_carried && settled_loss(view, block) == NULL)
+            visit_find(view, block, visit, context);
+        after = block->find.number;
+    }
+    return after;
+}
+
+uint64_t view_each_find(const struct view *view, enum coin coin, uint64_t after,
+                        view_news_visit *visit, void *context)
+{
+    struct ledger_list found = ledger_found(view->books->ledger, coin);
+    for (size_t i = 0; i < found.count; i++) {
+        const struct ledger_block *block = found.items[i];
+        bool is_open = block->state != BLOCK_ORPHANED && block->state != BLOCK_MATURE &&
+                       !block_is_refused(block) && !block_is_lost(block);
+        if (after == UINT64_MAX ? is_open : block->find.number > after)
+            visit_find(view, block, visit, context);
+    }
+    return found.count == 0 ? 0 : found.items[found.count - 1]->find.number;
+}
+
+bool view_block_outcome(const struct view *view, enum coin coin, const struct hash256 *id,
+                        view_news_visit *visit, void *context)
+{
+    const struct ledger_block *block = ledger_find(view->books->ledger, coin, id);
+    // After a restart, blocks and their outputs return with their shares.
+    if (ledger_last_arrival(view->books->ledger, coin) < 0 ||
+        (coin == COIN_AUX && !aux_book_is_current(view->books->aux_book)))
+        return false;
+    if (block == NULL || block->state == BLOCK_MATURE)
+        return true;
+    const struct view_news_reader reader = {.visit = visit, .context = context};
+    struct news_walk walk = {view, coin, &reader, .loss = settled_loss(view, block)};
+    bool is_visited = walk.loss != NULL && visit_payments(&walk, block);
+    if (is_visited && block_is_found_here(block))
+        visit_find(view, block, visit, context);
+    clear_walk(&walk);
+    return is_visited;
+}

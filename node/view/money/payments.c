@@ -1,0 +1,250 @@
+#include "node/view/money/payments.h"
+#include <assert.h>
+#include <stdlib.h>
+#include "node/base/collections/sorted.h"
+#include "node/view/state.h"
+
+#define RECENT_MAX 100
+
+// Describes the payments of both sources. The ledger's block decides whether one is solo and
+// mature. block NULL: the ledger has dropped a final block, or the coin is of an earlier pool.
+static struct view_payment describe(const struct view *view, enum coin coin,
+                                    const struct script *script, const struct payment *payment,
+                                    const struct ledger_block *block)
+{
+    return (struct view_payment){
+        .script = *script,
+        .amount_sats = payment->amount_sats,
+        .is_aux = coin == COIN_AUX,
+        .id = payment->id,
+        .txid = payment->txid,
+        .height = payment->height,
+        .time_s = payment->time,
+        .is_solo = block != NULL && block->is_solo,
+        .maturity = block != NULL ? view_maturity(view, block)
+                                  : view_paid_maturity(view, coin, payment->height, payment->time)};
+}
+
+static struct view_payment payment_of(const struct view *view, const struct ledger_block *block,
+                                      const struct coinbase_output *output)
+{
+    const struct payment payment = {block->id, block->txid, block->height, block->time,
+                                    output->amount};
+    return describe(view, block->coin, &output->script, &payment, block);
+}
+
+struct view_payment view_recorded_payment(const struct view *view, enum coin coin,
+                                          const struct script *script,
+                                          const struct payment *payment)
+{
+    const struct ledger_block *block =
+        coin < COINS_COUNT ? ledger_find(view->books->ledger, coin, &payment->id) : NULL;
+    return describe(view, coin, script, payment, block);
+}
+
+struct view_payment view_block_payment(const struct view *view, const struct ledger_block *block,
+                                       const struct script *script)
+{
+    struct coinbase_output sum = {.script = *script};
+    for (size_t i = 0; i < block->outputs_count; i++) {
+        if (script_equal(&block->outputs[i].script, script))
+            sum.amount += block->outputs[i].amount;
+    }
+    return payment_of(view, block, &sum);
+}
+
+bool view_mines_here(const struct view *view, const struct script *payout)
+{
+    struct miner_view miner;
+    return miner_book_find(view->books->miner_book, payout,
+                           book_clock_now(&view->books->clock, view_now(view)), &miner) ||
+           earlier_book_has_miner(ledger_earlier(view->books->ledger), payout);
+}
+
+static bool is_pair_before(const void *pair, const void *aux)
+{
+    return script_compare(&((const struct aux_pair *)pair)->aux, aux) < 0;
+}
+
+// The payout script of a miner of the filter to which the output belongs; NULL if it has no more
+// than `skipped`. Only an auxiliary address can belong to several.
+static const struct script *find_miner(const struct view *view, const struct ledger_block *block,
+                                       const struct view_payment_filter *filter,
+                                       const struct script *script, size_t skipped)
+{
+    if (block->coin == COIN_AUX && !block->is_solo) {
+        size_t i = skipped + sorted_index(script, filter->pairs, filter->pairs_count,
+                                          sizeof(*filter->pairs), is_pair_before);
+        bool is_named = i < filter->pairs_count && script_equal(&filter->pairs[i].aux, script);
+        return is_named ? &filter->pairs[i].payout : NULL;
+    }
+    const struct script *payout = block->is_solo ? &block->payout_script : script;
+    bool is_own_solo = block->is_solo && block_is_found_here(block);
+    bool is_wanted = filter->payout != NULL ? script_equal(payout, filter->payout)
+                                            : is_own_solo || view_mines_here(view, payout);
+    return is_wanted && skipped == 0 ? payout : NULL;
+}
+
+size_t view_each_block_payment(const struct view *view, const struct ledger_block *block,
+                               const struct view_payment_filter *filter, view_payment_visit *visit,
+                               void *context)
+{
+    size_t count = 0;
+    assert(block->outputs != NULL || block->outputs_count == 0);
+    for (size_t i = 0; i < block->outputs_count; i++) {
+        const struct coinbase_output *output = &block->outputs[i];
+        const struct script *payout;
+        for (size_t n = 0; (payout = find_miner(view, block, filter, &output->script, n)) != NULL;
+             n++) {
+            struct view_payment payment = payment_of(view, block, output);
+            payment.payout = payout;
+            payment.is_repeated = n > 0;
+            visit(context, &payment);
+            count++;
+        }
+    }
+    return count;
+}
+
+// A block of the pool is listed even if it pays nothing, so that a miner sees what became of it.
+static bool is_listed(const struct view *view, const struct ledger_block *block)
+{
+    if (block_is_paying(block) || view_maturity(view, block).is_unconfirmed)
+        return true;
+    if (block->is_solo)
+        return false;
+    if (block_is_lost_by_fault(block))
+        return true;
+    if (block->coin == COIN_OWN)
+        return ledger_is_pool_block(block);
+    // A borrower has compared the claim with its template, and has found it too cheap.
+    bool is_refuted = block->state == BLOCK_PENDING &&
+                      block_template_is_borrowed(view->mining->merged.block_template);
+    return !ledger_is_unseen(block) && !is_refuted;
+}
+
+void view_each_recent_payment(const struct view *view, const struct view_payment_filter *filter,
+                              view_payment_visit *visit, void *context)
+{
+    struct ledger_list blocks = ledger_blocks(view->books->ledger, filter->coin);
+    size_t count = 0;
+    for (size_t i = blocks.count; i > 0 && count < RECENT_MAX; i--) {
+        if (is_listed(view, blocks.items[i - 1]))
+            count += view_each_block_payment(view, blocks.items[i - 1], filter, visit, context);
+    }
+}
+
+// Times of blocks are not quite in the order of their heights.
+static int compare_times(const void *a, const void *b)
+{
+    const struct payment *left = a, *right = b;
+    if (left->time != right->time)
+        return left->time < right->time ? -1 : 1;
+    return left->height < right->height ? -1 : left->height > right->height;
+}
+
+// The functions that read return false if a read is late.
+static bool read_list(struct store *store, const struct view_payments *payments,
+                      struct view_paid *payee)
+{
+    struct payment_list *list = &payee->list;
+    size_t kept = 0;
+    if (payments_read(store, payee->coin, &payee->script, list) == FOUND_LATER)
+        return false;
+    for (size_t i = 0; i < list->count; i++) {
+        if (list->items[i].time >= payments->since_s && list->items[i].time < payments->end_s)
+            list->items[kept++] = list->items[i];
+    }
+    list->count = kept;
+    if (kept > 0)
+        qsort(list->items, kept, sizeof(list->items[0]), compare_times);
+    payee->is_read = true;
+    return true;
+}
+
+static void add_related(struct view_payments *payments, const struct payments_scripts *scripts)
+{
+    for (size_t i = 0; i < scripts->count; i++)
+        payments->payees[payments->count++] =
+            (struct view_paid){.coin = payments->other, .script = scripts->items[i]};
+    payments->has_more = scripts->has_more;
+}
+
+static bool read_aux_side(struct store *store, struct view_payments *payments)
+{
+    struct payments_scripts scripts;
+    if (payments_read_aux_scripts(store, &payments->payees[0].script, NULL, &scripts) ==
+        FOUND_LATER)
+        return false;
+    add_related(payments, &scripts);
+    for (size_t i = 1; i < payments->count; i++) {
+        struct view_paid *payee = &payments->payees[i];
+        if (!read_list(store, payments, payee) ||
+            payments_read_payouts(store, &payee->script, NULL, &scripts) == FOUND_LATER)
+            return false;
+        payee->is_shared = scripts.count > 1;
+    }
+    return payments_read_unpaired(store, &payments->unpaired_until_s) != FOUND_LATER;
+}
+
+// An auxiliary address that several miners share, such as that of an exchange, has no other side
+// that is worth reading.
+static bool read_own_side(struct store *store, struct view_payments *payments)
+{
+    struct payments_scripts scripts;
+    if (payments_read_payouts(store, &payments->payees[0].script, NULL, &scripts) == FOUND_LATER)
+        return false;
+    add_related(payments, &scripts);
+    return scripts.count != 1 || read_list(store, payments, &payments->payees[1]);
+}
+
+enum found view_payments_read(const struct view *view, struct view_payments *payments)
+{
+    struct store *store = view->core->store;
+    payments->count = 1;
+    bool is_read = read_list(store, payments, &payments->payees[0]);
+    if (is_read && payments->has_other)
+        is_read = (payments->is_aux ? read_own_side : read_aux_side)(store, payments);
+    return is_read ? FOUND_YES : FOUND_LATER;
+}
+
+void view_payments_clear(struct view_payments *payments)
+{
+    for (size_t i = 0; i < payments->count; i++)
+        free(payments->payees[i].list.items);
+}
+
+static int compare_scripts(const void *a, const void *b)
+{
+    return script_compare(a, b);
+}
+
+size_t view_each_unconfirmed_payment(const struct view *view, const struct view_payments *payments,
+                                     enum coin coin, view_payment_visit *visit, void *context)
+{
+    struct script scripts[1 + PAYMENTS_SCRIPTS_MAX];
+    size_t scripts_count = 0, count = 0;
+    for (size_t i = 0; i < payments->count; i++) {
+        if (payments->payees[i].coin == coin && payments->payees[i].is_read)
+            scripts[scripts_count++] = payments->payees[i].script;
+    }
+    qsort(scripts, scripts_count, sizeof(scripts[0]), compare_scripts);
+    struct ledger_list blocks = ledger_blocks(view->books->ledger, coin);
+    for (size_t i = blocks.count; i > 0 && scripts_count > 0 && count < RECENT_MAX; i--) {
+        const struct ledger_block *block = blocks.items[i - 1];
+        if (block->time < payments->since_s || block->time >= payments->end_s ||
+            !view_maturity(view, block).is_unconfirmed)
+            continue;
+        for (size_t n = 0; n < block->outputs_count; n++) {
+            const struct coinbase_output *output = &block->outputs[n];
+            if (bsearch(&output->script, scripts, scripts_count, sizeof(scripts[0]),
+                        compare_scripts) == NULL)
+                continue;
+            struct view_payment payment = payment_of(view, block, output);
+            if (visit != NULL)
+                visit(context, &payment);
+            count++;
+        }
+    }
+    return count;
+}

@@ -1,0 +1,89 @@
+// The payments of blocks to an address. The ledger decides them, and has them in two places:
+//
+//   in memory  the newest blocks with their outputs, also pending and orphaned ones. The page of a
+//              miner and notifications use these, so they never wait for the disk. Unconfirmed
+//              payments are only here.
+//   recorded   blocks of any age, but only those in the daemon's chain. A read may be pending.
+//
+// The records are a copy of the outputs and have no rules of their own. One function makes a struct
+// view_payment of either, and takes the state from the block in memory whenever there is one.
+#ifndef SHOAL_NODE_VIEW_MONEY_PAYMENTS_H
+#define SHOAL_NODE_VIEW_MONEY_PAYMENTS_H
+
+#include "node/books/payments/aux_book.h"
+#include "node/view/work/chain.h"
+
+// One output of a block's coinbase.
+struct view_payment {
+    struct script script;
+    uint64_t amount_sats;
+    const struct script *payout; // of its miner; NULL for a recorded payment
+    bool is_repeated;            // the previous output again, for another miner that has named it
+    // The payment's block
+    bool is_aux; // of this pool's auxiliary chain
+    struct hash256 id;
+    struct hash256 txid; // zero: unknown
+    int64_t height, time_s;
+    bool is_solo;
+    struct view_maturity maturity;
+};
+typedef void view_payment_visit(void *context, const struct view_payment *payment);
+
+// The payments of miners in one coin: their solo blocks, and the outputs to their payout scripts
+// or, with COIN_AUX, to the auxiliary scripts of the pairs.
+struct view_payment_filter {
+    enum coin coin;
+    const struct script *payout;  // NULL: all that mine at this node
+    const struct aux_pair *pairs; // of these miners, sorted by the auxiliary script
+    size_t pairs_count;
+};
+// True if the book of this node's miners has the address, or had it in an earlier pool.
+bool view_mines_here(const struct view *view, const struct script *payout);
+// Visits the payments of a block in memory, whatever its state is. Returns their number.
+size_t view_each_block_payment(const struct view *view, const struct ledger_block *block,
+                               const struct view_payment_filter *filter, view_payment_visit *visit,
+                               void *context);
+// Visits the payments of the newest blocks, highest first, until a block brings the count to 100.
+void view_each_recent_payment(const struct view *view, const struct view_payment_filter *filter,
+                              view_payment_visit *visit, void *context);
+// All that a block in memory pays to a script, which may be nothing.
+struct view_payment view_block_payment(const struct view *view, const struct ledger_block *block,
+                                       const struct script *script);
+
+// An address with its recorded payments in a period, the oldest first.
+struct view_paid {
+    enum coin coin; // also one of an earlier pool
+    struct script script;
+    struct payment_list list;
+    bool is_read;   // `list` has been read
+    bool is_shared; // an auxiliary address that was named with several payout addresses
+};
+
+// The recorded payments of a miner in both coins. The caller sets the first group of members, and
+// coin and script of the first payee.
+struct view_payments {
+    int64_t since_s, end_s;
+    bool is_aux;    // the first payee is on the auxiliary chain
+    bool has_other; // its coin was mined together with another one
+    enum coin other;
+
+    // The requested address, then those of the other chain that miners have named with it.
+    struct view_paid payees[1 + PAYMENTS_SCRIPTS_MAX];
+    size_t count;
+    bool has_more;
+    int64_t unpaired_until_s; // as from payments_read_unpaired
+};
+// FOUND_YES, also without any payment, or FOUND_LATER. Clear it after any result.
+MUST_USE enum found view_payments_read(const struct view *view, struct view_payments *payments);
+void view_payments_clear(struct view_payments *payments);
+// A recorded payment to this script, with the state of its block.
+struct view_payment view_recorded_payment(const struct view *view, enum coin coin,
+                                          const struct script *script,
+                                          const struct payment *payment);
+// Visits the payments of the same addresses and period that no daemon has confirmed, in one coin of
+// this pool, as view_each_recent_payment does. No record has them. Returns their number; visit may
+// be NULL.
+size_t view_each_unconfirmed_payment(const struct view *view, const struct view_payments *payments,
+                                     enum coin coin, view_payment_visit *visit, void *context);
+
+#endif

@@ -1,0 +1,302 @@
+// Problems arrive with causes before their effects, so each is compared with the earlier ones only.
+#include "node/view/problems/alerts.h"
+#include "node/coin/chain_names.h"
+#include "node/io/pool/coins.h"
+#include "node/view/work/borrowing.h"
+#include "node/view/work/choice.h"
+#include "node/view/work/daemons.h"
+#include "node/view/problems/search.h"
+#include "node/view/node/proxy.h"
+#include "node/view/work/upstream.h"
+
+#define START_MS   30000 // a node usually has its peers and templates within this time
+#define ALERTS_MAX ((size_t)PROBLEM_KINDS_COUNT * COINS_COUNT)
+
+enum severity { SEVERITY_LOSS, SEVERITY_WARNING, SEVERITY_INFO, SEVERITIES_COUNT };
+
+struct alert {
+    enum problem_kind kind;
+    enum coin coin;
+    enum severity severity;
+    bool names_upstream, is_about_seeds, has_failed_daemon;
+    struct buffer title, text, advice;
+};
+
+struct alerts {
+    const struct view *view;
+    bool is_starting; // a problem was left out for that reason
+    size_t count;
+    struct alert items[ALERTS_MAX];
+};
+
+static struct alert *find(struct alerts *alerts, enum problem_subject subject, enum coin coin)
+{
+    for (struct alert *alert = alerts->items; alert < alerts->items + alerts->count; alert++) {
+        if (view_problem_row(alert->kind)->subject == subject && alert->coin == coin)
+            return alert;
+    }
+    return NULL;
+}
+
+static enum own_daemon daemon_of(const struct view *view, enum coin coin)
+{
+    struct view_borrowing borrowing;
+    view_borrowing(view, coin, &borrowing);
+    return borrowing.own;
+}
+
+// Miners of this coin work for a fall-back pool, or are about to.
+static bool is_covered(const struct view *view, enum coin coin)
+{
+    enum stratum_group group = coin == COIN_AUX ? STRATUM_BOTH_COINS : STRATUM_ONE_COIN;
+    return view->mining->work.plan.supply[group] == SUPPLY_FALL_BACK ||
+           view_choice_is_in_reserve(view, coin);
+}
+
+static bool loses_money(const struct view *view, const struct view_problem *problem)
+{
+    const struct mining *mining = view->mining;
+    bool has_lost_aux = problem->coin == COIN_AUX && !mining->work.plan.coins[COIN_AUX].is_mined &&
+                        firsts_has(&mining->firsts, FIRST_AUX_TEMPLATE);
+    switch (view_problem_row(problem->kind)->cost) {
+    case COST_NONE:
+        break;
+    case COST_DIRECT:
+        return (problem->is_error || problem->idles_miner) && !problem->may_be_stranger;
+    case COST_WORK:
+        return (problem->is_error || has_lost_aux) && !problem->is_intended &&
+               view_has_miners(view) && !is_covered(view, problem->coin);
+    }
+    return false;
+}
+
+static const char *title_of(const struct view *view, const struct view_problem *problem)
+{
+    if (problem->kind == PROBLEM_NO_DAEMON && daemon_of(view, problem->coin) == OWN_DAEMON_SYNCING)
+        return "Your full node is syncing";
+    if (problem->kind == PROBLEM_NETWORK && problem->is_about_seeds)
+        return swarm_problem(view->mining->swarm).text;
+    if (problem->kind == PROBLEM_PROXY)
+        return view_proxy(view).problem;
+    if (problem->kind == PROBLEM_NETWORK && swarm_has_peers(view->mining->swarm))
+        return "Catching up with the pool";
+    return view_problem_row(problem->kind)->title;
+}
+
+static void add(struct alerts *alerts, const struct view_problem *problem, const char *title)
+{
+    const struct view *view = alerts->view;
+    bool is_calm =
+        problem->kind == PROBLEM_BORROWING || problem->kind == PROBLEM_UPDATE_REMINDER ||
+        (problem->kind == PROBLEM_NO_DAEMON && !view_has_had_daemon(view, problem->coin) &&
+         daemon_of(view, problem->coin) == OWN_DAEMON_SYNCING);
+    if (alerts->count == ALERTS_MAX)
+        return;
+    struct alert *alert = &alerts->items[alerts->count++];
+    *alert = (struct alert){.kind = problem->kind,
+                            .coin = problem->coin,
+                            .is_about_seeds = problem->is_about_seeds,
+                            .names_upstream = problem->names_upstream,
+                            .has_failed_daemon =
+                                view_problem_row(problem->kind)->is_failed_daemon && !is_calm,
+                            .severity = loses_money(view, problem) ? SEVERITY_LOSS
+                                        : is_calm                  ? SEVERITY_INFO
+                                                                   : SEVERITY_WARNING};
+    buffer_init(&alert->title, SIZE_MAX);
+    buffer_init(&alert->text, SIZE_MAX);
+    buffer_init(&alert->advice, SIZE_MAX);
+    problem_begin_sentence(&alert->title, title);
+    if (problem->coin == COIN_AUX)
+        write_format(&alert->title, " (%s)", chain_title(pool_coins_chain(view->pool, COIN_AUX)));
+    write_text(&alert->text, problem->text);
+    problem_begin_sentence(&alert->advice, problem->advice);
+    problem_end_sentence(&alert->advice);
+}
+
+// The alert that says why miners do not work for this pool; NULL if none does.
+static struct alert *find_stop(struct alerts *alerts)
+{
+    enum work_reason reason = alerts->view->mining->work.plan.reason;
+    struct alert *intended = find(alerts, SUBJECT_OPERATOR, COIN_OWN);
+    struct alert *source = find(alerts, SUBJECT_SOURCE, COIN_OWN);
+    struct alert *peers = find(alerts, SUBJECT_PEERS, COIN_OWN);
+    if (intended != NULL)
+        return intended;
+    if (reason == REASON_CLOCK || reason == REASON_DISK)
+        return find(alerts, reason == REASON_CLOCK ? SUBJECT_CLOCK : SUBJECT_DISK, COIN_OWN);
+    if (reason == REASON_NO_AUX || reason == REASON_AUX_BEHIND)
+        return find(alerts, SUBJECT_SOURCE, COIN_AUX);
+    if (reason == REASON_NOT_CREDITED)
+        return find(alerts, SUBJECT_CREDIT, COIN_OWN);
+    if (reason == REASON_NOT_SYNCED || reason == REASON_ALONE)
+        return peers != NULL ? peers : source;
+    return source == NULL && reason == REASON_NO_LENDER ? peers : source;
+}
+
+static struct alert *find_cause(struct alerts *alerts, const struct view_problem *problem)
+{
+    enum problem_subject subject = view_problem_row(problem->kind)->subject;
+    bool needs_clock = problem->kind == PROBLEM_NO_DAEMON || problem->kind == PROBLEM_NETWORK ||
+                       problem->kind == PROBLEM_NO_LENDER;
+    struct alert *pool = find(alerts, SUBJECT_FALL_BACK, COIN_OWN);
+    // The pool's alert comes and goes with the miner's attempts, so only a new node joins the two.
+    if (problem->kind == PROBLEM_MINER_UNSERVED && pool != NULL &&
+        pool->severity == SEVERITY_LOSS && !firsts_has(&alerts->view->mining->firsts, FIRST_POOL) &&
+        !view_has_had_daemon(alerts->view, COIN_OWN))
+        return pool;
+    if (subject == SUBJECT_OWN || view_problem_row(problem->kind)->is_about_block)
+        return NULL;
+    if (problem->kind == PROBLEM_PAUSED && find_stop(alerts) == NULL) // of a new node
+        return find(alerts, SUBJECT_FALL_BACK, COIN_OWN);
+    // The plan's reason may be a daemon's fault, but that is not why miners mine solo.
+    bool is_resting = alerts->view->mining->work.facts.is_resting;
+    struct alert *apart = find(alerts, is_resting ? SUBJECT_CREDIT : SUBJECT_PEERS, COIN_OWN);
+    if (problem->kind == PROBLEM_SOLO && apart != NULL)
+        return apart;
+    if (subject == SUBJECT_EFFECT ||
+        (needs_clock && alerts->view->mining->work.plan.reason == REASON_CLOCK))
+        return find_stop(alerts);
+    struct alert *same = find(alerts, subject, problem->coin);
+    if (same != NULL || problem->kind != PROBLEM_NO_LENDER)
+        return same;
+    struct alert *own = find(alerts, SUBJECT_SOURCE, COIN_OWN);
+    if (own != NULL && own->kind == PROBLEM_NO_LENDER)
+        return own;
+    return swarm_has_peers(alerts->view->mining->swarm) ? NULL
+                                                        : find(alerts, SUBJECT_PEERS, COIN_OWN);
+}
+
+static void add_effect(const struct view *view, struct alert *cause,
+                       const struct view_problem *effect)
+{
+    if (effect->kind == PROBLEM_CUT_OFF && cause->kind == PROBLEM_NETWORK) {
+        buffer_reset(&cause->title);
+        write_text(&cause->title, title_of(view, effect));
+    }
+    if (loses_money(view, effect))
+        cause->severity = SEVERITY_LOSS;
+    cause->has_failed_daemon |=
+        view_problem_row(effect->kind)->is_failed_daemon && cause->severity != SEVERITY_INFO;
+    if (effect->kind == PROBLEM_PAUSED && cause->kind != PROBLEM_WORK_REFUSED)
+        write_format(&cause->text, " Miners get no work. %s", effect->advice);
+    else if (effect->kind != PROBLEM_PAUSED && !(effect->names_upstream && cause->names_upstream))
+        write_format(&cause->text, " %s", effect->text);
+}
+
+static bool is_loan(enum problem_kind kind)
+{
+    return kind == PROBLEM_NO_LENDER || kind == PROBLEM_BORROWING;
+}
+
+static bool is_usual_at_start(const struct view *view, const struct view_problem *problem)
+{
+    if (mono_is_due(mono_after(view->core->started.mono, START_MS), view_now(view)))
+        return false;
+    if (problem->kind == PROBLEM_NO_DAEMON) // after a reboot, it loads its blocks
+        return daemon_of(view, problem->coin) >= OWN_DAEMON_SYNCING;
+    if (problem->kind == PROBLEM_BORROWING)
+        return view_has_had_daemon(view, problem->coin);
+    return problem->kind == PROBLEM_NETWORK || problem->kind == PROBLEM_NO_LENDER ||
+           problem->kind == PROBLEM_HEADERS ||
+           view_problem_row(problem->kind)->subject == SUBJECT_EFFECT;
+}
+
+static void see(void *context, const struct view_problem *found)
+{
+    struct alerts *alerts = context;
+    const struct view *view = alerts->view;
+    struct view_problem problem = *found;
+    bool had_daemon = view_has_had_daemon(view, problem.coin);
+    // The checklist explains a loan of the pool's own coin.
+    if (problem.is_step ||
+        (problem.kind == PROBLEM_BORROWING && problem.coin == COIN_OWN && !had_daemon))
+        return;
+    // A borrower has no problem of its own for a daemon that syncs again, or has vanished.
+    if (is_loan(problem.kind) && had_daemon && daemon_of(view, problem.coin) != OWN_DAEMON_READY) {
+        problem.kind = PROBLEM_NO_DAEMON;
+        if (!view_has_daemon(view, problem.coin))
+            problem.advice = "This node has had a full node before. Check that it still runs.";
+    }
+    struct alert *cause = find_cause(alerts, &problem);
+    if (cause != NULL)
+        add_effect(view, cause, &problem);
+    else if (is_usual_at_start(view, found))
+        alerts->is_starting = true;
+    else
+        add(alerts, &problem, title_of(view, &problem));
+}
+
+// This is no problem of the node while another daemon works, but the owner has no spare then.
+static void find_failed_spare(struct alerts *alerts, enum coin coin)
+{
+    struct view_daemons daemons;
+    view_daemons(alerts->view, coin, &daemons);
+    for (size_t i = 0; i < daemons.backend.daemons_count && daemons.backend.ready_count > 0; i++) {
+        const struct daemon_view *daemon = &daemons.backend.daemons[i];
+        if (daemon->state != DAEMON_DOWN && daemon->state != DAEMON_WRONG_CHAIN)
+            continue;
+        const struct view_problem problem = {.kind = PROBLEM_NO_DAEMON,
+                                             .coin = coin,
+                                             .text = "Another full node supplies the work.",
+                                             .advice = daemon->error.text};
+        add(alerts, &problem, "One full node is not working");
+        return;
+    }
+}
+
+static const struct problem_action *action_of(const struct view *view, const struct alert *alert)
+{
+    static const struct problem_action change_seeds = {"Change the seeds", "#/settings/seeds"};
+    static const struct problem_action add_pool = {"Add a fall-back pool", "#/settings/fall-back"};
+    const struct problem_kind_row *row = view_problem_row(alert->kind);
+    struct view_upstream upstream;
+    if (alert->is_about_seeds)
+        return &change_seeds;
+    if (alert->kind == PROBLEM_PAUSED && !view_upstream(view, &upstream))
+        return &add_pool;
+    return alert->coin == COIN_AUX && row->aux_action != NULL ? row->aux_action : row->action;
+}
+
+static void visit_and_clear(const struct view *view, struct alert *alert, view_alert_visit *visit,
+                            void *context)
+{
+    static const char *const severities[SEVERITIES_COUNT] = {"loss", "warning", "info"};
+    visit(context, &(struct view_alert){.code = view_problem_code(alert->kind, alert->coin),
+                                        .severity = severities[alert->severity],
+                                        .is_about_seeds = alert->is_about_seeds,
+                                        .is_loss = alert->severity == SEVERITY_LOSS,
+                                        .has_failed_daemon = alert->has_failed_daemon,
+                                        .action = action_of(view, alert),
+                                        .title = problem_finish(&alert->title),
+                                        .text = problem_finish(&alert->text),
+                                        .advice = problem_finish(&alert->advice)});
+    buffer_clear(&alert->title);
+    buffer_clear(&alert->text);
+    buffer_clear(&alert->advice);
+}
+
+void view_each_alert(const struct view *view, bool is_private, view_alert_visit *visit,
+                     void *context)
+{
+    bool has_template = view->mining->work.plan.coins[COIN_OWN].source != WORK_SOURCE_NONE;
+    const struct view_alert starting = {
+        .code = "starting",
+        .severity = "info",
+        .title = "Starting",
+        .text = has_template ? "The node has just started, and is making its connections."
+                             : "The node connects to its peers, and waits for a block template.",
+        .advice = "This takes some seconds."};
+    struct alerts alerts = {.view = view,
+                            .is_starting = view->mining->work.plan.reason == REASON_STARTING};
+    view_each_problem(view, is_private, see, &alerts);
+    for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
+        find_failed_spare(&alerts, coin);
+    for (enum severity severity = 0; severity < SEVERITIES_COUNT; severity++) {
+        for (size_t i = 0; i < alerts.count; i++) {
+            if (alerts.items[i].severity == severity)
+                visit_and_clear(view, &alerts.items[i], visit, context);
+        }
+    }
+    if (alerts.is_starting && find_stop(&alerts) == NULL)
+        visit(context, &starting);
+}

@@ -1,0 +1,108 @@
+// The problems of a daemon that answers, but does not follow the coin's chain.
+#include <inttypes.h>
+#include "node/io/daemon/stall.h"
+#include "node/view/work/daemons.h"
+#include "node/view/problems/search.h"
+
+// A daemon on a fork counts as LAG_NONE, but still lacks the blocks.
+static bool may_lag(const struct problem_search *search)
+{
+    const struct chain_lag *lag = &search->mining->coins[search->coin].daemons.lag;
+    return view_awaits_daemon(search->view, search->coin) ||
+           (view_expects_daemon(search->view, search->coin) &&
+            (lag->state != LAG_NONE || lag->is_on_fork));
+}
+
+static const char *lag_effect(const struct view *view, enum coin coin)
+{
+    const struct work_plan *plan = &view->mining->work.plan;
+    if (plan->coins[coin].source == WORK_SOURCE_PEERS)
+        return "Miners get their work from peers meanwhile.";
+    if (plan->supply[coin == COIN_AUX ? STRATUM_BOTH_COINS : STRATUM_ONE_COIN] == SUPPLY_RESERVE)
+        return "Miners use a fall-back pool meanwhile, if one serves them.";
+    return coin == COIN_AUX
+               ? "Miners still work on its old tip, and a block that they find there would be lost."
+               : "Miners mine solo on its old tip, and a block that they find there would be lost.";
+}
+
+// The first sync is a step of the checklist, so nothing else would tell that it never ends.
+static enum finding find_stalled_sync(struct problem_search *search)
+{
+    // A late daemon catches up in each long pause between blocks.
+    if (search->coin == COIN_AUX || firsts_has(&search->mining->firsts, FIRST_DAEMON) ||
+        !stall_is_found(search->mining->coins[COIN_OWN].daemons.backend))
+        return problem_absent_unless(
+            may_lag(search) || plan_is_lagging(&search->mining->work.facts.coins[search->coin]));
+    write_format(&search->text, "The sync of %s has made no progress for %d hours.",
+                 problem_daemon_product(search, COIN_OWN), STALL_HOURS);
+    write_text(&search->advice, "Check its version, log, free disk space and network connection.");
+    return problem_add(search, (struct view_problem){0});
+}
+
+// A node without peers has no headers to compare with.
+static enum finding find_daemon_still(struct problem_search *search)
+{
+    const struct coin_mining *own = &search->mining->coins[COIN_OWN];
+    const struct chain_lag *lag = &own->daemons.lag;
+    if (search->coin == COIN_AUX || !lag->is_still || lag->is_on_fork || lag->state == LAG_BEHIND ||
+        own->sources.own == NULL)
+        return find_stalled_sync(search);
+    write_format(&search->text,
+                 "%s has had no new block for three hours. It is at block %" PRId64 ".",
+                 problem_daemon_product(search, COIN_OWN), lag->height);
+    write_text(
+        &search->advice,
+        "Compare that height with a block explorer. If the full node is behind, a block that "
+        "your miners find would be lost: check its peers, and restart it.");
+    return problem_add(search, (struct view_problem){0});
+}
+
+static enum finding find_daemon_behind(struct problem_search *search)
+{
+    enum coin coin = search->coin;
+    const struct node_work *work = &search->mining->work;
+    const struct chain_lag *lag = &search->mining->coins[coin].daemons.lag;
+    if (work->facts.coins[coin].daemon != DAEMON_OFFER_BEHIND)
+        return find_daemon_still(search);
+    write_format(&search->text, "%s does not get new blocks. ",
+                 problem_daemon_product(search, coin));
+    if (coin == COIN_AUX)
+        write_format(&search->text,
+                     "It is at block %" PRId64 ", and has received none for over 20 minutes.",
+                     lag->height);
+    else
+        write_format(&search->text,
+                     "It is at block %" PRId64 ", and the pool is at block %" PRId64 ".",
+                     lag->height, lag->pool_height);
+    write_format(&search->advice,
+                 "Check that the full node has peers and is up to date, and restart it. %s",
+                 lag_effect(search->view, coin));
+    return problem_add(search, (struct view_problem){.is_error = work->plan.coins[coin].source ==
+                                                                 WORK_SOURCE_DAEMON});
+}
+
+PROBLEM_ROW(daemon_behind, "Your full node gets no blocks", "No full node is behind any more",
+            SUBJECT_SOURCE, .find = find_daemon_behind, .cost = COST_WORK, .action = READ_CHOICE,
+            .aux_code = "aux_daemon_behind", .is_failed_daemon = true);
+
+// Only the owner can tell which side has the coin's true rules, so the miners stay.
+static enum finding find_daemon_fork(struct problem_search *search)
+{
+    const struct coin_mining *own = &search->mining->coins[COIN_OWN];
+    if (!own->daemons.lag.is_on_fork || own->sources.own == NULL)
+        return problem_absent_unless(may_lag(search));
+    write_format(&search->text,
+                 "%s refuses the chain that the pool follows. It is at block %" PRId64
+                 ", and the pool is at block %" PRId64 ".",
+                 problem_daemon_product(search, COIN_OWN), own->daemons.lag.height,
+                 own->daemons.lag.pool_height);
+    write_text(
+        &search->advice,
+        "Compare these heights with a block explorer. If the pool is right, the full node is "
+        "too old or damaged, and a block that your miners find would be lost.");
+    return problem_add(search, (struct view_problem){0});
+}
+
+PROBLEM_ROW(daemon_fork, "Your full node is on a fork",
+            "The full node no longer refuses the chain of the pool", SUBJECT_OWN,
+            .find = find_daemon_fork, .action = READ_CHOICE, .is_failed_daemon = true);

@@ -1,0 +1,187 @@
+// The problems of daemons that fail, are slow, or report trouble.
+#include "node/view/work/borrowing.h"
+#include "node/view/work/daemons.h"
+#include "node/view/problems/search.h"
+#include "node/view/work/upstream.h"
+#include "node/base/text/units.h"
+
+#define SPARE_AWAITED_MS 3600000 // after a start of the machine
+
+// The error of a single daemon includes the advice.
+static const char *daemons_advice(const struct backend_view *daemons)
+{
+    if (daemons->daemons_count == 1 && error_is_set(&daemons->daemons[0].error))
+        return daemons->daemons[0].error.text;
+    return "The overview (\"shoal daemons\") shows the problem of each. Check their logs, too.";
+}
+
+// A daemon that syncs is the usual start of a borrower, and the problem `borrowing` shows its
+// progress. That does not hold while miners still have the daemon's last template.
+static bool is_awaited(const struct problem_search *search, enum coin coin)
+{
+    struct view_borrowing borrowing;
+    view_borrowing(search->view, coin, &borrowing);
+    return search->mining->coins[coin].borrowing.state != BORROW_OFF &&
+           borrowing.own != OWN_DAEMON_FAILING &&
+           search->mining->work.plan.coins[coin].source != WORK_SOURCE_DAEMON;
+}
+
+// A node without peers could not borrow.
+static void propose_borrowing(struct problem_search *search, enum coin coin)
+{
+    struct view_borrowing borrowing;
+    view_borrowing(search->view, coin, &borrowing);
+    if (borrowing.own != OWN_DAEMON_SYNCING || !swarm_has_peers(search->mining->swarm) ||
+        search->view->config->borrow_templates)
+        return;
+    problem_end_sentence(&search->advice);
+    write_format(&search->advice,
+                 " To mine meanwhile, borrow templates (set borrow-templates = 1)%s.",
+                 borrowing.allows_empty_blocks ? "" : " from a lender that you trust");
+}
+
+// A daemon can pass its probe and still fail to send a template. The first sync for a borrower is
+// no fault.
+static enum finding await_template(const struct problem_search *search, bool is_failing)
+{
+    bool has_worked = view_has_had_daemon(search->view, search->coin);
+    bool is_sought =
+        search->coin == COIN_OWN || search->mining->coins[COIN_AUX].daemons.sought != NULL;
+    if (!view_has_daemon(search->view, search->coin)) // one that was given up does not "work again"
+        return problem_absent_unless(has_worked && is_sought);
+    return problem_absent_unless((!is_failing || has_worked) &&
+                                 view_awaits_daemon(search->view, search->coin));
+}
+
+static enum finding find_own_daemons(struct problem_search *search)
+{
+    if (!search->daemons.is_failing || is_awaited(search, COIN_OWN))
+        return await_template(search, search->daemons.is_failing);
+    write_text(&search->text, "No full node is ready.");
+    write_text(&search->advice, daemons_advice(&search->daemons));
+    propose_borrowing(search, COIN_OWN);
+    return problem_add(
+        search, (struct view_problem){.is_error = !view_is_borrowing(search->view, COIN_OWN)});
+}
+
+// Daemons that are slow at the start count, too, once miners get work without their template.
+static enum finding find_aux_daemons(struct problem_search *search)
+{
+    const struct node_merged *merged = &search->mining->merged;
+    struct backend_view daemons;
+    if (!search->has_begun)
+        return FINDING_UNKNOWN;
+    view_backend(search->view, COIN_AUX, search->mining->coins[COIN_AUX].daemons.backend, &daemons);
+    bool is_late = daemons.daemons_count > 0 && !daemons.has_work && !merged_is_awaited(merged);
+    bool is_borrowing = view_is_borrowing(search->view, COIN_AUX);
+    if ((!daemons.is_failing && !is_late) || is_awaited(search, COIN_AUX))
+        return await_template(search, daemons.is_failing);
+    // The troubles of the pool's own daemons come first.
+    for (enum problem_kind kind = PROBLEM_NO_DAEMON; kind <= PROBLEM_DAEMON_SLOW; kind++)
+        problem_find(search, kind, COIN_OWN);
+    write_format(&search->text, "No %s full node is ready.", problem_coin_title(search, COIN_AUX));
+    write_text(&search->advice, daemons_advice(&daemons));
+    problem_end_sentence(&search->advice);
+    write_format(
+        &search->advice, " %s",
+        is_borrowing ? "Miners work on borrowed templates meanwhile."
+        : merged->block_template != NULL
+            ? "For up to ten minutes, miners work on its last block, which is soon outdated."
+            : view_aux_loss_effect(search->view));
+    bool is_needed = search->view->config->aux_required && !is_borrowing;
+    if (is_needed)
+        write_format(&search->advice, " Miners can mine %s alone instead (set aux-required = 0).",
+                     problem_coin_title(search, COIN_OWN));
+    propose_borrowing(search, COIN_AUX);
+    return problem_add(search, (struct view_problem){.is_error = is_needed});
+}
+
+static enum finding find_no_daemon(struct problem_search *search)
+{
+    return search->coin == COIN_OWN ? find_own_daemons(search) : find_aux_daemons(search);
+}
+
+PROBLEM_ROW(daemon, "Your full node is not working", "A full node works again", SUBJECT_SOURCE,
+            .find = find_no_daemon, .cost = COST_WORK, .action = CHECK_DAEMON,
+            .aux_code = "aux_daemon", .aux_action = CHECK_AUX_DAEMON, .is_failed_daemon = true);
+
+static enum finding find_headers(struct problem_search *search)
+{
+    const struct backend_view *daemons = &search->daemons;
+    char progress[UNITS_PROGRESS_SIZE];
+    if (daemons->headers_wanted == 0) // a fetch begins with a template, and measures its gap first
+        return problem_absent_unless(view_awaits_daemon(search->view, COIN_OWN) ||
+                                     daemons->is_fetching);
+    units_progress(100 * daemons->headers_fetched / daemons->headers_wanted, -1, progress);
+    write_text(&search->text, "The node is fetching block headers from the full node.");
+    write_format(&search->advice,
+                 "%lld of %lld headers, %s. The node has work for miners when it has all of them.",
+                 (long long)daemons->headers_fetched, (long long)daemons->headers_wanted, progress);
+    return problem_add(search, (struct view_problem){0});
+}
+
+PROBLEM_ROW(headers, "Fetching block headers", "The node has all block headers", SUBJECT_SOURCE,
+            .find = find_headers);
+
+// A slow daemon that another one has replaced does not affect miners. Both coins share one code, so
+// only one is reported.
+static enum finding find_slow_daemon(struct problem_search *search)
+{
+    enum coin coin = search->coin;
+    struct backend_view daemons;
+    if (coin == COIN_AUX && problem_find(search, search->kind, COIN_OWN) == FINDING_PRESENT)
+        return FINDING_UNKNOWN;
+    backend_get_view(search->mining->coins[coin].daemons.backend, &daemons);
+    for (size_t i = 0; i < daemons.daemons_count; i++) {
+        if (!daemons.daemons[i].is_active || !daemons.daemons[i].is_slow)
+            continue;
+        bool is_needed = coin == COIN_OWN || search->view->config->aux_required;
+        return problem_add_worded(search,
+                                  (struct view_problem){.is_error = is_needed && !daemons.has_work,
+                                                        .text = "A full node is slow.",
+                                                        .advice = daemons.daemons[i].error.text});
+    }
+    return problem_absent_unless(view_awaits_daemon(search->view, coin));
+}
+
+PROBLEM_ROW(daemon_slow, "Your full node is slow", "The full node is fast enough again",
+            SUBJECT_SOURCE, .find = find_slow_daemon, .cost = COST_WORK, .action = CHECK_DAEMON,
+            .aux_code = "daemon_slow");
+
+// A spare that stays down must not keep a problem open: that would hide the next one of its kind.
+bool problem_awaits_daemons(const struct problem_search *search)
+{
+    return view_expects_daemon(search->view, COIN_OWN) &&
+           search->daemons.ready_count < search->daemons.daemons_count &&
+           (search->daemons.ready_count == 0 || problem_is_early(search, SPARE_AWAITED_MS));
+}
+
+static enum finding find_report(struct problem_search *search)
+{
+    struct view_daemons daemons;
+    view_daemons(search->view, COIN_OWN, &daemons);
+    bool is_version = search->kind == PROBLEM_DAEMON_VERSION;
+    const char *report = is_version ? daemons.warning : daemons.notice;
+    if (report == NULL)
+        return problem_absent_unless(search->daemons.lacks_report &&
+                                     problem_awaits_daemons(search));
+    const char *text = is_version ? "A full node is too old." : "A full node reports a warning.";
+    return problem_add_worded(search, (struct view_problem){.text = text, .advice = report});
+}
+
+PROBLEM_ROW(daemon_version, "A full node is too old", "The full nodes are recent enough",
+            SUBJECT_OWN, .find = find_report, .action = CHECK_DAEMON);
+PROBLEM_ROW(daemon_warning, "A full node reports a warning", "The full nodes report no warning",
+            SUBJECT_OWN, .find = find_report);
+
+static enum finding find_large_templates(struct problem_search *search)
+{
+    if (!error_is_set(&search->daemons.oversized))
+        return problem_absent_unless(view_awaits_daemon(search->view, COIN_OWN));
+    return problem_add_worded(search,
+                              (struct view_problem){.text = "Block templates are too large.",
+                                                    .advice = search->daemons.oversized.text});
+}
+
+PROBLEM_ROW(template_size, "Block templates are too large", "Block templates fit again",
+            SUBJECT_OWN, .find = find_large_templates);

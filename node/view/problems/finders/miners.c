@@ -1,0 +1,58 @@
+// The problems of a node that has reached a limit on its miners.
+#include "node/mining/upstream/feeds.h"
+#include "node/view/miners/misfit.h"
+#include "node/view/miners/own_miners.h"
+#include "node/view/problems/search.h"
+#include "node/view/miners/stratum.h"
+
+static enum finding find_full_logins(struct problem_search *search, bool is_unknown)
+{
+    if (!upstreams_is_full(feeds_upstreams(search->mining->miners.feeds)))
+        return problem_absent_unless(is_unknown);
+    write_text(&search->text,
+               "The node refuses miners. It has reached its limit of logins at fall-back pools.");
+    write_text(&search->advice, "Give the miners a backup pool, or connect some to a second node.");
+    return problem_add(search,
+                       (struct view_problem){
+                           .is_error = true,
+                           .may_be_stranger = view_turned_away(search->view).nearby.unserved == 0});
+}
+
+// Guests give way first, so the owner's own miners have filled the limit.
+static enum finding find_refused(struct problem_search *search)
+{
+    const struct config *config = search->view->config;
+    struct stratum_totals totals = view_stratum_totals(search->view);
+    bool is_of_address = totals.refusing == STRATUM_REFUSED_ADDRESS;
+    if (totals.refusing == STRATUM_CONNECTED)
+        return find_full_logins(search,
+                                totals.admitting_ms < VIEW_REFUSAL_LASTS_MS && !totals.has_refused);
+    write_format(
+        &search->text, "The node refuses miners. It has reached its limit of %u connections%s.",
+        is_of_address ? config->stratum_connections_per_address : config->stratum_connections,
+        is_of_address ? " from one IP address" : "");
+    write_format(&search->advice,
+                 "Raise %s in the configuration file and reload it, or connect some miners to a "
+                 "second node.",
+                 stratum_refusal_limit(totals.refusing));
+    return problem_add(
+        search,
+        (struct view_problem){.is_error = true, .may_be_stranger = !totals.is_refusing_nearby});
+}
+
+PROBLEM_ROW(miners_refused, "A limit keeps miners out", "The node has room for your miners again",
+            SUBJECT_OWN, .find = find_refused, .cost = COST_DIRECT);
+
+static enum finding find_full_book(struct problem_search *search)
+{
+    if (!miner_book_is_full(search->view->books->miner_book, view_now(search->view)))
+        return problem_absent_unless(view_stratum_totals(search->view).admitting_ms <
+                                     VIEW_REFUSAL_LASTS_MS);
+    write_text(&search->text, "More workers mine here than the node can list.");
+    write_text(&search->advice, "All are paid, but some are missing in the lists and "
+                                "notifications. Connect a part of them to a second node.");
+    return problem_add(search, (struct view_problem){0});
+}
+
+PROBLEM_ROW(workers, "Too many workers to list", "The node can list all workers again", SUBJECT_OWN,
+            .find = find_full_book);

@@ -1,0 +1,89 @@
+// The problems of the node's connection to its pool.
+#include "node/view/node/network.h"
+#include "node/view/problems/search.h"
+#include "node/view/node/proxy.h"
+
+static enum finding find_twin(struct problem_search *search)
+{
+    struct swarm_problem twin = swarm_twin_problem(search->mining->swarm);
+    if (twin.text == NULL)
+        return problem_absent_unless(twin.is_unknown);
+    return problem_add_worded(
+        search, (struct view_problem){.is_error = true, .text = twin.text, .advice = twin.advice});
+}
+
+PROBLEM_ROW(identity, "A copy of this node is running",
+            "This node has its identity to itself again", SUBJECT_PEERS, .find = find_twin,
+            .action = OPEN_BACKUP);
+
+static enum finding find_network(struct problem_search *search)
+{
+    struct swarm *swarm = search->mining->swarm;
+    char progress[VIEW_PROGRESS_SIZE] = "";
+    struct swarm_problem network = swarm_problem(swarm);
+    struct swarm_view parts;
+    struct network_stats stats;
+    // A twin loses its peers repeatedly, and each loss would cause a notification.
+    if (problem_find(search, PROBLEM_PROXY, COIN_OWN) == FINDING_PRESENT ||
+        problem_find(search, PROBLEM_TWIN, COIN_OWN) == FINDING_PRESENT)
+        return FINDING_UNKNOWN;
+    if (network.text == NULL)
+        return problem_absent_unless(network.is_unknown);
+    swarm_view(swarm, &parts);
+    if (parts.network != NULL) {
+        network_stats(parts.network, &stats);
+        view_sync_progress(&stats.sync, progress);
+    }
+    const char *seeds = search->is_private ? network.seeds : NULL;
+    if (network.cause == SWARM_CAUSE_NO_DHT)
+        write_text(&search->text, "The search for other nodes does not work");
+    else
+        problem_begin_sentence(&search->text, network.text);
+    if (seeds != NULL)
+        write_format(&search->text, ": %s", seeds);
+    write_format(&search->advice, "%s%s%s%s", progress, swarm_first_advice(&network),
+                 network.advice, search->clock.hint);
+    // Tor accepts connections also while it has no network.
+    const char *unreached = view_proxy(search->view).unreached;
+    if (unreached != NULL && parts.network != NULL && stats.outbound == 0)
+        write_format(&search->advice,
+                     " The proxy answers, but reaches no node (%s): check its log.", unreached);
+    write_text(&search->advice, swarm_last_resort(&network));
+    return problem_add(search,
+                       (struct view_problem){.is_pause_cause = !swarm_is_synced(swarm),
+                                             .is_about_seeds = network.cause == SWARM_CAUSE_SEEDS});
+}
+
+PROBLEM_ROW(network, "No other node is connected", "The wait for other nodes is over",
+            SUBJECT_PEERS, .find = find_network, .action = SHOW_PEERS);
+
+// This is only a warning: if the other nodes are down, they adopt this node's chain later.
+static enum finding find_cut_off(struct problem_search *search)
+{
+    struct swarm_problem network = swarm_problem(search->mining->swarm);
+    if (!network.mines_apart || !swarm_is_cut_off(search->mining->swarm) ||
+        search->mining->work.plan.jobs != WORK_JOBS_POOL || !view_has_miners(search->view))
+        return problem_absent_unless(swarm_is_cut_off(search->mining->swarm));
+    write_text(&search->text,
+               "Your work may no longer earn credit. If the other nodes are mining "
+               "with more hashrate, only blocks found at this node will pay for it.");
+    write_format(&search->advice, "%s%s", swarm_first_advice(&network), network.advice);
+    return problem_add(search, (struct view_problem){0});
+}
+
+PROBLEM_ROW(cut_off, "Your work may earn no credit", "The wait for other nodes is over",
+            SUBJECT_PEERS, .find = find_cut_off, .action = SHOW_PEERS, .is_alert_only = true);
+
+static enum finding find_rule_change(struct problem_search *search)
+{
+    struct swarm_problem rules = swarm_rules_problem(search->mining->swarm);
+    if (rules.text == NULL)
+        return problem_absent_unless(rules.is_unknown);
+    // Each warning is notified, so that an open one for another block hides none.
+    return problem_add_worded(search, (struct view_problem){.text = rules.text,
+                                                            .advice = rules.advice,
+                                                            .happened_at = rules.since});
+}
+
+PROBLEM_ROW(rule_change, "Update this node", "This node has the same rules as its peers",
+            SUBJECT_OWN, .find = find_rule_change);

@@ -1,0 +1,137 @@
+// The problems of fall-back pools.
+#include "node/view/work/choice.h"
+#include "node/view/miners/own_miners.h"
+#include "node/view/problems/search.h"
+#include "node/view/work/upstream.h"
+
+// Nothing shows whether the pools suit a miner while it waits for one, was sent away, or has not
+// returned after a restart.
+static bool may_lack_pool(const struct problem_search *search)
+{
+    return (search->feeds.is_away || search->feeds.split_percent > 0) &&
+           (search->feeds.has_waiting_login || problem_is_early(search, STRATUM_UNSERVED_MS) ||
+            view_turned_away(search->view).all.unserved > 0);
+}
+
+// A pool that drops each connection after a job still counts as usable, so the checklist of a new
+// node would say for ever that it connects. Other nodes report that they need a fall-back pool.
+static enum finding find_failing_old_pool(struct problem_search *search)
+{
+    struct view_upstream upstream;
+    if (firsts_has(&search->mining->firsts, FIRST_POOL) || search->has_fault ||
+        search->mining->work.plan.supply[STRATUM_ONE_COIN] != SUPPLY_FALL_BACK ||
+        !view_upstream(search->view, &upstream) || upstream.miners == 0 ||
+        !error_is_set(&upstream.problem))
+        return problem_absent_unless(
+            problem_may_lack_service(search) || may_lack_pool(search) ||
+            upstreams_lack_proof(feeds_upstreams(search->mining->miners.feeds)));
+    write_format(&search->text, "The fall-back pool fails: %s", upstream.problem.text);
+    write_text(&search->advice, "If it lasts, check the pool's URL, or replace it (upstream-url).");
+    return problem_add(search,
+                       (struct view_problem){.idles_miner = true,
+                                             .may_be_stranger = !view_has_miners(search->view)});
+}
+
+static enum finding find_refused_name(struct problem_search *search)
+{
+    if (!search->feeds.is_name_refused)
+        return find_failing_old_pool(search);
+    write_text(&search->text, "A fall-back pool refuses the user name of a miner.");
+    struct view_upstream upstream;
+    write_text(&search->advice, "That miner earns nothing there. ");
+    if (view_upstream(search->view, &upstream) && error_is_set(&upstream.problem))
+        write_text(&search->advice, upstream.problem.text);
+    else // the pool serves other miners
+        write_text(&search->advice, "The log has the pool's reason");
+    problem_end_sentence(&search->advice);
+    write_text(&search->advice,
+               " If it lasts, check the pool's URL and user name (upstream-url, upstream-user).");
+    const struct work_plan *plan = &search->mining->work.plan;
+    bool goes_solo = plan->supply[STRATUM_ONE_COIN] == SUPPLY_RESERVE;
+    bool is_owners = view_turned_away(search->view).nearby.unserved > 0 ||
+                     (goes_solo && view_has_miners(search->view));
+    return problem_add(
+        search, (struct view_problem){.may_be_stranger = !is_owners,
+                                      .idles_miner = goes_solo || plan->jobs == WORK_JOBS_NONE});
+}
+
+static enum finding find_rejecting_upstream(struct problem_search *search)
+{
+    char host[VIEW_HOST_SIZE];
+    const char *words;
+    if (!view_upstream_rejecting(search->view, host, &words))
+        return find_refused_name(search);
+    write_format(&search->text, "Fall-back to %s failed: %s", host, words);
+    write_text(&search->advice,
+               "Miners use the next fall-back pool, the node's own work or their backup pool, and "
+               "try this one again later. If it keeps failing, replace it (upstream-url).");
+    return problem_add(search, (struct view_problem){0});
+}
+
+PROBLEM_ROW(upstream_rejects, "A fall-back pool refuses work",
+            "The trouble with the fall-back pool is over", SUBJECT_FALL_BACK,
+            .find = find_rejecting_upstream, .cost = COST_DIRECT, .action = CHECK_POOLS);
+
+// The miners get the node's own work in place of the steady income that their owner expects.
+static enum finding find_unsuited(struct problem_search *search)
+{
+    struct view_upstream upstream;
+    if (search->feeds.unsuited == 0 || !view_upstream(search->view, &upstream))
+        return problem_absent_unless(may_lack_pool(search) || problem_may_lack_service(search));
+    write_format(&search->text, "No fall-back pool can serve %zu %s.", search->feeds.unsuited,
+                 search->feeds.unsuited == 1 ? "miner" : "miners");
+    if (error_is_set(&upstream.warning))
+        write_format(&search->advice, "At %s. ", upstream.warning.text);
+    write_format(&search->advice,
+                 "Such a miner does all its work %s. Add another fall-back pool (upstream-url), or "
+                 "point the miner directly at its pool.",
+                 work_is_alone(&search->mining->work) ? "solo" : "for your shoal pool");
+    return problem_add(search,
+                       (struct view_problem){.is_error = true,
+                                             .is_urgent = true,
+                                             .may_be_stranger = !view_has_miners(search->view)});
+}
+
+PROBLEM_ROW(upstream_unsuited, "No fall-back pool suits a miner",
+            "No miner lacks a suitable fall-back pool", SUBJECT_FALL_BACK, .find = find_unsuited,
+            .cost = COST_DIRECT, .action = CHECK_POOLS, .is_alert_only = true);
+
+static enum finding find_upstream(struct problem_search *search)
+{
+    char host[VIEW_HOST_SIZE];
+    if (!view_upstream_host(search->view, host))
+        return problem_absent_unless(search->feeds.is_configured &&
+                                     search->mining->work.plan.supply[STRATUM_BOTH_COINS] !=
+                                         SUPPLY_OWN);
+    write_format(&search->text, "Miners work for %s.", host);
+    write_format(&search->advice,
+                 "That pool pays for this work. Miners return by themselves when %s.",
+                 search->mining->work.facts.is_resting
+                     ? view_choice_solo_end(search->view)
+                     : "this node has had work of its own for some minutes");
+    return problem_add(search, (struct view_problem){.names_upstream = true});
+}
+
+PROBLEM_ROW(upstream, "Mining at a fall-back pool", "Miners have left the fall-back pool",
+            SUBJECT_EFFECT, .find = find_upstream, .action = CHECK_POOLS);
+
+static enum finding find_failing_split(struct problem_search *search)
+{
+    if (search->feeds.split_left_out == 0)
+        return problem_absent_unless(search->feeds.split_percent > 0 &&
+                                     (search->feeds.is_away || may_lack_pool(search)));
+    if (search->feeds.is_split_idle)
+        write_text(&search->text,
+                   "The split has stopped: no fall-back pool has work for the miners.");
+    else
+        write_format(&search->text, "The split leaves out %zu %s.", search->feeds.split_left_out,
+                     search->feeds.split_left_out == 1 ? "miner" : "miners");
+    write_text(&search->advice,
+               "This pool gets all their work until a fall-back pool can serve them. See the "
+               "Workers page (\"shoal miners\") for the reason, and check the pool's URL and user "
+               "name (upstream-url, upstream-user).");
+    return problem_add(search, (struct view_problem){0});
+}
+
+PROBLEM_ROW(split, "The split leaves out miners", "The trouble with the split is over",
+            SUBJECT_FALL_BACK, .find = find_failing_split, .action = CHECK_POOLS);

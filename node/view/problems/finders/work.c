@@ -1,0 +1,98 @@
+// The problems of miners that get solo jobs, or none.
+#include "node/view/work/choice.h"
+#include "node/view/miners/own_miners.h"
+#include "node/view/problems/search.h"
+#include "node/view/work/upstream.h"
+
+static enum finding find_solo(struct problem_search *search)
+{
+    char host[VIEW_HOST_SIZE];
+    if (!view_is_mining_solo(search->view))
+        return problem_absent_unless(search->mining->work.plan.jobs != WORK_JOBS_POOL &&
+                                     !view_upstream_host(search->view, host));
+    write_text(&search->text, "Miners mine solo.");
+    write_format(&search->advice,
+                 "A block pays only the miner that finds it. Miners return to the pool by "
+                 "themselves when %s.",
+                 view_choice_solo_end(search->view));
+    return problem_add(search, (struct view_problem){0});
+}
+
+PROBLEM_ROW(solo, "Mining solo", "Solo mining has ended", SUBJECT_EFFECT, .find = find_solo,
+            .action = SHOW_PEERS);
+
+static enum finding find_denied_solo(struct problem_search *search)
+{
+    const struct node_work *work = &search->mining->work;
+    if (!work->has_denied_solo)
+        return problem_absent_unless(!work->plan.allows_solo || work->plan.jobs == WORK_JOBS_NONE);
+    write_text(&search->text,
+               "Miners get no solo jobs, because no peer would accept a solo block of this node.");
+    write_text(&search->advice,
+               "They work for the pool meanwhile, if its coinbase fits their firmware. Add a "
+               "full node, or ask a member with a full node to update shoal.");
+    return problem_add(search, (struct view_problem){0});
+}
+
+PROBLEM_ROW(no_solo, "Solo mining is not possible", "Miners get solo jobs again", SUBJECT_OWN,
+            .find = find_denied_solo, .action = ADD_DAEMON);
+
+// A fall-back pool that is only configured proves nothing.
+static bool is_pool_untried(const struct problem_search *search)
+{
+    return search->mining->work.plan.supply[STRATUM_ONE_COIN] == SUPPLY_FALL_BACK &&
+           search->feeds.is_waiting;
+}
+
+static enum finding find_pause(struct problem_search *search)
+{
+    struct view_readiness readiness = view_readiness(search->view);
+    if (!search->has_begun)
+        return FINDING_UNKNOWN;
+    if (readiness.is_ready)
+        return problem_absent_unless(view_turned_away(search->view).all.unserved > 0 ||
+                                     is_pool_untried(search));
+    bool is_intended =
+        work_drain_reason(&search->mining->work) != NULL || search->view->core->is_stopping;
+    struct view_upstream upstream;
+    problem_begin_sentence(&search->text, readiness.reason);
+    bool is_given_up = search->mining->work.plan.supply[STRATUM_ONE_COIN] == SUPPLY_NONE;
+    if (!is_intended && is_given_up && view_upstream(search->view, &upstream) &&
+        error_is_set(&upstream.problem)) {
+        write_format(&search->advice, "The fall-back pool fails, too: %s", upstream.problem.text);
+        problem_end_sentence(&search->advice);
+        write_text(&search->advice, " ");
+    }
+    write_text(&search->advice, view_pause_effect(search->view));
+    return problem_add(search, (struct view_problem){.is_pause_cause = true,
+                                                     .is_error = true,
+                                                     .is_intended = is_intended});
+}
+
+PROBLEM_ROW(paused, "Miners get no work", "Miners get work again", SUBJECT_EFFECT,
+            .find = find_pause, .cost = COST_WORK, .action = CHECK_POOLS);
+
+// A node that has no work for any miner reports its pause instead.
+static enum finding find_unserved(struct problem_search *search)
+{
+    const struct work_plan *plan = &search->mining->work.plan;
+    struct stratum_turned_away miners = view_turned_away(search->view);
+    size_t count = miners.all.unserved;
+    if (count == 0 || plan->supply[STRATUM_ONE_COIN] == SUPPLY_NONE ||
+        plan->reason == REASON_DRAINED || search->view->core->is_stopping)
+        return problem_absent_unless(problem_may_lack_service(search) || is_pool_untried(search) ||
+                                     plan->supply[STRATUM_ONE_COIN] == SUPPLY_NONE);
+    write_text(&search->text, count == 1
+                                  ? "A miner was sent away without work. It earns nothing here."
+                                  : "Miners were sent away without work. They earn nothing here.");
+    write_text(&search->advice,
+               "Solve the node's other problems, or add a fall-back pool that suits each miner "
+               "(upstream-url). The Workers page (\"shoal miners\") or the log has the reason.");
+    return problem_add(
+        search,
+        (struct view_problem){.is_error = true, .may_be_stranger = miners.nearby.unserved == 0});
+}
+
+PROBLEM_ROW(miner_unserved, "A miner gets no work", "No miner is sent away without work",
+            SUBJECT_OWN, .find = find_unserved, .cost = COST_DIRECT, .action = SHOW_WORKERS,
+            .is_alert_only = true);

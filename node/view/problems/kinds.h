@@ -1,0 +1,131 @@
+// The list of the kinds of problems. The row of each kind is defined with its finder and its texts
+// in the file of its subject, view_problems_*.c.
+#ifndef SHOAL_NODE_VIEW_PROBLEMS_KINDS_H
+#define SHOAL_NODE_VIEW_PROBLEMS_KINDS_H
+
+#include <stdbool.h>
+#include "node/base/coin.h"
+
+// The worst first, and causes before their effects: a wrong clock stops daemons and separates the
+// node from its peers. Problems of devices can last for months, so they come near the end.
+#define PROBLEM_KINDS(X)                                                                           \
+    X(STOPPING, stopping)                                                                          \
+    X(DISK, disk)                                                                                  \
+    X(CLOCK, clock)                                                                                \
+    X(NO_DAEMON, daemon)                                                                           \
+    X(WORK_REFUSED, work_refused)                                                                  \
+    X(DAEMON_DISAGREES, daemon_disagrees)                                                          \
+    X(DAEMON_BEHIND, daemon_behind)                                                                \
+    X(DAEMON_FORK, daemon_fork)                                                                    \
+    X(HEADERS, headers)                                                                            \
+    X(DAEMON_SLOW, daemon_slow)                                                                    \
+    X(DRAINED, drained)                                                                            \
+    X(PROXY, proxy)                                                                                \
+    X(TWIN, identity)                                                                              \
+    X(NETWORK, network)                                                                            \
+    X(CUT_OFF, cut_off)                                                                            \
+    X(NO_LENDER, no_lender)                                                                        \
+    X(NOT_CREDITED, not_credited)                                                                  \
+    X(UPSTREAM_REJECTS, upstream_rejects)                                                          \
+    X(UPSTREAM_UNSUITED, upstream_unsuited)                                                        \
+    X(UPSTREAM, upstream)                                                                          \
+    X(SPLIT, split)                                                                                \
+    X(SOLO, solo)                                                                                  \
+    X(NO_SOLO, no_solo)                                                                            \
+    X(PAUSED, paused)                                                                              \
+    X(PROXY_SETTING, proxy_setting)                                                                \
+    X(BLOCK_REJECTED, block_rejected)                                                              \
+    X(BLOCK_LOST, block_lost)                                                                      \
+    X(DAEMON_REFUSES, daemon_refuses)                                                              \
+    X(SHARE_REFUSED, share_refused)                                                                \
+    X(DAEMON_LATE, daemon_late)                                                                    \
+    X(WORK_WASTED, work_wasted)                                                                    \
+    X(GUESTS_NOT_CREDITED, guests_not_credited)                                                    \
+    X(STORE_REPAIRED, store_repaired)                                                              \
+    X(CERTIFICATE, certificate)                                                                    \
+    X(V2_FILES, certificate_files)                                                                 \
+    X(AUTHORITY_KEY, authority_key)                                                                \
+    X(RULE_CHANGE, rule_change)                                                                    \
+    X(COIN_UPGRADE, coin_upgrade)                                                                  \
+    X(OLD_TIPS, old_tips)                                                                          \
+    X(DAEMON_VERSION, daemon_version)                                                              \
+    X(TEMPLATE_SIZE, template_size)                                                                \
+    X(DAEMON_WARNING, daemon_warning)                                                              \
+    X(BLOCKS_ONLY, blocks_only)                                                                    \
+    X(MINERS_REFUSED, miners_refused)                                                              \
+    X(BOOK_FULL, workers)                                                                          \
+    X(MINER_UNSERVED, miner_unserved)                                                              \
+    X(LOGIN_REFUSED, login_refused)                                                                \
+    X(MINER_BANNED, miner_banned)                                                                  \
+    X(INVALID_SHARES, invalid_shares)                                                              \
+    X(UNTRUSTED_LENDER, untrusted_lender)                                                          \
+    X(BORROWING, borrowing)                                                                        \
+    X(LENDER_LOST, lender_lost)                                                                    \
+    X(LENDING_OFF, lending_off)                                                                    \
+    X(DEVICE_FAILS, device_fails)                                                                  \
+    X(DEVICE_LIMIT, device_limit)                                                                  \
+    X(UPDATE_REMINDER, update_reminder)                                                            \
+    X(RECEIVER, notify)
+
+#define PROBLEM_ENUMERATOR(kind, code) PROBLEM_##kind,
+enum problem_kind { PROBLEM_KINDS(PROBLEM_ENUMERATOR) PROBLEM_KINDS_COUNT };
+
+// The answer of a finder. Only FINDING_ABSENT ends a problem that was reported to the owner.
+enum finding {
+    FINDING_NOT_ASKED,
+    FINDING_UNKNOWN, // for example, a restart has cleared the evidence, or another problem hides it
+    FINDING_ABSENT,
+    FINDING_PRESENT,
+};
+
+struct problem_search;
+
+// The part of the node that a problem is about. Problems of one part and coin have one cause.
+enum problem_subject {
+    SUBJECT_OWN, // it shares its cause with no other kind
+    SUBJECT_OPERATOR,
+    SUBJECT_DISK,
+    SUBJECT_CLOCK,
+    SUBJECT_SOURCE, // of templates
+    SUBJECT_PEERS,
+    SUBJECT_CREDIT,
+    SUBJECT_FALL_BACK,
+    SUBJECT_EFFECT, // where miners work because of another problem
+};
+
+// How a problem that is an error loses money.
+enum problem_cost {
+    COST_NONE,   // only through its effects
+    COST_WORK,   // if the node has miners, and no fall-back pool serves them
+    COST_DIRECT, // it is about a miner or a block
+};
+
+// A link to the place in the dashboard that repairs a problem.
+struct problem_action {
+    const char *words, *href;
+};
+
+struct problem_kind_row {
+    const char *code;
+    const char *title;  // one line on a phone, without a full stop
+    const char *solved; // the title of the notification when the problem ends
+    enum problem_subject subject;
+    enum finding (*find)(struct problem_search *search); // asked for each coin that has a code
+    enum problem_cost cost;
+    const struct problem_action *action;     // NULL: the manual's list of messages
+    const char *aux_code;                    // NULL: the same for both coins
+    const struct problem_action *aux_action; // NULL: the same for both coins
+    bool is_about_block;                     // a block found here, or that of the self-check
+    bool is_failed_daemon; // it fails the strict check, even if other work replaces the daemon's
+    // The problem appears neither in the banner nor in /healthz. Set this for each new kind,
+    // because scripts rely on the meaning of those two.
+    bool is_alert_only;
+};
+
+const struct problem_kind_row *view_problem_row(enum problem_kind kind);
+// The member `code` of the API and of notifications: "aux_daemon". It is stored, and never changes.
+const char *view_problem_code(enum problem_kind kind, enum coin coin);
+// The reverse, for a code that was stored. PROBLEM_KINDS_COUNT if this release does not know it.
+enum problem_kind view_problem_of_code(const char *code, enum coin *coin);
+
+#endif

@@ -1,0 +1,120 @@
+#include "node/view/problems/problems.h"
+#include "node/view/work/daemons.h"
+#include "node/view/miners/own_miners.h"
+#include "node/view/problems/search.h"
+#include "node/view/miners/stratum.h"
+#include "node/view/work/upstream.h"
+
+// Solo jobs do not count while a fall-back pool serves the miners. Nor do they count if the daemon
+// disagrees with the pool or is behind, because those problems have their own texts.
+bool view_is_mining_solo(const struct view *view)
+{
+    const struct node_work *work = &view->mining->work;
+    char host[VIEW_HOST_SIZE];
+    return work_is_alone(work) && !work_disagrees(work) &&
+           work->plan.solo_reason != REASON_BEHIND && !view_upstream_host(view, host);
+}
+
+struct view_readiness view_readiness(const struct view *view)
+{
+    struct stratum_totals totals = view_stratum_totals(view);
+    return (struct view_readiness){.is_ready = !totals.is_paused, .reason = totals.pause_reason};
+}
+
+bool view_has_miners(const struct view *view)
+{
+    struct stratum_totals totals = view_stratum_totals(view);
+    struct view_own_miners own = view_own_miners(view);
+    bool may_be_refused =
+        totals.is_paused || view->mining->work.plan.supply[STRATUM_BOTH_COINS] == SUPPLY_NONE;
+    return (totals.sessions_authorized > 0 || may_be_refused) &&
+           (totals.has_seen_nearby || own.mining > 0 || own.stopped > own.rejected);
+}
+
+// Runs the finder of each wanted kind of problem. If is_wanted is NULL, all kinds are wanted.
+static struct findings run(struct problem_search search, bool (*is_wanted)(enum problem_kind))
+{
+    struct mining *mining = search.mining = search.view->mining;
+    view_backend(search.view, COIN_OWN, mining->coins[COIN_OWN].daemons.backend, &search.daemons);
+    clock_view(&mining->clock, mining->work.block_template, &search.clock);
+    feeds_view(mining->miners.feeds, &search.feeds);
+    search.has_begun = !search.daemons.is_checking || mining->work.block_template != NULL;
+    buffer_init(&search.text, SIZE_MAX);
+    buffer_init(&search.advice, SIZE_MAX);
+    for (enum problem_kind kind = 0; kind < PROBLEM_KINDS_COUNT; kind++) {
+        for (enum coin coin = 0; coin < COINS_COUNT && (is_wanted == NULL || is_wanted(kind));
+             coin++)
+            problem_find(&search, kind, coin);
+    }
+    buffer_clear(&search.text);
+    buffer_clear(&search.advice);
+    return search.findings;
+}
+
+struct findings view_each_problem(const struct view *view, bool is_private,
+                                  view_problem_visit *visit, void *context)
+{
+    return run(
+        (struct problem_search){view, .is_private = is_private, .visit = visit, .context = context},
+        NULL);
+}
+
+static bool is_about_block(enum problem_kind kind)
+{
+    return view_problem_row(kind)->is_about_block;
+}
+
+void view_each_block_problem(const struct view *view, view_problem_visit *visit, void *context)
+{
+    run((struct problem_search){view, .visit = visit, .context = context}, is_about_block);
+}
+
+static bool is_about_device(enum problem_kind kind)
+{
+    return kind == PROBLEM_DEVICE_FAILS || kind == PROBLEM_DEVICE_LIMIT;
+}
+
+void view_each_device_problem(const struct view *view, view_problem_visit *visit, void *context)
+{
+    run((struct problem_search){view, .visit = visit, .context = context}, is_about_device);
+}
+
+struct banner {
+    const struct view *view;
+    view_problem_visit *visit;
+    void *context;
+    bool is_private, is_found;
+};
+
+// Passes on the first problem that suits a banner, and adds where the miners work meanwhile. An
+// error becomes a warning while a fall-back pool pays them.
+static void visit_first(void *context, const struct view_problem *problem)
+{
+    struct banner *banner = context;
+    struct view_problem shown = *problem;
+    struct buffer text;
+    char host[VIEW_HOST_SIZE];
+    if (banner->is_found || view_problem_row(problem->kind)->is_alert_only)
+        return;
+    banner->is_found = true;
+    buffer_init(&text, SIZE_MAX);
+    write_text(&text, problem->text);
+    if (!problem->names_upstream && view_upstream_host(banner->view, host)) {
+        write_format(&text, " Miners work for %s.", host);
+        if (banner->is_private && problem->payee == NULL)
+            write_format(&text, " %s", view_upstream_payee(banner->view).text);
+        shown.is_error = false;
+    } else if (problem->kind != PROBLEM_SOLO && view_is_mining_solo(banner->view)) {
+        write_text(&text, " Miners mine solo.");
+    }
+    shown.text = problem_finish(&text);
+    banner->visit(banner->context, &shown);
+    buffer_clear(&text);
+}
+
+bool view_banner(const struct view *view, bool is_private, view_problem_visit *visit, void *context)
+{
+    struct banner banner = {view, visit, context, .is_private = is_private};
+    view_each_problem(view, is_private, visit_first, &banner);
+    return banner.is_found;
+}

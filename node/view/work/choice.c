@@ -1,0 +1,97 @@
+#include "node/view/work/choice.h"
+#include "node/mining/upstream/feeds.h"
+#include "node/view/state.h"
+#include "node/view/work/upstream.h"
+
+static const char *effect_of(const struct view *view, enum work_supply supply)
+{
+    const struct work_plan *plan = &view->mining->work.plan;
+    char host[VIEW_HOST_SIZE];
+    bool is_at_pool = view_upstream_host(view, host);
+    if (supply == SUPPLY_NONE)
+        return "get no work";
+    if (supply == SUPPLY_OWN && is_at_pool)
+        return "will return from the fall-back pool";
+    if (is_at_pool)
+        return "work for a fall-back pool";
+    if (supply == SUPPLY_FALL_BACK)
+        return "wait for a fall-back pool";
+    if (plan->reason == REASON_BEHIND || plan->reason == REASON_AUX_BEHIND)
+        return "stay on an old block";
+    if (plan->reason == REASON_DUBIOUS || plan->reason == REASON_DOUBTED)
+        return "stay, but their work may be outdated";
+    return plan->jobs == WORK_JOBS_SOLO ? "mine solo" : "work for this pool";
+}
+
+struct view_choice view_choice(const struct view *view)
+{
+    static const char *const sources[] = {[WORK_SOURCE_NONE] = "none",
+                                          [WORK_SOURCE_DAEMON] = "daemon",
+                                          [WORK_SOURCE_PEERS] = "peers"};
+    static const char *const jobs[] = {
+        [WORK_JOBS_NONE] = "none", [WORK_JOBS_POOL] = "pool", [WORK_JOBS_SOLO] = "solo"};
+    static const char *const supplies[] = {[SUPPLY_OWN] = "own",
+                                           [SUPPLY_RESERVE] = "fall_back_first",
+                                           [SUPPLY_FALL_BACK] = "fall_back",
+                                           [SUPPLY_NONE] = "none"};
+    const struct node_work *work = &view->mining->work;
+    const struct work_plan *plan = &work->plan;
+    struct view_choice choice = {
+        .source = sources[plan->coins[COIN_OWN].source],
+        .aux_source = sources[plan->coins[COIN_AUX].source],
+        .jobs = jobs[plan->jobs],
+        .supply = supplies[plan->supply[STRATUM_ONE_COIN]],
+        .merged_supply = supplies[plan->supply[STRATUM_BOTH_COINS]],
+        .code = plan_reason_code(plan->reason),
+        .has_aux = view->pool->aux_chain != NULL,
+        .is_behind = work->facts.coins[COIN_OWN].daemon == DAEMON_OFFER_BEHIND,
+        .is_aux_behind = work->facts.coins[COIN_AUX].daemon == DAEMON_OFFER_BEHIND};
+    bool is_about_aux = plan->reason == REASON_NO_AUX || plan->reason == REASON_AUX_BEHIND;
+    error_set(&choice.reason, "%s %s: %s.", is_about_aux ? "Miners of both coins" : "Miners",
+              effect_of(view, plan->supply[is_about_aux ? STRATUM_BOTH_COINS : STRATUM_ONE_COIN]),
+              plan->text);
+    return choice;
+}
+
+bool view_choice_is_in_reserve(const struct view *view, enum coin coin)
+{
+    char host[VIEW_HOST_SIZE];
+    struct upstreams_view pools;
+    upstreams_view(feeds_upstreams(view->mining->miners.feeds), &pools);
+    enum stratum_group group = coin == COIN_AUX ? STRATUM_BOTH_COINS : STRATUM_ONE_COIN;
+    return view->mining->work.plan.supply[group] == SUPPLY_RESERVE && !pools.is_yielding &&
+           view_upstream_host(view, host);
+}
+
+bool view_choice_is_still(const struct view *view)
+{
+    const struct work_plan *plan = &view->mining->work.plan;
+    return view->mining->coins[COIN_OWN].daemons.lag.is_still && plan->jobs != WORK_JOBS_NONE &&
+           plan->coins[COIN_OWN].source == WORK_SOURCE_DAEMON &&
+           !view_choice_is_in_reserve(view, COIN_OWN);
+}
+
+const char *view_choice_waste(const struct view *view)
+{
+    const struct node_work *work = &view->mining->work;
+    if (work->plan.reason == REASON_DISAGREES && !view_choice_is_in_reserve(view, COIN_OWN))
+        return work->plan.text;
+    for (enum coin coin = COIN_OWN; coin < COINS_COUNT && work->plan.jobs != WORK_JOBS_NONE;
+         coin++) {
+        if (plan_is_behind(&work->facts, &work->plan, coin) &&
+            !view_choice_is_in_reserve(view, coin))
+            return plan_reason_text(coin == COIN_AUX ? REASON_AUX_BEHIND : REASON_BEHIND,
+                                    &work->facts);
+    }
+    return view_choice_is_still(view) ? plan_reason_text(REASON_DUBIOUS, &work->facts) : NULL;
+}
+
+const char *view_choice_solo_end(const struct view *view)
+{
+    if (view->mining->work.facts.is_resting)
+        return "this node's rest from the pool ends";
+    if (view->mining->work.plan.solo_reason == REASON_BEHIND)
+        return "the full node has caught up";
+    return work_disagrees(&view->mining->work) ? "the full node and this release agree"
+                                               : "this node has synced with a peer";
+}

@@ -1,0 +1,159 @@
+#include "node/view/work/daemons.h"
+#include <string.h>
+#include "node/base/text/text.h"
+#include "node/io/daemon/local.h"
+#include "node/io/pool/coins.h"
+#include "node/view/state.h"
+
+static bool has_url(const struct view *view, enum coin coin)
+{
+    return (coin == COIN_AUX ? &view->config->aux_daemon : &view->config->daemon)->urls.count > 0;
+}
+
+static bool has_begun_sync(const struct view *view, enum coin coin)
+{
+    return firsts_has(&view->mining->firsts, coin == COIN_AUX ? FIRST_AUX_SYNC : FIRST_SYNC);
+}
+
+bool view_has_had_daemon(const struct view *view, enum coin coin)
+{
+    return firsts_has(&view->mining->firsts, coin == COIN_AUX ? FIRST_AUX_DAEMON : FIRST_DAEMON);
+}
+
+bool view_daemon_is_foreign(const struct view *view, enum coin coin,
+                            const struct daemon_view *daemon)
+{
+    if (daemon->is_found || has_begun_sync(view, coin) || view_has_had_daemon(view, coin))
+        return false;
+    bool is_locked = daemon->error.code == ERROR_LOGIN || daemon->error.code == ERROR_DENIED;
+    return daemon->state == DAEMON_WRONG_CHAIN ||
+           (is_locked && local_namesake(pool_coins_chain(view->pool, coin)) != NULL);
+}
+
+bool view_daemon_has_appeared(const struct view *view, enum coin coin,
+                              const struct daemon_view *daemon)
+{
+    if (daemon->is_found || (has_begun_sync(view, coin) && !view_has_had_daemon(view, coin)))
+        return true;
+    if (!view_has_had_daemon(view, coin) &&
+        (daemon->is_absent || daemon->state == DAEMON_WRONG_CHAIN ||
+         local_namesake(pool_coins_chain(view->pool, coin)) != NULL))
+        return false;
+    return daemon->answered_ms_ago >= 0 || daemon->error.code == ERROR_LOGIN;
+}
+
+void view_backend(const struct view *view, enum coin coin, struct backend *backend,
+                  struct backend_view *seen)
+{
+    struct daemon_view *local = &seen->daemons[0];
+    backend_get_view(backend, seen);
+    if (seen->daemons_count == 0 || has_url(view, coin))
+        return;
+    const struct chain_params *chain = pool_coins_chain(view->pool, coin);
+    if (local->is_absent && (has_begun_sync(view, coin) || view_has_had_daemon(view, coin)))
+        error_set(&local->error,
+                  "%s no longer runs at %s: start it again, as a service that starts with the "
+                  "machine; if it has moved, enter its URL in Settings",
+                  chain->daemon_product, local->url);
+    else if (local->state == DAEMON_DOWN && view_daemon_is_foreign(view, coin, local))
+        error_set_code(
+            &local->error, local->error.code,
+            "a program on port %u refuses the login: if it is %s, leave it as it is and install %s "
+            "alongside; otherwise enter its login (set %s-cookie, or %s-user and %s-password)",
+            (unsigned)chain->rpc_port, local_namesake(chain), chain->daemon_product,
+            local_config_key(chain), local_config_key(chain), local_config_key(chain));
+}
+
+// Without a URL, the node looks for a daemon on its machine. A borrower need not have one, so that
+// daemon is no failure before it has appeared.
+static struct backend *backend_of(const struct view *view, enum coin coin)
+{
+    const struct node_daemons *daemons = &view->mining->coins[coin].daemons;
+    if (!view->config->borrow_templates || has_url(view, coin))
+        return daemons->backend;
+    struct backend *local = daemons->backend != NULL ? daemons->backend : daemons->sought;
+    struct backend_view seen;
+    backend_get_view(local, &seen);
+    return seen.daemons_count > 0 && view_daemon_has_appeared(view, coin, &seen.daemons[0]) ? local
+                                                                                            : NULL;
+}
+
+bool view_has_daemon(const struct view *view, enum coin coin)
+{
+    return backend_of(view, coin) != NULL;
+}
+
+bool view_expects_daemon(const struct view *view, enum coin coin)
+{
+    const struct node_daemons *daemons = &view->mining->coins[coin].daemons;
+    return view_has_daemon(view, coin) ||
+           (view_has_had_daemon(view, coin) && !daemons->has_had_url &&
+            (daemons->backend != NULL || daemons->sought != NULL));
+}
+
+bool view_awaits_daemon(const struct view *view, enum coin coin)
+{
+    return view_has_daemon(view, coin) ? !backend_is_serving(backend_of(view, coin))
+                                       : view_expects_daemon(view, coin);
+}
+
+void view_daemons(const struct view *view, enum coin coin, struct view_daemons *daemons)
+{
+    daemons->active = daemons->warning = daemons->notice = NULL;
+    view_backend(view, coin, backend_of(view, coin), &daemons->backend);
+    for (size_t i = 0; i < daemons->backend.daemons_count; i++) {
+        struct daemon_view *daemon = &daemons->backend.daemons[i];
+        if (daemon->is_active && view->mining->work.facts.coins[coin].daemon == DAEMON_OFFER_BEHIND)
+            error_set(&daemon->error,
+                      "it does not get new blocks: check its peers and its version");
+        if (daemon->is_active)
+            daemons->active = daemon->url;
+        if (daemons->warning == NULL && error_is_set(&daemon->warning))
+            daemons->warning = daemon->warning.text;
+        if (daemons->notice == NULL && error_is_set(&daemon->notice))
+            daemons->notice = daemon->notice.text;
+    }
+}
+
+struct view_quote view_quote(const char *foreign)
+{
+    struct view_quote quote = {""};
+    struct buffer safe;
+    buffer_init(&safe, SIZE_MAX);
+    text_write_safe(&safe, foreign);
+    write_u8(&safe, 0);
+    size_t end = (safe.size < sizeof(quote.text) ? safe.size : sizeof(quote.text)) - 1;
+    while (end > 0 && (safe.data[end] & 0xc0) == 0x80) // inside a character of UTF-8
+        end--;
+    memcpy(quote.text, safe.data, end);
+    buffer_clear(&safe);
+    return quote;
+}
+
+const char *const view_self_check_states[VIEW_SELF_CHECK_STATES_COUNT] = {
+    [SELF_CHECK_NOT_YET] = "not_yet",         [SELF_CHECK_VALID] = "valid",
+    [SELF_CHECK_REFUSED] = "refused",         [SELF_CHECK_STOPPED] = "stopped",
+    [SELF_CHECK_UNSUPPORTED] = "unsupported",
+};
+
+struct view_self_check view_self_check(const struct view *view, enum coin coin)
+{
+    const struct self_check_result *result = &view->mining->coins[coin].self_check;
+    const struct chain_params *chain = pool_coins_chain(view->pool, coin);
+    return (struct view_self_check){
+        .state = view_self_check_states[result->state],
+        .program = chain->daemon_name,
+        .product = chain->daemon_product,
+        .is_answered = result->state != SELF_CHECK_NOT_YET,
+        .checked_at = result->checked_at,
+        .daemon = result->daemon,
+        .user = result->user,
+        .reason = view_quote(result->reason),
+        .height = result->height,
+        .payouts_count = result->payouts_count,
+        .is_solo = result->is_solo,
+        .valid_count = result->valid_count,
+        .refused_count = result->refused_count,
+        .inconclusive_count = result->inconclusive_count,
+    };
+}

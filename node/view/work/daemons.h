@@ -1,0 +1,63 @@
+// The coin daemons of each coin, and their judgement of the blocks of this node.
+#ifndef SHOAL_NODE_VIEW_WORK_DAEMONS_H
+#define SHOAL_NODE_VIEW_WORK_DAEMONS_H
+
+#include "node/io/daemon/backend.h"
+#include "node/view/view.h"
+
+// False while the node has no daemon of the coin. Only a borrower can lack that of its own coin.
+bool view_has_daemon(const struct view *view, enum coin coin);
+// True if a daemon of the coin has ever worked.
+bool view_has_had_daemon(const struct view *view, enum coin coin);
+// True if the node has a daemon, or has had one and searches for it on this machine. Problem
+// finders use this: after a restart, nothing else shows that a daemon without a URL is down. A
+// reload that removes the URL ends the expectation.
+bool view_expects_daemon(const struct view *view, enum coin coin);
+// True if a daemon is expected, but none has sent a template since the start or the last failure.
+bool view_awaits_daemon(const struct view *view, enum coin coin);
+// The next two judge the program at the usual port, for a node without a URL.
+// True if it follows another coin, or has not shown its coin and is likely to follow another.
+bool view_daemon_is_foreign(const struct view *view, enum coin coin,
+                            const struct daemon_view *daemon);
+// True if it counts as the owner's daemon, so that its failure is a problem.
+bool view_daemon_has_appeared(const struct view *view, enum coin coin,
+                              const struct daemon_view *daemon);
+// As backend_get_view, with errors that fit what the node has seen on its machine before.
+void view_backend(const struct view *view, enum coin coin, struct backend *backend,
+                  struct backend_view *seen);
+
+// The texts point into the struct.
+struct view_daemons {
+    struct backend_view backend; // all zero without a daemon
+    const char *active;          // URL of the daemon whose templates are in use, or NULL
+    const char *warning;         // of the first daemon that is too old, or NULL
+    const char *notice;          // of the first daemon that reports another warning, or NULL
+};
+void view_daemons(const struct view *view, enum coin coin, struct view_daemons *daemons);
+
+// Text from a daemon or a miner, without control characters, and cut to leave room for the advice.
+struct view_quote {
+    char text[128];
+};
+struct view_quote view_quote(const char *foreign);
+
+#define VIEW_SELF_CHECK_STATES_COUNT 5
+extern const char *const view_self_check_states[VIEW_SELF_CHECK_STATES_COUNT];
+
+// The last test block that a daemon has checked (docs/reference/full-nodes.md#the-self-check).
+struct view_self_check {
+    const char *state;             // one of view_self_check_states
+    const char *program, *product; // daemon_name and daemon_product of the chain
+    bool is_answered;              // else the members below are empty
+    struct wall_time checked_at;
+    const char *daemon; // its URL
+    const char *user;   // of the share's miner; empty for the block of a fresh job
+    struct view_quote reason;
+    int64_t height;
+    size_t payouts_count;
+    bool is_solo;
+    uint64_t valid_count, refused_count, inconclusive_count; // answers since the start
+};
+struct view_self_check view_self_check(const struct view *view, enum coin coin);
+
+#endif

@@ -1,0 +1,141 @@
+// Work that grows with the size of a chain, done in steps of a few milliseconds. The node calls
+// sharechain_tidy until sharechain_is_tidy. Each call does what is due of this, in this order:
+//
+//   work                        due after
+//   choose the best link again  a new level: version 3 counts only the work of recent levels
+//   prune old links             a change of the best link
+//   one step of `enum chore`    a change of chains, a load or a proof
+//   free old coin headers       a new best header, or many reads of old ones
+//
+// This file decides what is next; the files that own the data do the work. Nothing here is saved,
+// because a load finds the remaining work again.
+#include "sharechain/history/tidy.h"
+
+#include <stdlib.h>
+#include "node/base/memory.h"
+#include "sharechain/state.h"
+
+#define PRUNED_AT_ONCE  64   // links
+#define REMOVED_AT_ONCE 2048 // shares or links
+
+// Work that changes many records, the most urgent first.
+enum chore {
+    CHORE_HAND_OVER, // a chain that is being fetched waits for skeletons of the own one
+    CHORE_RETIRED,   // a replaced or discarded chain still takes memory and disk space
+    CHORE_LOST,      // a load has found records that belong to no chain
+    CHORE_PROOFS,    // an ended proof has left skeletons in the store
+    CHORE_NONE,
+};
+
+void tidy_init(struct tidy *tidy)
+{
+    *tidy = (struct tidy){.best_header = -1};
+}
+
+void tidy_clear(struct tidy *tidy)
+{
+    while (tidy->retired_count > 0)
+        sharechain_free_one(tidy->retired[--tidy->retired_count]);
+    free(tidy->retired);
+    free(tidy->lost);
+}
+
+void tidy_add_retired(struct tidy *tidy, struct sharechain *chain)
+{
+    tidy->retired = memory_grow(tidy->retired, tidy->retired_count, &tidy->retired_capacity,
+                                sizeof(struct sharechain *));
+    tidy->retired[tidy->retired_count++] = chain;
+}
+
+void tidy_add_lost(struct tidy *tidy, uint64_t record)
+{
+    tidy->lost =
+        memory_grow(tidy->lost, tidy->lost_count, &tidy->lost_capacity, sizeof(*tidy->lost));
+    tidy->lost[tidy->lost_count++] = record;
+}
+
+bool tidy_has_records(const struct tidy *tidy)
+{
+    return tidy->retired_count > 0 || tidy->lost_count > 0;
+}
+
+static void remove_retired(struct tidy *tidy)
+{
+    if (chain_dismantle(tidy->retired[tidy->retired_count - 1], REMOVED_AT_ONCE))
+        sharechain_free_one(tidy->retired[--tidy->retired_count]);
+}
+
+static void remove_lost(struct tidy *tidy, struct sharechain *chain)
+{
+    for (size_t i = 0; i < REMOVED_AT_ONCE && tidy->lost_count > 0; i++)
+        persist_drop_record(chain, tidy->lost[--tidy->lost_count], true);
+    if (tidy->lost_count > 0)
+        return;
+    free(tidy->lost);
+    tidy->lost = NULL;
+    tidy->lost_capacity = 0;
+}
+
+static enum chore next_chore(const struct chain_home *home)
+{
+    if (beside_awaits_skeletons(home))
+        return CHORE_HAND_OVER;
+    if (home->tidy.retired_count > 0)
+        return CHORE_RETIRED;
+    if (home->tidy.lost_count > 0)
+        return CHORE_LOST;
+    return old_has_ended_proofs(home) ? CHORE_PROOFS : CHORE_NONE;
+}
+
+static void do_chore(struct sharechain *chain)
+{
+    switch (next_chore(chain->home)) {
+    case CHORE_HAND_OVER:
+        beside_hand_over(chain);
+        return;
+    case CHORE_RETIRED:
+        remove_retired(&chain->home->tidy);
+        return;
+    case CHORE_LOST:
+        remove_lost(&chain->home->tidy, chain);
+        return;
+    case CHORE_PROOFS:
+        old_sweep(chain);
+        return;
+    case CHORE_NONE:
+        return;
+    }
+}
+
+static bool is_choice_due(const struct sharechain *chain)
+{
+    return chain->pool->version >= 3 &&
+           levels_above(sharechain_coin_level(chain), chain->home->tidy.level) != 0;
+}
+
+static bool are_headers_due(const struct sharechain *chain)
+{
+    return chain->home->tidy.best_header != header_chain_best(chain->headers)->height ||
+           header_chain_has_upkeep(chain->headers);
+}
+
+bool sharechain_is_tidy(const struct sharechain *chain)
+{
+    return !is_choice_due(chain) && !chain->home->wants_prune &&
+           next_chore(chain->home) == CHORE_NONE && !are_headers_due(chain);
+}
+
+void sharechain_tidy(struct sharechain *chain, int64_t header_height)
+{
+    struct tidy *tidy = &chain->home->tidy;
+    if (is_choice_due(chain)) {
+        tidy->level = sharechain_coin_level(chain);
+        best_update(chain, 0);
+    }
+    if (chain->home->wants_prune)
+        sharechain_prune(chain, PRUNED_AT_ONCE);
+    do_chore(chain);
+    // In each call, because the work above may have released headers.
+    tidy->best_header = header_chain_best(chain->headers)->height;
+    prune_headers(chain, header_height);
+}

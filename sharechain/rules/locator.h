@@ -1,0 +1,15 @@
+// The heights that a locator names, for links and for coin headers alike. A peer finds in them a
+// common ancestor that is at most twice as deep as the fork. The callers supply the ids.
+#ifndef SHOAL_SHARECHAIN_RULES_LOCATOR_H
+#define SHOAL_SHARECHAIN_RULES_LOCATOR_H
+
+#include <stddef.h>
+#include <stdint.h>
+
+#define LOCATOR_HEIGHTS_MAX 64 // covers any chain
+
+// Heights from newest to lowest: ten consecutive ones, then at doubling distances, ending with
+// lowest. heights must hold max entries, at least 2. Returns their number.
+size_t locator_heights(int64_t newest, int64_t lowest, int64_t *heights, size_t max);
+
+#endif

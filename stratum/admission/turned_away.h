@@ -1,0 +1,50 @@
+// Tracks the miners that the engine has turned away, except guests, so that the node can alert.
+//
+// Anyone can log in at an open port, under any name, and send a cheap share. So a miner counts as
+// the owner's only if it is *nearby*: in the node's own network. *Remote* miners have separate
+// lists, so that strangers cannot displace a nearby miner. A list holds only a few miners, which is
+// enough for an alert. Miners that do not fit can enter it at their next attempt.
+#ifndef SHOAL_STRATUM_ADMISSION_TURNED_AWAY_H
+#define SHOAL_STRATUM_ADMISSION_TURNED_AWAY_H
+
+#include "stratum/stratum.h"
+#include "stratum/login/user_name.h"
+
+#define OWNERS_REBUFFED_MAX 32
+
+struct channel;
+
+// Why a miner was turned away.
+enum rebuff { REBUFF_LOGIN, REBUFF_NO_WORK, REBUFF_INVALID_SHARE, REBUFF_BAN, REBUFFS_COUNT };
+
+struct rebuffed {
+    struct mono_time until; // the entry is unused from then on
+    struct mono_time since;
+    uint64_t count;
+    uint64_t agent;
+    struct ip ip;
+    enum stratum_group group;
+    struct user_name user;
+    struct script payout;
+    enum stratum_close ban_reason; // of the last ban
+    struct wall_time banned_at;
+    bool has_mined; // it has mined since banned_at
+};
+
+struct owners {
+    struct rebuffed_lists {
+        struct rebuffed of[REBUFFS_COUNT][OWNERS_REBUFFED_MAX];
+    } nearby, remote;
+};
+
+// True if the miner is in the node's own network, and is no guest.
+bool owners_is_nearby(const struct stratum_peer *peer);
+// Records that the miner was turned away for this reason. owners_settle clears that record.
+void owners_note_rebuff(const struct channel *channel, enum rebuff rebuff);
+void owners_settle(const struct channel *channel, enum rebuff rebuff);
+// The engine has banned the miner's address for its offence.
+void owners_note_ban(const struct channel *channel, enum stratum_close reason);
+// The engine has accepted the first share of this channel.
+void owners_note_first_share(const struct channel *channel);
+
+#endif

@@ -1,0 +1,529 @@
+// Keeps the pool's work from devices that cannot process a coinbase as large as the present one, by
+// the table of miner_kind.c or by a verdict of screening.c. They get the fall-back pool. Without
+// one they are refused, and receive the reason and a remedy that the firmware offers. They are
+// accepted while the coinbase is small enough.
+#include <stdio.h>
+#include <string.h>
+#include "node/base/error.h"
+#include "node/base/telemetry/log.h"
+#include "node/coin/address.h"
+#include "stratum/admission/admission.h"
+#include "stratum/devices/devices.h"
+#include "stratum/feeds/feeds.h"
+
+#define V2_COINBASE_MAX 65000  // its messages have 16-bit lengths
+#define REPEAT_MS       600000 // of a log line
+#define RETRY_MS        120000 // refused firmware tries again within a minute
+#define RELIST_MS       60000  // of a device at the fall-back pool
+#define RECALL_MS       120000 // for which the coinbase must fit it; an empty job is shorter
+
+static const struct token_limit log_limit = {.count = 1, .per_ms = 60000, .burst = 20};
+
+struct stratum_refused_device device_describe(const struct channel *channel, const char *reason)
+{
+    const struct aux_chain *aux = channel->session->engine->config.aux_chain;
+    struct stratum_refused_device device = {.time = channel->session->engine->now.wall,
+                                            .kind = channel->session->kind->name,
+                                            .is_guest = channel->session->peer.is_guest,
+                                            .is_nearby = owners_is_nearby(&channel->session->peer)};
+    _Static_assert(sizeof(device.aux_address) >= ADDRESS_SIZE_MAX, "has room for an address");
+    if (aux != NULL)
+        address_encode(&aux->params, &channel->payee.aux, device.aux_address);
+    snprintf(device.address, sizeof(device.address), "%s", channel->session->peer.text);
+    snprintf(device.user, sizeof(device.user), "%s", channel->user.text);
+    snprintf(device.user_agent, sizeof(device.user_agent), "%s", channel->session->user_agent);
+    snprintf(device.reason, sizeof(device.reason), "%s", reason);
+    return device;
+}
+
+// A device that reconnects every minute, or stays at the fall-back pool, is reported once.
+static void record(const struct channel *channel, const struct stratum_refused_device *device)
+{
+    struct stratum *stratum = channel->session->engine;
+    owners_settle(channel, REBUFF_INVALID_SHARE); // this report explains them
+    if (refused_ring_add(&session_entrance(channel->session)->refused, device, stratum->now.mono) ||
+        (channel->session->kind->failover == MINER_FAILS_ON_ERROR && !device->is_diverted))
+        stratum->events.device_refused(stratum->events.context, device);
+}
+
+static bool is_trusted(const struct channel *channel)
+{
+    const struct stratum_config *config = &channel->session->engine->config;
+    for (size_t i = 0; i < config->devices_trusted_count; i++) {
+        if (miner_kind_is_overridden(config->devices_trusted[i], channel->session->user_agent))
+            return true;
+    }
+    return false;
+}
+
+// The largest coinbase with which a job fits into a message of the firmware.
+static uint32_t message_room(const struct channel *channel, const struct workbase *work)
+{
+    uint32_t sent =
+        miner_kind_message_room(channel->session->kind, work != NULL ? work->branch.count : 0);
+    return sent + channel->extranonce.fixed + channel->extranonce.rolled;
+}
+
+uint32_t device_lower_limit(uint32_t a, uint32_t b)
+{
+    return a == 0 || (b != 0 && b < a) ? b : a;
+}
+
+static uint32_t limit_in(const struct channel *channel, const struct workbase *work, bool presumes)
+{
+    const struct miner_kind *kind = channel->session->kind;
+    if (channel->is_standard)
+        return 0;
+    uint32_t most = miner_kind_coinbase_max(kind, channel->is_early);
+    if (kind->message_max > 0)
+        most = device_lower_limit(most, message_room(channel, work));
+    if (kind->coinbase_basis == MINER_PRESUMED && !presumes && !channel->is_diverted)
+        most = 0;
+    return channel->session->v2 != NULL ? device_lower_limit(most, V2_COINBASE_MAX) : most;
+}
+
+// The owner of another feed knows whether a presumed limit applies there (struct stratum_needs).
+static uint32_t coinbase_max_in(const struct channel *channel, const struct workbase *work)
+{
+    return limit_in(channel, work, work == NULL || work->received == NULL);
+}
+
+uint32_t device_coinbase_max(const struct channel *channel)
+{
+    return limit_in(channel, channel->feed->work, true);
+}
+
+uint32_t device_coinbase_allowed(const struct channel *channel, bool presumes)
+{
+    return device_lower_limit(
+        is_trusted(channel) ? 0 : limit_in(channel, channel->feed->work, presumes),
+        watch_coinbase_max(channel));
+}
+
+static bool is_within(const struct channel *channel, const struct workbase *work, uint32_t most)
+{
+    return most == 0 || work == NULL || workbase_coinbase_size(work, channel->is_early) <= most;
+}
+
+static bool fits_table(const struct channel *channel, const struct workbase *work)
+{
+    return is_within(channel, work, coinbase_max_in(channel, work));
+}
+
+static bool fits_verdict(const struct channel *channel, const struct workbase *work)
+{
+    return is_within(channel, work, watch_coinbase_max(channel));
+}
+
+bool device_fits_work(const struct channel *channel, const struct workbase *work)
+{
+    return (fits_table(channel, work) || is_trusted(channel)) && fits_verdict(channel, work);
+}
+
+bool device_fits(const struct channel *channel)
+{
+    return device_fits_work(channel, channel->feed->work);
+}
+
+// What the owner of a device can do about a coinbase that is too large for it.
+struct remedy {
+    const char *text;
+    const char *code; // of Stratum V2
+};
+
+static struct remedy find_remedy(const struct channel *channel, size_t size)
+{
+    const struct session *session = channel->session;
+    // The same firmware with the other protocol.
+    const struct miner_kind *other = miner_kind_find(session->user_agent, session->v2 == NULL);
+    if (session->v2 == NULL && other->is_v2 && !other->is_extended_only)
+        return (struct remedy){.text =
+                                   "Use Stratum V2 with a standard channel (from firmware 2.14)"};
+    if (session->v2 == NULL)
+        return (struct remedy){.text = "Use other firmware, or a pool with fewer outputs"};
+    if (!session->kind->is_extended_only)
+        return (struct remedy){"Choose a standard channel in its settings",
+                               "coinbase-too-long-choose-standard-channel"};
+    if (size <= miner_kind_coinbase_max(other, channel->is_early))
+        return (struct remedy){"Use Stratum V1", "coinbase-too-long-use-stratum-v1"};
+    return (struct remedy){"Use a pool with fewer outputs",
+                           "coinbase-too-long-use-pool-with-fewer-outputs"};
+}
+
+// The coinbase of a solo job pays one address.
+static const char *solo_remedy(const struct channel *channel, const struct workbase *work)
+{
+    const struct session *session = channel->session;
+    if (work->feed != session->engine->own)
+        return "";
+    return session->v2 != NULL ? ", or mine solo: add +solo to the user name"
+                               : ", or mine solo: add solo to the password";
+}
+
+static void report(const struct channel *channel, struct stratum_refused_device device,
+                   const char *limit)
+{
+    struct stratum *stratum = channel->session->engine;
+    if (refused_ring_add(&session_entrance(channel->session)->refused, &device, stratum->now.mono))
+        log_event(stratum->env->log, session_log_level(channel->session, LOG_WARN), "stratum",
+                  "channel refused", LOG_TEXT("address", channel->session->peer.text),
+                  LOG_TEXT("why", device.reason), LOG_TEXT("limit", limit));
+}
+
+void device_report(const struct channel *channel, const char *reason)
+{
+    report(channel, device_describe(channel, reason), "");
+}
+
+void device_report_refusal(const struct channel *channel, enum stratum_refusal refusal)
+{
+    report(channel, device_describe(channel, stratum_refusal_text(refusal)),
+           stratum_refusal_limit(refusal));
+}
+
+void device_refuse(struct channel *channel, const struct request_id *id, const char *reason,
+                   const char *code)
+{
+    struct session *session = channel->session;
+    if (session->channels_count == 0) { // else the dialect ends the channel
+        channel_set_authorized(channel, false);
+        session->close_reason = STRATUM_CLOSE_DEVICE_REFUSED;
+        failover_begin(session, channel->user.size > 0 ? channel->user.text : session->peer.text);
+    }
+    session->dialect->refused(channel, id, reason, code);
+}
+
+static void set_limit(struct stratum_refused_device *device, const struct miner_kind *kind,
+                      size_t size, uint32_t most)
+{
+    device->coinbase_size = (uint32_t)size;
+    device->coinbase_max = most;
+    device->is_presumed = kind->coinbase_basis == MINER_PRESUMED && most != V2_COINBASE_MAX;
+}
+
+void device_report_foreign_coinbase(const struct channel *channel, size_t size, const char *reason)
+{
+    struct stratum_refused_device device = device_describe(channel, reason);
+    uint32_t most = device_coinbase_allowed(channel, true);
+    if (most != watch_coinbase_max(channel))
+        set_limit(&device, channel->session->kind, size, most);
+    report(channel, device, "");
+}
+
+static void explain_table(const struct channel *channel, const struct workbase *work,
+                          struct stratum_refused_device *device, struct error *text)
+{
+    const struct miner_kind *kind = channel->session->kind;
+    set_limit(device, kind, workbase_coinbase_size(work, channel->is_early),
+              coinbase_max_in(channel, work));
+    error_append(text, "the coinbase has %u bytes, %s ", device->coinbase_size, kind->name);
+    if (device->is_presumed)
+        error_append(text, "is presumed to accept at most %u", device->coinbase_max);
+    else
+        error_append(text, "accepts at most %u and would %s", device->coinbase_max,
+                     kind->drops_long_jobs ? "ignore all jobs" : "send invalid shares");
+}
+
+static void explain_verdict(const struct channel *channel, const struct watch_verdict *verdict,
+                            struct stratum_refused_device *device, struct error *text)
+{
+    static const char *const symptoms[STRATUM_SYMPTOMS_COUNT] = {
+        [STRATUM_SYMPTOM_NONE] = "fails",
+        [STRATUM_SYMPTOM_SPOILS] = "sends invalid shares",
+        [STRATUM_SYMPTOM_SILENT] = "sends no shares",
+        [STRATUM_SYMPTOM_DISCONNECTS] = "disconnects"};
+    device->coinbase_size = verdict->size;
+    device->coinbase_good = channel->watch.proven;
+    device->symptom = verdict->symptom;
+    error_append(text, "it %s with a coinbase of %u bytes", symptoms[verdict->symptom],
+                 verdict->size);
+    if (verdict->lacks_control)
+        error_append(text, ", which its firmware probably truncates");
+    if (device->coinbase_good > 0)
+        error_append(text, ", but works with %u bytes", device->coinbase_good);
+}
+
+static void set_reason(struct stratum_refused_device *device, const struct error *text)
+{
+    snprintf(device->reason, sizeof(device->reason), "%.*s", (int)sizeof(device->reason) - 1,
+             text->text);
+}
+
+static struct stratum_refused_device describe_unfit(const struct channel *channel,
+                                                    const struct workbase *work, bool is_diverted)
+{
+    struct stratum_refused_device device = device_describe(channel, "");
+    struct error text;
+    device.is_diverted = is_diverted;
+    if (is_diverted)
+        error_set(&text, "Device moved to the fall-back pool: ");
+    else
+        error_set(&text, "Device refused by pool %s: ", channel->session->engine->config.pool_name);
+    if (fits_verdict(channel, work))
+        explain_table(channel, work, &device, &text);
+    else
+        explain_verdict(channel, &channel->watch.verdict, &device, &text);
+    error_append(&text, ". %s%s", find_remedy(channel, device.coinbase_size).text,
+                 solo_remedy(channel, work));
+    set_reason(&device, &text);
+    return device;
+}
+
+void device_report_namesake(const struct channel *channel, const struct watch_verdict *verdict)
+{
+    struct stratum_refused_device device = device_describe(channel, "");
+    struct error text;
+    error_set(&text, "A device with this name cannot mine here: ");
+    explain_verdict(channel, verdict, &device, &text);
+    error_append(&text, ". Give each device its own worker name to find it");
+    set_reason(&device, &text);
+    record(channel, &device);
+}
+
+// Only the node's own work counts, so that a split does not repeat the log line.
+static void note_override(struct channel *channel, const struct workbase *work)
+{
+    const struct session *session = channel->session;
+    bool was_overridden = channel->is_device_overridden;
+    if (work == NULL || work->feed != session->engine->own)
+        return;
+    channel->is_device_overridden =
+        (was_overridden || !fits_table(channel, work)) && is_trusted(channel);
+    if (was_overridden || !channel->is_device_overridden)
+        return;
+    struct stratum_refused_device device = describe_unfit(channel, work, false);
+    log_event(session->engine->env->log, session_log_level(session, LOG_WARN), "stratum",
+              "device accepted despite its coinbase limit", LOG_TEXT("address", session->peer.text),
+              LOG_TEXT("user_agent", session->user_agent), LOG_TEXT("why", device.reason));
+}
+
+// Keeps a device at the fall-back pool in the list. Returns true if it can have own work again.
+static bool review_diverted(struct channel *channel)
+{
+    const struct stratum *stratum = channel->session->engine;
+    const struct workbase *work = stratum->own->work;
+    int64_t now_ms = stratum->now.mono.ms;
+    if (work == NULL)
+        return false;
+    if (device_fits_work(channel, work))
+        return now_ms - channel->unfit_at.ms >= RECALL_MS ||
+               (is_trusted(channel) && watch_coinbase_max(channel) == 0);
+    if (now_ms / RELIST_MS != channel->unfit_at.ms / RELIST_MS) {
+        struct stratum_refused_device device = describe_unfit(channel, work, true);
+        record(channel, &device);
+    }
+    channel->unfit_at.ms = now_ms;
+    return false;
+}
+
+bool device_check(struct channel *channel, const struct request_id *id)
+{
+    const struct stratum *stratum = channel->session->engine;
+    const struct workbase *work = channel->feed->work;
+    bool is_own = channel->feed == stratum->own;
+    if (!channel->is_mining) {
+        watch_begin(channel);
+    } else if (channel->is_diverted && review_diverted(channel)) {
+        channel->watch.has_worked = false;
+        split_recall(channel);
+        return false;
+    }
+    if (channel->solo_percent == 100 && is_own) {
+        if (!channel->is_mining)
+            device_note_working(channel); // solo is a remedy that its refusal names
+        return true;
+    }
+    if (device_fits_work(channel, work)) {
+        note_override(channel, work);
+        return true;
+    }
+    bool is_diverted = is_own && split_divert(channel);
+    struct stratum_refused_device device = describe_unfit(channel, work, is_diverted);
+    channel->unfit_at = stratum->now.mono;
+    record(channel, &device);
+    if (!is_diverted)
+        device_refuse(channel, id, device.reason, find_remedy(channel, device.coinbase_size).code);
+    return is_diverted && !channel->is_mining;
+}
+
+// NiceHash leaves a pool without a message if jobs are below its minimum difficulty, and reconnects
+// later. The reason appears in the list of refused miners.
+void device_report_too_easy(struct channel *channel, double difficulty)
+{
+    struct stratum *stratum = channel->session->engine;
+    double minimum = channel->difficulty_min;
+    if (channel->is_too_easy)
+        return;
+    channel->is_too_easy = true;
+    bool is_of_kind = minimum <= channel->session->kind->difficulty_min;
+    struct error error;
+    error_set(&error,
+              "Difficulty too low: jobs of pool %s have at most %.10g, the minimum of %s is %.10g",
+              stratum->config.pool_name, difficulty,
+              is_of_kind ? channel->session->kind->name : "this miner", minimum);
+    struct stratum_refused_device device = device_describe(channel, error.text);
+    if (is_of_kind &&
+        !refused_ring_add(&session_entrance(channel->session)->refused, &device, stratum->now.mono))
+        return;
+    log_event(stratum->env->log, session_log_level(channel->session, LOG_WARN), "stratum",
+              "jobs are below the miner's minimum difficulty",
+              LOG_TEXT("address", channel->session->peer.text),
+              LOG_TEXT("user", channel->user.text),
+              LOG_TEXT("device", channel->session->kind->name), LOG_NUMBER("minimum", minimum),
+              LOG_NUMBER("difficulty", difficulty), LOG_TEXT("why", error.text));
+}
+
+void device_refuse_broken(struct channel *channel, const struct job *control)
+{
+    struct error error;
+    error_set(&error,
+              "Device refused by pool %s: all its shares are invalid, even with a coinbase of only "
+              "%zu bytes. Check its mining algorithm and its hardware",
+              channel->session->engine->config.pool_name, job_coinbase_size(control));
+    device_report(channel, error.text);
+    device_refuse(channel, NULL, error.text, "all-shares-invalid");
+}
+
+void stratum_each_refused(const struct stratum *stratum, stratum_refused_visitor *visitor,
+                          void *context)
+{
+    const struct refused_ring *rings[] = {&stratum->entrance.refused,
+                                          &stratum->guests.entrance.refused};
+    size_t left = STRATUM_REFUSED_MAX;
+    for (size_t n = 0; n < 2; n++) {
+        const struct refused_ring *ring = rings[n];
+        for (size_t i = 0; i < ring->order.count && left > 0; i++) {
+            const struct refused_entry *entry =
+                &ring->entries[ring_from_newest(&ring->order, i, STRATUM_REFUSED_MAX)];
+            if (entry->is_settled)
+                continue;
+            visitor(context, &entry->device);
+            left--;
+        }
+    }
+}
+
+// Compares hosts without ports.
+static size_t host_size(const char *address)
+{
+    size_t ipv6 = strcspn(address, "]");
+    return address[ipv6] == ']' ? ipv6 : strcspn(address, ":");
+}
+
+static bool is_same_host(const char *a, const char *b)
+{
+    return host_size(a) == host_size(b) && memcmp(a, b, host_size(a)) == 0;
+}
+
+struct refused_entry *device_find_refusal(const struct session *session)
+{
+    struct refused_ring *ring = &session_entrance(session)->refused;
+    for (size_t i = 0; i < ring->order.count; i++) {
+        struct refused_entry *entry = &ring->entries[i];
+        if (session->engine->now.mono.ms - entry->refused_at.ms < RETRY_MS && !entry->is_settled &&
+            !entry->device.is_diverted && is_same_host(entry->device.address, session->peer.text) &&
+            strcmp(entry->device.user_agent, session->user_agent) == 0)
+            return entry;
+    }
+    return NULL;
+}
+
+// A probe has no user name by which to find a verdict, so the entry stands for the shortest one.
+bool device_is_still_refused(const struct channel *channel, const struct refused_entry *refusal)
+{
+    const struct stratum *stratum = channel->session->engine;
+    const struct stratum_refused_device *device = &refusal->device;
+    int64_t lasts_ms = device->is_guest ? stratum->config.ban_ms : WATCH_VERDICT_MS;
+    return !device_fits(channel) ||
+           (device->symptom != STRATUM_SYMPTOM_NONE &&
+            !suspects_is_ambiguous(channel, device->coinbase_size) &&
+            stratum->now.wall.ms - device->time.ms < lasts_ms &&
+            !is_within(channel, channel->feed->work, device->coinbase_size - 1));
+}
+
+// Compares user names without workers.
+static size_t owner_size(const char *user)
+{
+    return strcspn(user, "._@");
+}
+
+// A miner that reconnects every minute, or a whole farm, must not displace other entries.
+static struct refused_entry *find(struct refused_ring *ring,
+                                  const struct stratum_refused_device *device)
+{
+    size_t owner = owner_size(device->user);
+    for (size_t i = 0; i < ring->order.count; i++) {
+        const struct stratum_refused_device *a = &ring->entries[i].device;
+        if (is_same_host(a->address, device->address) && owner_size(a->user) == owner &&
+            memcmp(a->user, device->user, owner) == 0 &&
+            strcmp(a->aux_address, device->aux_address) == 0 &&
+            strcmp(a->user_agent, device->user_agent) == 0 && strcmp(a->kind, device->kind) == 0)
+            return &ring->entries[i];
+    }
+    return NULL;
+}
+
+// The table treats all workers of an entry alike, but a verdict concerns one of them.
+void device_note_working(const struct channel *channel)
+{
+    struct refused_ring *ring = &session_entrance(channel->session)->refused;
+    if (ring->order.count == 0)
+        return;
+    struct stratum_refused_device device = device_describe(channel, "");
+    struct refused_entry *entry = find(ring, &device);
+    if (entry != NULL && entry->device.coinbase_size > 0 &&
+        (entry->device.symptom == STRATUM_SYMPTOM_NONE ||
+         strcmp(entry->device.user, device.user) == 0))
+        entry->is_settled = true;
+}
+
+static struct refused_entry *from_newest(struct refused_ring *ring, size_t age)
+{
+    return &ring->entries[ring_from_newest(&ring->order, age, STRATUM_REFUSED_MAX)];
+}
+
+static bool is_open_nearby(const struct refused_entry *entry, struct mono_time now)
+{
+    return entry->device.is_nearby && !entry->is_settled &&
+           now.ms - entry->refused_at.ms < STRATUM_UNSERVED_MS;
+}
+
+// Strangers must not displace the reason for a loss, so a full ring drops another entry if it can.
+static void spare_nearby(struct refused_ring *ring, struct mono_time now)
+{
+    size_t age = ring->order.count;
+    while (age > 0 && is_open_nearby(from_newest(ring, age - 1), now))
+        age--;
+    for (; age > 0 && age < ring->order.count; age++)
+        *from_newest(ring, age - 1) = *from_newest(ring, age);
+}
+
+static struct refused_entry *add(struct refused_ring *ring, struct mono_time now)
+{
+    if (ring->order.count == STRATUM_REFUSED_MAX)
+        spare_nearby(ring, now);
+    struct refused_entry *entry = &ring->entries[ring_push(&ring->order, STRATUM_REFUSED_MAX)];
+    entry->logged_at.ms = now.ms - REPEAT_MS;
+    return entry;
+}
+
+bool refused_ring_add(struct refused_ring *ring, const struct stratum_refused_device *device,
+                      struct mono_time now)
+{
+    struct refused_entry *entry = find(ring, device);
+    // Workers with the same problem are listed under their common name.
+    bool is_shared =
+        entry != NULL && !entry->is_settled && strcmp(entry->device.user, device->user) != 0;
+    if (entry == NULL)
+        entry = add(ring, now);
+    entry->device = *device;
+    entry->refused_at = now;
+    entry->is_settled = false;
+    if (is_shared)
+        entry->device.user[owner_size(device->user)] = '\0';
+    if (now.ms - entry->logged_at.ms < REPEAT_MS ||
+        !token_bucket_take(&ring->log_lines, &log_limit, 1, now))
+        return false;
+    entry->logged_at = now;
+    return true;
+}

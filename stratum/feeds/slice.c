@@ -1,0 +1,55 @@
+// Divides a miner's time into slices that alternate: for solo by choice, and for the split with
+// another pool. The slices follow from the clock and the session's id, so they need no state and
+// continue after a live upgrade.
+#include "stratum/feeds/feeds.h"
+
+// Least length of the shorter one of the two slices. A device receives new jobs more often than
+// that anyway.
+#define SLICE_MS 60000
+// A change of the pool interrupts the device, so a split has at most two in this time.
+#define SPLIT_PERIOD_MS 600000
+
+static struct slice slice_at(unsigned percent, uint64_t period_min, uint64_t seed,
+                             struct mono_time now)
+{
+    if (percent == 0 || percent >= 100)
+        return (struct slice){.is_apart = percent > 0, .until = MONO_NEVER, .rest = now};
+    unsigned least = percent <= 50 ? percent : 100 - percent;
+    uint64_t period = SLICE_MS * 100 / least;
+    period = period > period_min ? period : period_min;
+    uint64_t apart = period * percent / 100;
+    // Not all miners change at the same moment, so that the pool's hashrate stays even.
+    uint64_t shifted = (uint64_t)now.ms + (seed * UINT64_C(0x9e3779b97f4a7c15) >> 32) % period;
+    uint64_t at = shifted % period;
+    bool is_apart = at < apart;
+    uint64_t rest = shifted / period * (period - apart) + (is_apart ? 0 : at - apart);
+    return (struct slice){.is_apart = is_apart,
+                          .until = mono_after(now, (int64_t)((is_apart ? apart : period) - at)),
+                          .rest = {(int64_t)rest}};
+}
+
+struct slice slice_solo_at(unsigned percent, uint64_t seed, struct mono_time now)
+{
+    return slice_at(percent, 2 * SLICE_MS, seed, now);
+}
+
+// The channels of a connection change together, because those of a group have the same jobs.
+struct slice slice_split_of(const struct channel *channel)
+{
+    const struct session *session = channel->session;
+    return slice_at(channel->split_percent, SPLIT_PERIOD_MS, session->id,
+                    session->engine->now.mono);
+}
+
+// Solo slices divide the time that the split leaves. On the same clock as the split, they could
+// always fall into the time of the other pool, or never.
+struct slice slice_solo_of(const struct channel *channel)
+{
+    const struct stratum *stratum = channel->session->engine;
+    unsigned percent = channel->feed == stratum->own ? channel->solo_percent : 0;
+    struct mono_time clock = slice_split_of(channel).rest;
+    struct slice slice = slice_solo_at(percent, channel->session->id, clock);
+    if (slice.until.ms != MONO_NEVER.ms)
+        slice.until = mono_after(stratum->now.mono, slice.until.ms - clock.ms);
+    return slice;
+}

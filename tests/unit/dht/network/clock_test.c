@@ -1,0 +1,121 @@
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <cmocka.h>
+#include "tests/unit/dht/network/fixture.h"
+
+#define NODES  8
+#define WRONG  (600 * 1000)
+#define LIARS  20
+#define RUN_MS (3 * NETWORK_CLOCK_LOG_MS)
+
+static int64_t ahead_ms(const struct net_node *node)
+{
+    return network_clock_ahead_ms(node->network, net_now(node));
+}
+
+static void only_whose_clock_is_wrong_is_told(int64_t error_ms)
+{
+    struct network_toynet *toynet = network_toynet_new(31);
+    net_fill(toynet, NODES - 1);
+    struct net_node *node = net_add(toynet);
+    node->clock_error_ms = error_ms;
+    net_start(node);
+    net_run(toynet, RUN_MS);
+    assert_in_range(ahead_ms(node) - error_ms + 2000, 0, 4000);
+    assert_in_range(node->clock_wrong, 2, 3); // repeated while it lasts
+    for (size_t i = 0; i < NODES - 1; i++) {
+        assert_int_equal(ahead_ms(&toynet->nodes[i]), 0);
+        assert_int_equal(toynet->nodes[i].clock_wrong, 0);
+    }
+    node->clock_error_ms = 5000; // the clock is corrected
+    assert_int_equal(ahead_ms(node), 0);
+    network_toynet_free(toynet);
+}
+
+static void clock_ten_minutes_ahead_is_said(void **state)
+{
+    (void)state;
+    only_whose_clock_is_wrong_is_told(WRONG);
+}
+
+static void clock_ten_minutes_behind_is_said(void **state)
+{
+    (void)state;
+    only_whose_clock_is_wrong_is_told(-WRONG);
+}
+
+static void it_takes_three_peers_to_raise_an_alarm(void **state)
+{
+    (void)state;
+    struct network_toynet *toynet = lonely_toynet(32);
+    struct net_node *node = &toynet->nodes[0];
+    struct peer_message hello = {.type = PEER_HELLO, .version = PEER_VERSION};
+    hello.time = (uint32_t)wall_seconds(toynet->now.wall) + WRONG / 1000;
+    for (unsigned i = 0; i < 2; i++) {
+        net_attacker_say(net_attack(node, NULL, NULL), &hello);
+        assert_int_equal(ahead_ms(node), 0);
+        assert_true(network_clock_hint_ms(node->network, net_now(node)) < 0);
+    }
+    struct peer_message honest = hello;
+    honest.time -= WRONG / 1000;
+    net_attacker_say(net_attack(node, NULL, NULL), &honest); // two are a majority of three voters
+    assert_int_equal(ahead_ms(node), 0);
+    net_attacker_say(net_attack(node, NULL, NULL), &hello);
+    assert_in_range(-ahead_ms(node), WRONG - 2000, WRONG + 2000);
+    network_toynet_free(toynet);
+}
+
+// The clock of a suspended virtual machine stands still until it is set, and its connections seem
+// to be open. So what its peers said in between is void.
+static void machine_that_slept_raises_no_alarm(void **state)
+{
+    (void)state;
+    struct network_toynet *toynet = network_toynet_new(34);
+    net_fill(toynet, NODES);
+    net_run(toynet, NETWORK_CLOCK_LOG_MS);
+    struct net_node *node = &toynet->nodes[0];
+    node->clock_error_ms = -WRONG;
+    net_mine(&toynet->nodes[1], true); // all nodes say HELLO again
+    net_run(toynet, 15000);
+    assert_in_range(-ahead_ms(node), WRONG - 2000, WRONG + 2000);
+    node->clock_error_ms = 0;
+    assert_int_equal(ahead_ms(node), 0);
+    net_run(toynet, NETWORK_CLOCK_LOG_MS);
+    assert_int_equal(node->clock_wrong, 0);
+    network_toynet_free(toynet);
+}
+
+static void strangers_who_come_cannot_raise_an_alarm(void **state)
+{
+    (void)state;
+    struct network_toynet *toynet = network_toynet_new(33);
+    net_fill(toynet, NODES);
+    net_run(toynet, 120000);
+    size_t index = 0;
+    while (index < NODES && stats_of(&toynet->nodes[index]).outbound < 3)
+        index++;
+    assert_true(index < NODES);
+    struct net_node *node = &toynet->nodes[index];
+    struct peer_message hello = {.type = PEER_HELLO, .version = PEER_VERSION};
+    hello.time = (uint32_t)wall_seconds(toynet->now.wall) + WRONG / 1000;
+    for (unsigned i = 0; i < LIARS; i++)
+        net_attacker_say(net_attack(node, NULL, NULL), &hello);
+    net_run(toynet, 1000);
+    assert_true(stats_of(node).inbound >= LIARS);
+    assert_int_equal(ahead_ms(node), 0);
+    network_toynet_free(toynet);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(clock_ten_minutes_ahead_is_said),
+        cmocka_unit_test(clock_ten_minutes_behind_is_said),
+        cmocka_unit_test(it_takes_three_peers_to_raise_an_alarm),
+        cmocka_unit_test(machine_that_slept_raises_no_alarm),
+        cmocka_unit_test(strangers_who_come_cannot_raise_an_alarm),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

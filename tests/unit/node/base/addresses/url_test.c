@@ -1,0 +1,115 @@
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <string.h>
+#include <cmocka.h>
+#include "node/base/addresses/url.h"
+
+#define COUNT(array) (sizeof(array) / sizeof((array)[0]))
+
+static void assert_parts(struct url url, const char *expected)
+{
+    const struct text_span parts[] = {url.scheme, url.user, url.password, url.host,
+                                      url.port,   url.path, url.query};
+    char text[200];
+    struct buffer out;
+    buffer_init_fixed(&out, text, sizeof(text));
+    for (size_t i = 0; i < COUNT(parts); i++)
+        write_format(&out, "%s%.*s", i == 0 ? "" : "|", (int)parts[i].size, parts[i].at);
+    assert_string_equal(text, expected);
+}
+
+static void text_is_split_into_its_parts(void **state)
+{
+    (void)state;
+    static const char *const cases[][2] = {
+        {"https://ana:secret@example.org:8443/hook?token=1#top",
+         "https|ana|secret|example.org|8443|/hook|?token=1"},
+        {"", "||||||"},
+        {"node.lan:8332", "|||node.lan|8332||"},
+        {"smtp://a@b.org:p:w@[::1]/to@b.org", "smtp|a@b.org|p:w|[::1]||/to@b.org|"},
+        {"ntfy.sh/topic?click=http://x", "|||ntfy.sh||/topic|?click=http://x"},
+        {"http://far#?@127.0.0.1/", "http|||far|||"},
+        {"http://far?@127.0.0.1/", "http|||far|||?@127.0.0.1/"},
+    };
+    for (size_t i = 0; i < COUNT(cases); i++)
+        assert_parts(url_split(cases[i][0]), cases[i][1]);
+    assert_parts(url_split_at_last_login(text_span_of("u:a://#@?@tor:9050/")),
+                 "|u|a://#@?|tor|9050|/|");
+}
+
+static void target_has_one_spelling_of_each_host_and_no_login(void **state)
+{
+    (void)state;
+    static const char *const cases[][2] = {
+        {"HTTP://u:p@Node.lan", "http://Node.lan:7/"},
+        {"http://0x7f.1:080?a", "http://127.0.0.1:80/?a"},
+        {"http://%31%30.1:/a", "http://10.0.0.1:7/a"},
+        {"http://[FE80:0::1%eth0]:1", "http://[fe80::1%25eth0]:1/"},
+        {"http://[fe80::1%25eth0]", "http://[fe80::1%25eth0]:7/"},
+        {"http://far%2f@", ""},
+        {"http://far%2fnas", ""},
+        {"http://nas%00.far", ""},
+        {"http://::1:80", ""},
+        {"http://nas:65536", ""},
+        {"http://nas:4294967376", ""},
+        {"http://nas/a\r\nb", ""},
+        {"http://nas/a-path-that-does-not-fit-there", ""},
+        {"nas", ""},
+    };
+    for (size_t i = 0; i < COUNT(cases); i++) {
+        char target[40];
+        const struct url url = url_split(cases[i][0]);
+        assert_int_equal(url_write_target(&url, 7, target, sizeof(target)), cases[i][1][0] != '\0');
+        assert_string_equal(target, cases[i][1]);
+    }
+}
+
+static void new_scheme_leaves_no_old_bytes(void **state)
+{
+    (void)state;
+    char text[16] = "btcrpc://u:p@h";
+    assert_true(url_set_scheme(text, sizeof(text), "http"));
+    assert_memory_equal(text, "http://u:p@h\0\0\0", sizeof(text));
+    assert_false(url_set_scheme(text, sizeof(text), "12345678"));
+    assert_true(url_set_scheme(text, sizeof(text), "1234567"));
+}
+
+static void secrets_are_found_in_wrong_urls_too(void **state)
+{
+    (void)state;
+    static const char *const proxies[] = {"tor:9050:u:1234", "u:secret", "[::1]:1:u:p]",
+                                          "tor:1/secret", "tor:1:u:p://w"};
+    for (size_t i = 0; i < COUNT(proxies); i++)
+        assert_true(url_may_have_secret(text_span_of(proxies[i]), URL_SECRET_EXTRA));
+    assert_false(url_may_have_secret(text_span_of("socks5://[::1]:9050/"), URL_SECRET_EXTRA));
+    assert_true(url_may_have_secret(text_span_of("http://h?t=1"), URL_SECRET_QUERY));
+    assert_false(url_may_have_secret(text_span_of("http://h?t=1"), URL_SECRET_LOGIN));
+    assert_true(url_may_have_secret(text_span_of("http://u:p/w@h"), URL_SECRET_LOGIN));
+}
+
+static void secrets_are_hidden(void **state)
+{
+    (void)state;
+    char text[64] = "no route /api/12345678 at example.org";
+    struct buffer out;
+    url_hide_in(text, "https://example.org/api/12345678");
+    assert_string_equal(text, "no route /api/******** at example.org");
+    buffer_init_fixed(&out, text, sizeof(text));
+    url_write_hidden(&out, "http://u:p@/#w@h:1/x");
+    assert_string_equal(text, "http://***@h:1/x");
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(text_is_split_into_its_parts),
+        cmocka_unit_test(target_has_one_spelling_of_each_host_and_no_login),
+        cmocka_unit_test(new_scheme_leaves_no_old_bytes),
+        cmocka_unit_test(secrets_are_found_in_wrong_urls_too),
+        cmocka_unit_test(secrets_are_hidden),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

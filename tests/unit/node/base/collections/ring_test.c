@@ -1,0 +1,62 @@
+#include "node/base/collections/ring.h"
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdlib.h>
+#include <cmocka.h>
+
+static void items_leave_in_the_order_of_their_arrival(void **state)
+{
+    (void)state;
+    int items[3];
+    struct ring ring = {0};
+    items[ring_push(&ring, 3)] = 0;
+    for (int i = 1; i < 10; i++) {
+        items[ring_push(&ring, 3)] = i;
+        assert_int_equal(items[ring_pop(&ring, 3)], i - 1);
+        assert_int_equal(ring.count, 1);
+    }
+}
+
+static void full_ring_keeps_the_latest_items(void **state)
+{
+    (void)state;
+    int items[3];
+    struct ring ring = {0};
+    for (int i = 0; i < 8; i++)
+        items[ring_push(&ring, 3)] = i;
+    assert_int_equal(ring.count, 3);
+    for (size_t i = 0; i < 3; i++) {
+        assert_int_equal(items[ring_at(&ring, i, 3)], 5 + i);
+        assert_int_equal(items[ring_from_newest(&ring, i, 3)], 7 - i);
+    }
+}
+
+static void growing_keeps_the_order_of_items_that_wrap_around(void **state)
+{
+    (void)state;
+    int *items = NULL, next_out = 0;
+    size_t capacity = 0;
+    struct ring ring = {0};
+    for (int i = 0; i < 300; i++) {
+        if (ring.count == capacity)
+            items = ring_grow(&ring, items, &capacity, sizeof(*items));
+        items[ring_push(&ring, capacity)] = i;
+        if (i % 3 == 0)
+            assert_int_equal(items[ring_pop(&ring, capacity)], next_out++);
+    }
+    while (ring.count > 0)
+        assert_int_equal(items[ring_pop(&ring, capacity)], next_out++);
+    assert_int_equal(next_out, 300);
+    free(items);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(items_leave_in_the_order_of_their_arrival),
+        cmocka_unit_test(full_ring_keeps_the_latest_items),
+        cmocka_unit_test(growing_keeps_the_order_of_items_that_wrap_around),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

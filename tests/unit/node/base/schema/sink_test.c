@@ -1,0 +1,193 @@
+// Rows as JSON: each type, each condition and each shape.
+#include "node/base/schema/sink.h"
+#include <math.h>
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <string.h>
+#include <cmocka.h>
+
+// `wanted` has ' in place of ".
+static void assert_writes(const struct schema *schema, const void *row, const char *wanted)
+{
+    char text[1024] = "";
+    struct buffer out;
+    struct json_writer writer;
+    buffer_init_fixed(&out, text, sizeof(text) - 1);
+    json_writer_init(&writer, &out);
+    struct sink sink = sink_make(&sink_json, &writer, schema, NULL);
+    sink_put(&sink, row, schema->row_size);
+    for (char *quote; (quote = strchr(text, '"')) != NULL;)
+        *quote = '\'';
+    assert_string_equal(text, wanted);
+}
+
+struct values {
+    bool flag;
+    uint8_t small;
+    uint16_t port;
+    int level;
+    uint32_t bits;
+    uint64_t large;
+    double third;
+    char text[4];
+    struct wall_time time;
+    struct u256 work;
+    struct hash256 id;
+    uint8_t tag[2];
+};
+
+static void each_type_is_read_with_its_size_and_written_in_its_form(void **state)
+{
+    static const struct column columns[] = {
+        COLUMN("flag", values, flag, BOOL, NULL),
+        COLUMN("small", values, small, COUNT, NULL),
+        COLUMN("port", values, port, COUNT, NULL),
+        COLUMN("level", values, level, INTEGER, NULL),
+        COLUMN("bits", values, bits, BITS, NULL),
+        COLUMN("large", values, large, COUNT, NULL),
+        COLUMN("sats", values, large, SATS, NULL),
+        COLUMN("exact", values, third, NUMBER, NULL),
+        COLUMN("about", values, third, ESTIMATE, NULL),
+        COLUMN("text", values, text, TEXT, NULL),
+        COLUMN("time", values, time, TIME, NULL),
+        COLUMN("work", values, work, DECIMAL, NULL),
+        COLUMN("id", values, id, ID, NULL),
+        COLUMN("block", values, id, BLOCK_ID, NULL),
+        COLUMN("tag", values, tag, HEX, NULL),
+    };
+    static const struct schema schema = SCHEMA(values, columns);
+    struct values row = {true,    255,   65535,  -2,       0x0d00ffff, UINT64_MAX,
+                         1.0 / 3, "abc", {7999}, {{0, 1}}, {{0xab}},   {1, 0xfe}};
+    (void)state;
+    assert_writes(&schema, &row,
+                  "'flag':true,'small':255,'port':65535,'level':-2,'bits':'0d00ffff',"
+                  "'large':18446744073709551615,'sats':'18446744073709551615',"
+                  "'exact':0.3333333333333333,'about':0.333333333,'text':'abc','time':7,"
+                  "'work':'18446744073709551616',"
+                  "'id':'ab00000000000000000000000000000000000000000000000000000000000000',"
+                  "'block':'00000000000000000000000000000000000000000000000000000000000000ab',"
+                  "'tag':'01fe'");
+}
+
+struct maybe {
+    const char *text;
+    int64_t count;
+    double part;
+    bool is_known;
+};
+
+static void conditions_make_a_value_null_or_leave_it_out(void **state)
+{
+    static const struct column columns[] = {
+        COLUMN("a", maybe, text, TEXT, NULL, .omit = IF_UNSET),
+        COLUMN("b", maybe, text, TEXT, NULL, .null = IF_ZERO),
+        COLUMN("c", maybe, count, INTEGER, NULL, .omit = IF_ZERO),
+        COLUMN("d", maybe, count, INTEGER, NULL, .null = IF_NEGATIVE),
+        COLUMN("e", maybe, part, NUMBER, NULL, .null = IF_UNSET),
+        COLUMN("f", maybe, count, INTEGER, NULL, .null = UNLESS(maybe, is_known)),
+        COLUMN("g", maybe, count, INTEGER, NULL, .omit = UNLESS(maybe, is_known)),
+    };
+    static const struct schema schema = SCHEMA(maybe, columns);
+    (void)state;
+    assert_writes(&schema, &(struct maybe){NULL, 0, NAN, false},
+                  "'b':null,'d':0,'e':null,'f':null");
+    assert_writes(&schema, &(struct maybe){"", -1, 0, true},
+                  "'a':'','b':null,'c':-1,'d':null,'e':0,'f':-1,'g':-1");
+    assert_writes(&schema, &(struct maybe){"0", 2, 1, false},
+                  "'a':'0','b':'0','c':2,'d':2,'e':1,'f':null");
+}
+
+struct item {
+    const char *name;
+    int count;
+};
+
+struct shelf {
+    const struct item *items;
+    size_t count;
+};
+
+static void put_items(struct sink *sink, const void *parent)
+{
+    const struct shelf *shelf = parent;
+    for (size_t i = 0; i < shelf->count; i++)
+        SINK_PUT(sink, &shelf->items[i]);
+}
+
+static const struct item items[] = {{"x", 1}, {"y", 2}};
+static const struct column item_columns[] = {
+    COLUMN("name", item, name, TEXT, NULL),
+    COLUMN("count", item, count, COUNT, NULL),
+};
+static const struct schema object_schema = SCHEMA(item, item_columns);
+
+static void list_has_the_shape_of_its_rows_also_when_empty(void **state)
+{
+    static const struct schema tuple = SCHEMA(item, item_columns, .shape = SCHEMA_TUPLE);
+    static const struct schema value = SCHEMA(item, item_columns, .shape = SCHEMA_VALUE);
+    static const struct schema pair = SCHEMA(item, item_columns, .shape = SCHEMA_PAIR);
+    static const struct column columns[] = {
+        LIST("objects", put_items, object_schema, NULL),
+        LIST("pairs", put_items, pair, NULL),
+        LIST("tuples", put_items, tuple, NULL, .null = IF_UNSET),
+        LIST("values", put_items, value, NULL, .omit = IF_UNSET),
+    };
+    static const struct schema schema = SCHEMA(shelf, columns);
+    (void)state;
+    assert_writes(&schema, &(struct shelf){items, 0}, "'objects':[],'pairs':{},'tuples':null");
+    assert_writes(&schema, &(struct shelf){items, 2},
+                  "'objects':[{'name':'x','count':1},{'name':'y','count':2}],"
+                  "'pairs':{'x':1,'y':2},'tuples':[['x',1],['y',2]],'values':['x','y']");
+}
+
+static void row_is_nested_or_inline_and_may_be_missing(void **state)
+{
+    static const struct column columns[] = {
+        NESTED_BY("at", put_items, object_schema, NULL, .null = IF_UNSET),
+        NESTED_BY("by", put_items, object_schema, NULL, .omit = IF_UNSET),
+        INLINE_AT(shelf, items, object_schema, .omit = IF_UNSET),
+    };
+    static const struct schema schema = SCHEMA(shelf, columns);
+    (void)state;
+    assert_writes(&schema, &(struct shelf){NULL, 0}, "'at':null");
+    assert_writes(&schema, &(struct shelf){items, 1},
+                  "'at':{'name':'x','count':1},'by':{'name':'x','count':1},'name':'x','count':1");
+}
+
+static void put_late(struct sink *sink, const void *parent)
+{
+    if (sink_found(sink, ((const struct shelf *)parent)->count == 0 ? FOUND_LATER : FOUND_YES))
+        SINK_PUT(sink, &items[0]);
+}
+
+static void late_read_in_a_nested_row_makes_the_whole_output_late(void **state)
+{
+    static const struct column inner_columns[] = {NESTED_BY("by", put_late, object_schema, NULL)};
+    static const struct schema inner = SCHEMA(shelf, inner_columns);
+    static const struct column columns[] = {GROUP("group", shelf, inner, NULL)};
+    static const struct schema schema = SCHEMA(shelf, columns);
+    (void)state;
+    for (size_t count = 0; count < 2; count++) {
+        char text[256];
+        struct buffer out;
+        struct json_writer writer;
+        buffer_init_fixed(&out, text, sizeof(text));
+        json_writer_init(&writer, &out);
+        struct sink sink = sink_make(&sink_json, &writer, &schema, NULL);
+        SINK_PUT(&sink, (&(struct shelf){items, count}));
+        assert_int_equal(sink.is_late, count == 0);
+    }
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(each_type_is_read_with_its_size_and_written_in_its_form),
+        cmocka_unit_test(conditions_make_a_value_null_or_leave_it_out),
+        cmocka_unit_test(list_has_the_shape_of_its_rows_also_when_empty),
+        cmocka_unit_test(row_is_nested_or_inline_and_may_be_missing),
+        cmocka_unit_test(late_read_in_a_nested_row_makes_the_whole_output_late),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,444 @@
+// The INI file: syntax, encodings and errors.
+#include "node/config/config.h"
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+#include <cmocka.h>
+#include "tests/support/test_folder.h"
+#include "tests/unit/node/config/fixture.h"
+
+static void assert_file_fails(struct fixture *fixture, const char *text, const char *says)
+{
+    write_file(fixture, text);
+    assert_false(READ(fixture, "--config", fixture->path));
+    assert_says(fixture, says);
+    assert_says(fixture, fixture->path);
+}
+
+static void bad_line_of_the_file_is_named(void **state)
+{
+    struct fixture *fixture = *state;
+    assert_file_fails(fixture, "pool = p\nnonsense\n", ":2: the line is neither \"key = value\"");
+    assert_file_fails(fixture, "pool = p\n[stratum\n", ":2: \"[\" without \"]\"");
+    assert_file_fails(fixture, "pool = p ; mine\n", ":1: ambiguous \" #\" or \" ;\"");
+    assert_file_fails(fixture, "[daemon]\npassword = a #b\n", ":2: ambiguous \" #\" or \" ;\"");
+    assert_file_fails(fixture, "pool = p\npo–ol = p\n",
+                      ":2); it contains U+2013, a dash instead of a hyphen");
+    assert_file_fails(fixture, "config = x\n", "config: cannot be set in the file itself");
+    char line[1200];
+    memset(line, 'y', sizeof(line));
+    memcpy(line, "pool = ", 7);
+    line[1199] = '\0';
+    assert_file_fails(fixture, line, ":1) is too long");
+}
+
+static void indented_line_is_a_key_and_no_continuation(void **state)
+{
+    struct fixture *fixture = *state;
+    write_file(fixture,
+               "# comment\n; comment\npool = p\r\n   daemon = http://a\n\n[log]\n\tlevel = "
+               "warn");
+    assert_true(READ(fixture, "--config", fixture->path));
+    assert_string_equal(fixture->config.pool, "p");
+    assert_string_equal(fixture->config.daemon.urls.items[0], "http://a");
+    assert_int_equal(fixture->config.log_level, LOG_WARN);
+}
+
+static void key_in_its_section_can_have_its_full_name(void **state)
+{
+    struct fixture *fixture = *state;
+    write_file(fixture, "pool = p\ndaemon = http://a\n[daemon]\ndaemon-user = ana\npassword = x\n"
+                        "[Log]\nlog_level = warn\n");
+    assert_true(READ(fixture, "--config", fixture->path));
+    assert_string_equal(fixture->config.daemon.user, "ana");
+    assert_int_equal(fixture->config.log_level, LOG_WARN);
+}
+
+static void whole_name_is_valid_below_any_section(void **state)
+{
+    struct fixture *fixture = *state;
+    const struct config *config = &fixture->config;
+    write_file(fixture, "pool = p\n[stratum]\nnotify = https://ntfy.sh/a\n[upstream]\nDevices = 1\n"
+                        "log-level = warn\n[aux]\ndaemon = http://doge\ncoin-price = 0.2\n");
+    assert_true(READ(fixture, "--config", fixture->path));
+    assert_int_equal(config->notify.count, 1);
+    assert_true(config->devices && config->log_level == LOG_WARN);
+    assert_true(config->daemon.urls.count == 0 && config->aux_daemon.urls.count == 1);
+    assert_true(config->aux_coin_price > 0 && !(config->coin_price > 0));
+    assert_int_equal(config->warnings.count, 1);
+    assert_non_null(strstr(config->warnings.items[0].text, "below [aux] sets aux-coin-price"));
+}
+
+static void key_below_the_wrong_section_gets_its_whole_name(void **state)
+{
+    struct fixture *fixture = *state;
+    assert_file_fails(fixture, "[aux]\nuser = a\n", "did you mean \"aux-daemon-user\"?");
+    assert_file_fails(fixture, "[aux]\nPassword = a\n", "did you mean \"aux-daemon-password\"?");
+    assert_file_fails(fixture, "[aux]\ncookie = a\n", "did you mean \"aux-daemon-cookie\"?");
+    assert_file_fails(fixture, "[aux]\nurl = a\n", "did you mean \"aux-daemon\"?");
+    assert_file_fails(fixture, "[daemon]\nurl = a\n", "did you mean \"daemon\"?");
+    assert_file_fails(fixture, "[notify]\nurl = a\n", "did you mean \"notify\"?");
+    assert_file_fails(fixture, "[log]\nlisten = 1\n", "\"stratum-listen\" or \"http-listen\"?");
+    assert_file_fails(fixture, "[stratum]\nnotfy = a\n", "did you mean \"notify\"?");
+    assert_file_fails(fixture, "[test]\nupnp = 0\n", "[test] is not a section");
+}
+
+static void written_file_has_no_empty_section_and_reads_back(void **state)
+{
+    struct fixture *fixture = *state;
+    struct buffer out;
+    buffer_init(&out, 65536);
+    assert_true(READ(fixture, REQUIRED, "--coin-price", "85.1250", "--log-level", "warn"));
+    config_write_values(&fixture->config, &out);
+    write_u8(&out, 0);
+    assert_null(strstr((const char *)out.data, "[]"));
+    write_file(fixture, (const char *)out.data);
+    buffer_clear(&out);
+    assert_true(READ(fixture, "--config", fixture->path));
+    assert_float_equal(fixture->config.coin_price, 85.125, 0);
+    assert_int_equal(fixture->config.log_level, LOG_WARN);
+}
+
+static void mixed_currencies_start_with_a_warning(void **state)
+{
+    struct fixture *fixture = *state;
+    const struct config *config = &fixture->config;
+    const char *warning = config->warnings.items[0].text;
+    assert_true(READ(fixture, REQUIRED, "--coin-price", "$85", "--power-price", "0.3 EUR"));
+    assert_non_null(strstr(warning, "power-price: the price is in EUR, but coin-price is in $."));
+    assert_string_equal(config->currency, "$");
+    assert_true(READ(fixture, REQUIRED, "--coin-price", "$85", "--currency", "EUR"));
+    assert_non_null(strstr(warning, "coin-price: the price is in $, but currency is EUR."));
+    assert_true(READ(fixture, REQUIRED, "--coin-price", "¥85", "--power-price", "0.3 EUR"));
+    assert_int_equal(config->warnings.count, 1);
+    assert_true(READ(fixture, REQUIRED, "--coin-price", "$85", "--power-price", "0.3 CAD"));
+    assert_int_equal(config->warnings.count, 0);
+    write_file(fixture, "coin-price = $85\npower-price = 0.3 EUR\n");
+    assert_true(READ(fixture, REQUIRED, "--config", fixture->path, "--coin-price", "80"));
+    assert_int_equal(config->warnings.count, 0); // an overridden price does not count
+    assert_string_equal(config->currency, "EUR");
+}
+
+static void number_with_three_decimals_is_refused_unless_the_node_has_run_before(void **state)
+{
+    struct fixture *fixture = *state;
+    const struct test_folder folder = test_folder_new();
+    char store[TEST_PATH_SIZE];
+    assert_false(READ(fixture, REQUIRED, "--coin-price", "61.000"));
+    assert_says(fixture, "is ambiguous: write 61000 for thousands, or 61.0000 for decimals");
+    assert_false(READ(fixture, REQUIRED, "--power-price", "1.444"));
+    assert_false(READ(fixture, REQUIRED, "--coin-price", "61,000"));
+    assert_true(READ(fixture, REQUIRED, "--power-price", "0,25"));
+    assert_float_equal(fixture->config.power_price, 0.25, 0);
+    assert_false(READ(fixture, REQUIRED, "--stratum-difficulty", "65.536"));
+    assert_true(READ(fixture, REQUIRED, "--power-price", "0.320", "--coin-price", "61000.125",
+                     "--stratum-shares-per-minute", "15.000"));
+    test_folder_file(&folder, "chain", store);
+    assert_int_equal(mkdir(store, 0700), 0);
+    bool is_read = READ(fixture, REQUIRED, "--data", folder.path, "--coin-price", "61.000");
+    test_folder_remove(&folder);
+    assert_true(is_read && !(fixture->config.coin_price > 0));
+    assert_non_null(
+        strstr(fixture->config.warnings.items[0].text, "is ignored, because it is ambiguous"));
+}
+
+static void new_node_refuses_a_mail_address(void **state)
+{
+    struct fixture *fixture = *state;
+    assert_false(READ(fixture, REQUIRED, "--notify", "ntfy.sh/a, ana@example.org"));
+    assert_says(fixture, "notify: receiver 2 is a mail address without a server: write smtps://");
+}
+
+static void put_file(const char *folder, const char *name, const struct buffer *text)
+{
+    char path[128];
+    snprintf(path, sizeof(path), "%s/%s", folder, name);
+    FILE *file = fopen(path, "w");
+    assert_int_equal(fwrite(text->data, 1, text->size, file), text->size);
+    fclose(file);
+}
+
+static void paths_inside_the_data_directory_follow_its_move(void **state)
+{
+    struct fixture *fixture = *state;
+    const struct test_folder folder = test_folder_new();
+    const char *data = folder.path;
+    char wanted[TEST_PATH_SIZE];
+    struct buffer text;
+    buffer_init(&text, 65536);
+    assert_true(READ(fixture, REQUIRED, "--data", "/nowhere/old/", "--daemon-cookie",
+                     "/nowhere/old/in/cookie", "--aux-daemon-cookie", "/nowhere/older/cookie"));
+    config_write_setup(&fixture->config, &text);
+    // Earlier releases stored this line.
+    write_text(&text, "pool = \"/nowhere/old/pool\"\n");
+    put_file(data, CONFIG_SETUP_FILE, &text);
+    put_file(data, "pool", &text);
+    buffer_clear(&text);
+    assert_true(READ(fixture, "--data", folder.path));
+    snprintf(wanted, sizeof(wanted), "%s/in/cookie", data);
+    assert_string_equal(fixture->config.daemon.cookie, wanted);
+    assert_string_equal(fixture->config.aux_daemon.cookie, "/nowhere/older/cookie");
+    snprintf(wanted, sizeof(wanted), "%s/pool", data);
+    assert_string_equal(fixture->config.pool, wanted);
+    test_folder_remove(&folder);
+}
+
+static void only_the_file_sets_a_program(void **state)
+{
+    struct fixture *fixture = *state;
+    const struct test_folder folder = test_folder_new();
+    char setup[TEST_PATH_SIZE];
+    struct buffer backup;
+    assert_file_fails(fixture, "notify-program = pause\n", "must be the absolute path");
+    write_file(fixture, "[notify]\nprogram = /bin/sh -c true\n");
+    assert_true(READ(fixture, REQUIRED, "--config", fixture->path));
+    assert_non_null(strstr(fixture->config.warnings.items[0].text, "it takes no arguments"));
+    buffer_init(&backup, 65536);
+    config_write_setup(&fixture->config, &backup);
+    assert_null(memmem(backup.data, backup.size, "program", 7));
+    buffer_clear(&backup);
+
+    assert_false(READ(fixture, REQUIRED, "--notify-program", "/bin/true"));
+    assert_says(fixture, "cannot be set here (flag --notify-program)");
+    setenv("SHOAL_NOTIFY_PROGRAM", "/bin/true", 1);
+    bool is_read = READ(fixture, REQUIRED);
+    unsetenv("SHOAL_NOTIFY_PROGRAM");
+    assert_false(is_read);
+    test_folder_file(&folder, CONFIG_SETUP_FILE, setup);
+    assert_int_equal(symlink(fixture->path, setup), 0);
+    is_read = READ(fixture, REQUIRED, "--data", folder.path);
+    test_folder_remove(&folder);
+    assert_false(is_read);
+    assert_says(fixture, "setup.conf:2); set it in the configuration file");
+}
+
+static void semicolon_inside_of_a_value_belongs_to_it(void **state)
+{
+    struct fixture *fixture = *state;
+    write_file(fixture, "pool = p\ndaemon = http://a\n[daemon]\nuser = ana\npassword = a;b#c=d\n");
+    assert_true(READ(fixture, "--config", fixture->path));
+    assert_string_equal(fixture->config.daemon.password, "a;b#c=d");
+}
+
+// Every spelling and encoding of the file must give these values.
+static void assert_is_as_typed(struct fixture *fixture)
+{
+    assert_true(READ(fixture, "--config", fixture->path));
+    const struct config *config = &fixture->config;
+    assert_string_equal(config->pool, "/a b/p");
+    assert_int_equal(config->daemon.urls.count, 2);
+    assert_string_equal(config->daemon.urls.items[1], "http://b");
+    assert_string_equal(config->daemon.password, "\"x #;=\"");
+    assert_int_equal(config->daemon.poll_s, 9);
+    assert_int_equal(config->stratum_connections_per_address, 7);
+}
+
+static void file_means_the_same_however_it_is_typed(void **state)
+{
+    struct fixture *fixture = *state;
+    static const char *const files[] = {
+        "pool = /a b/p\ndaemon = http://a, http://b\n[daemon]\npassword = '\"x #;=\"'\npoll = 9\n"
+        "[stratum]\nconnections-per-address = 7\n",
+        "Pool = \"/a b/p\"\t\r\nDAEMON = \"http://a\", \"http://b\"\r\n[DAEMON]\r\nPassword = "
+        "“\"x #;=\"” # ours\r\nPoll = 9 ; seconds\r\n[Stratum]\r\nconnections_per_address = 7",
+        "\ufeffpool\u00a0=\u00a0/a b/p\u00a0\rdaemon = 'http://a, http://b'\r[ daemon ] # c\r"
+        "password = \"\"x #;=\"\"\rpoll = '9'\r[stratum]\rConnections_Per-Address: 7\r"};
+    for (size_t i = 0; i < sizeof(files) / sizeof(files[0]); i++) {
+        write_file(fixture, files[i]);
+        assert_is_as_typed(fixture);
+    }
+}
+
+static void file_in_utf16_is_read(void **state)
+{
+    struct fixture *fixture = *state;
+    static const char text[] = "pool = p\r\ndaemon = http://a\r\n";
+    for (int is_big = 0; is_big < 2; is_big++) {
+        FILE *file = fopen(fixture->path, "wb");
+        fputs(is_big ? "\xfe\xff" : "\xff\xfe", file);
+        for (size_t i = 0; i < sizeof(text) - 1; i++) {
+            fputc(is_big ? 0 : text[i], file);
+            fputc(is_big ? text[i] : 0, file);
+        }
+        fclose(file);
+        assert_true(READ(fixture, "--config", fixture->path));
+        assert_string_equal(fixture->config.pool, "p");
+        assert_string_equal(fixture->config.daemon.urls.items[0], "http://a");
+    }
+}
+
+static void variables_and_flags_lose_their_quotes_too(void **state)
+{
+    struct fixture *fixture = *state;
+    setenv("SHOAL_DAEMON_PASSWORD", "\" a\"b \"\r", 1);
+    setenv("SHOAL_LOG_LEVEL", "'warn'\u00a0", 1);
+    bool is_read =
+        READ(fixture, "--pool", "“p”", "--daemon=\"http://a\"", "--stratum_connections", "\u00a07");
+    unsetenv("SHOAL_DAEMON_PASSWORD");
+    unsetenv("SHOAL_LOG_LEVEL");
+    assert_true(is_read);
+    assert_string_equal(fixture->config.daemon.password, " a\"b ");
+    assert_int_equal(fixture->config.log_level, LOG_WARN);
+    assert_string_equal(fixture->config.pool, "p");
+    assert_string_equal(fixture->config.daemon.urls.items[0], "http://a");
+    assert_int_equal(fixture->config.stratum_connections, 7);
+}
+
+static void unreadable_file_of_certificates_is_a_warning(void **state)
+{
+    struct fixture *fixture = *state;
+    setenv("SSL_CERT_FILE", "/nowhere/own.pem", 1);
+    bool is_read = READ(fixture, "--pool", "p", "--daemon", "http://a");
+    unsetenv("SSL_CERT_FILE");
+    assert_true(is_read);
+    assert_non_null(
+        strstr(fixture->config.warnings.items[0].text, "\"/nowhere/own.pem\": No such"));
+}
+
+static void file_that_cannot_be_read_is_named(void **state)
+{
+    struct fixture *fixture = *state;
+    assert_false(READ(fixture, "--config", "/nowhere/shoal.conf"));
+    assert_says(fixture, "config: cannot read \"/nowhere/shoal.conf\": No such file");
+    assert_false(READ(fixture, "--config", "/tmp"));
+    assert_says(fixture, "Is a directory");
+}
+
+static void file_larger_than_any_configuration_is_refused(void **state)
+{
+    struct fixture *fixture = *state;
+    char *text = malloc(LIMIT_CONFIG_FILE_SIZE + 64);
+    for (size_t i = 0; i < LIMIT_CONFIG_FILE_SIZE + 32; i++)
+        text[i] = i % 16 == 15 ? '\n' : '#';
+    text[LIMIT_CONFIG_FILE_SIZE + 32] = '\0';
+    assert_file_fails(fixture, text, "too large");
+    free(text);
+}
+
+static void password_in_a_file_that_all_can_read_is_a_warning(void **state)
+{
+    struct fixture *fixture = *state;
+    write_file(fixture, "pool = p\ndaemon = http://a\n[daemon]\npassword = x\n");
+    assert_true(READ(fixture, "--config", fixture->path));
+    assert_int_equal(fixture->config.warnings.count, 0);
+    chmod(fixture->path, 0644);
+    assert_true(READ(fixture, "--config", fixture->path));
+    assert_int_equal(fixture->config.warnings.count, 1);
+    assert_non_null(strstr(fixture->config.warnings.items[0].text, "chmod o="));
+    write_file(fixture, "pool = p\ndaemon = http://ana:x@host\n");
+    chmod(fixture->path, 0644);
+    assert_true(READ(fixture, "--config", fixture->path));
+    assert_int_equal(fixture->config.warnings.count, 1);
+}
+
+static void setting_of_the_daemons_own_file_says_what_to_write_instead(void **state)
+{
+    struct fixture *fixture = *state;
+    static const char *const sections[] = {"", "[daemon]\n", "[aux]\n", "[log]\n", "[main]\n"};
+    static const char *const lines[][2] = {
+        {"rpcuser=hunter", "daemon-user"},
+        {"RPC_Password = hunter", "daemon-password"},
+        {"main.rpcpassword=hunter", "daemon-password"},
+        {"rpcauth=ada:12$hunter", "Your password"},
+        {"rpccookiefile=/a", "daemon-cookie"},
+        {"rpcport=8332", "http://HOST:PORT"},
+        {"rpcconnect=10.0.0.2", "http://HOST:PORT"},
+        {"rpcallowip=10.0.0.0/8", "remove it here"},
+        {"server=1", "remove it here"},
+        {"zmqpubrawblock=tcp://127.0.0.1:28332", "remove it here"},
+    };
+    for (size_t i = 0; i < sizeof(sections) / sizeof(sections[0]); i++) {
+        for (size_t k = 0; k < sizeof(lines) / sizeof(lines[0]); k++) {
+            char text[128];
+            snprintf(text, sizeof(text), "%s%s\n", sections[i], lines[k][0]);
+            assert_file_fails(fixture, text, lines[k][1]);
+            assert_says(fixture, "a setting of the full node");
+            assert_null(strstr(fixture->error.text, "hunter"));
+        }
+        write_file(fixture, "daemon-cookie = __cookie__:hunter\n");
+        assert_true(READ(fixture, REQUIRED, "--config", fixture->path));
+        assert_string_equal(fixture->config.daemon.cookie, "");
+        assert_non_null(strstr(fixture->config.warnings.items[0].text, "content of a cookie file"));
+        assert_null(strstr(fixture->config.warnings.items[0].text, "hunter"));
+    }
+    assert_file_fails(fixture, "[test]\nwallet=a\n", "[test] is a section of the full node's");
+    assert_file_fails(fixture, "[Main]\nlisten=1\n", "[Main] is a section of the full node's");
+    assert_file_fails(fixture, "daemon=1\n", "a setting of the full node");
+    static const char *const values[][2] = {
+        {"daemon = rpcpassword=hunter\n", "must be a URL"},
+        {"daemon = 10.0.0.2 rpcauth=ada:12$hunter\n", "must be a URL"},
+    };
+    for (size_t i = 0; i < sizeof(values) / sizeof(values[0]); i++) {
+        assert_file_fails(fixture, values[i][0], values[i][1]);
+        assert_null(strstr(fixture->error.text, "hunter"));
+    }
+    write_file(fixture, "daemon-cookie = __cookie__:hunter\n");
+    assert_true(READ(fixture, REQUIRED, "--config", fixture->path));
+    assert_string_equal(fixture->config.daemon.cookie, "");
+    assert_non_null(strstr(fixture->config.warnings.items[0].text, "content of a cookie file"));
+    assert_null(strstr(fixture->config.warnings.items[0].text, "hunter"));
+}
+
+static void setting_of_the_daemon_is_explained_in_flags_and_variables(void **state)
+{
+    struct fixture *fixture = *state;
+    assert_false(READ(fixture, REQUIRED, "--aux-rpcuser", "ada"));
+    assert_says(fixture, "aux-daemon-user");
+    assert_says(fixture, "a setting of the full node");
+    assert_false(READ(fixture, REQUIRED, "-rpcpassword=hunter"));
+    assert_says(fixture, "daemon-password");
+    assert_null(strstr(fixture->error.text, "hunter"));
+    setenv("SHOAL_DAEMON_RPC_PORT", "8332", 1);
+    bool is_read = READ(fixture, REQUIRED);
+    unsetenv("SHOAL_DAEMON_RPC_PORT");
+    assert_true(is_read);
+    assert_non_null(strstr(fixture->config.warnings.items[0].text, "http://HOST:PORT"));
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test_setup_teardown(bad_line_of_the_file_is_named, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(indented_line_is_a_key_and_no_continuation, set_up,
+                                        tear_down),
+        cmocka_unit_test_setup_teardown(key_in_its_section_can_have_its_full_name, set_up,
+                                        tear_down),
+        cmocka_unit_test_setup_teardown(whole_name_is_valid_below_any_section, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(key_below_the_wrong_section_gets_its_whole_name, set_up,
+                                        tear_down),
+        cmocka_unit_test_setup_teardown(written_file_has_no_empty_section_and_reads_back, set_up,
+                                        tear_down),
+        cmocka_unit_test_setup_teardown(mixed_currencies_start_with_a_warning, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(
+            number_with_three_decimals_is_refused_unless_the_node_has_run_before, set_up,
+            tear_down),
+        cmocka_unit_test_setup_teardown(new_node_refuses_a_mail_address, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(paths_inside_the_data_directory_follow_its_move, set_up,
+                                        tear_down),
+        cmocka_unit_test_setup_teardown(only_the_file_sets_a_program, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(semicolon_inside_of_a_value_belongs_to_it, set_up,
+                                        tear_down),
+        cmocka_unit_test_setup_teardown(file_means_the_same_however_it_is_typed, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(file_in_utf16_is_read, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(variables_and_flags_lose_their_quotes_too, set_up,
+                                        tear_down),
+        cmocka_unit_test_setup_teardown(unreadable_file_of_certificates_is_a_warning, set_up,
+                                        tear_down),
+        cmocka_unit_test_setup_teardown(file_that_cannot_be_read_is_named, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(file_larger_than_any_configuration_is_refused, set_up,
+                                        tear_down),
+        cmocka_unit_test_setup_teardown(password_in_a_file_that_all_can_read_is_a_warning, set_up,
+                                        tear_down),
+        cmocka_unit_test_setup_teardown(setting_of_the_daemons_own_file_says_what_to_write_instead,
+                                        set_up, tear_down),
+        cmocka_unit_test_setup_teardown(setting_of_the_daemon_is_explained_in_flags_and_variables,
+                                        set_up, tear_down),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,608 @@
+// The server with real loopback sockets and plain clients.
+#include "node/io/http/server.h"
+#include <arpa/inet.h>
+#include <errno.h>
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <unistd.h>
+#include <cmocka.h>
+#include "tests/support/test_loop.h"
+#include "tests/unit/node/io/http/texts.h"
+#include "tests/unit/node/io/net/tcp_pair.h"
+
+#define LIMIT_MS     30000
+#define LARGE_SIZE   (4u << 20)
+#define GET(path)    "GET " path " HTTP/1.1\r\nHost: localhost\r\n\r\n"
+#define MESSAGE_SIZE 30000
+
+struct fixture {
+    struct net_loop *loop;
+    struct log *log;
+    struct http_server *server;
+    uint64_t ticket; // of the newest request
+    uint64_t opened, closed;
+    unsigned kept;       // answers that may be cached
+    unsigned slow_turns; // with a request for /slow
+    struct mono_time slow_turn_at;
+};
+
+static void on_request(void *context, const struct http_request *request, struct http_reply *reply)
+{
+    struct fixture *fixture = context;
+    const char *path = request->path;
+    fixture->ticket = request->ticket;
+    if (strcmp(path, "/slow") == 0) {
+        struct mono_time turn_at = net_loop_now(fixture->loop).mono;
+        fixture->slow_turns += turn_at.ms != fixture->slow_turn_at.ms ? 1 : 0;
+        fixture->slow_turn_at = turn_at;
+        for (uint64_t end_ns = net_clock_ns() + 3000000; net_clock_ns() < end_ns;)
+            continue;
+    }
+    if (strcmp(path, "/held") == 0) {
+        reply->is_held = true;
+    } else if (strcmp(path, "/kept") == 0) {
+        fixture->kept++;
+        reply->good_ms = request->query[0] == '\0' ? LIMIT_MS : 1;
+        write_format(reply->text, "answer %u", fixture->kept);
+    } else if (request->method == HTTP_OPTIONS) {
+        reply->status = 405;
+        snprintf(reply->allow, sizeof(reply->allow), "GET, HEAD");
+        write_text(reply->text, "refused");
+    } else if (strcmp(path, "/events") == 0) {
+        reply->is_stream = true;
+        reply->stream_kinds = 5;
+    } else if (strcmp(path, "/large") == 0) {
+        write_digits(reply->text, LARGE_SIZE);
+    } else if (strcmp(path, "/unread") == 0) {
+        write_digits(reply->text, 768u << 10); // twice what the kernel holds for a connection
+    } else if (strcmp(path, "/endless") == 0) {
+        write_digits(reply->text, 8 * (size_t)LARGE_SIZE);
+    } else {
+        write_format(reply->text, "%s %zu %.*s", path, request->body_size, (int)request->body_size,
+                     request->body);
+    }
+}
+
+static void on_opened(void *context, uint64_t ticket)
+{
+    struct fixture *fixture = context;
+    fixture->opened = ticket;
+}
+
+static void on_stream_closed(void *context, uint64_t ticket)
+{
+    struct fixture *fixture = context;
+    fixture->closed = ticket;
+}
+
+static int set_up(void **state)
+{
+    static const char *const open_paths[] = {"/ready"};
+    struct error error;
+    struct fixture *fixture = calloc(1, sizeof(*fixture));
+    fixture->loop = test_loop_new(LIMIT_MS);
+    fixture->log = log_new_silent();
+    struct http_server_options options = {
+        .address = "127.0.0.1:0",
+        .open_paths = open_paths,
+        .open_paths_count = 1,
+        .reply_size_max = LARGE_SIZE,
+        .handler = on_request,
+        .stream_opened = on_opened,
+        .stream_closed = on_stream_closed,
+        .context = fixture,
+        .log = fixture->log,
+    };
+    fixture->server = http_server_open(fixture->loop, &options, &error);
+    *state = fixture;
+    return fixture->server == NULL ? -1 : 0;
+}
+
+static int tear_down(void **state)
+{
+    struct fixture *fixture = *state;
+    http_server_close(fixture->server);
+    test_loop_free(fixture->loop);
+    log_free(fixture->log);
+    free(fixture);
+    return 0;
+}
+
+// Runs some turns of the loop.
+static void turn(struct fixture *fixture)
+{
+    test_loop_run_for(fixture->loop, 5);
+}
+
+static int dial(struct fixture *fixture)
+{
+    return plain_client(http_server_port(fixture->server));
+}
+
+// Reads until the text contains `wanted` or the server closes the connection. The caller frees the
+// text.
+static char *hear(struct fixture *fixture, int client, const char *wanted, size_t *size)
+{
+    size_t capacity = LARGE_SIZE + 65536;
+    char *text = calloc(1, capacity + 1);
+    *size = 0;
+    for (;;) {
+        ssize_t count = recv(client, text + *size, capacity - *size, MSG_DONTWAIT);
+        *size += count > 0 ? (size_t)count : 0;
+        if (count == 0 || (count < 0 && errno != EAGAIN))
+            return text;
+        if (wanted != NULL && memmem(text, *size, wanted, strlen(wanted)) != NULL)
+            return text;
+        turn(fixture);
+    }
+}
+
+static void assert_hears(struct fixture *fixture, int client, const char *wanted)
+{
+    size_t size;
+    char *text = hear(fixture, client, wanted, &size);
+    if (memmem(text, size, wanted, strlen(wanted)) == NULL)
+        fail_msg("\"%s\" is not in \"%.300s\"", wanted, text);
+    free(text);
+}
+
+static void assert_ended(struct fixture *fixture, int client)
+{
+    size_t size;
+    free(hear(fixture, client, NULL, &size));
+    close(client);
+}
+
+static void request_and_body_reach_the_handler(void **state)
+{
+    struct fixture *fixture = *state;
+    int client = dial(fixture);
+    say(client, "POST /a HTTP/1.1\r\nHost: localhost\r\nContent-Length: 5\r\n\r\nhel");
+    turn(fixture);
+    say(client, "lo" GET("/b"));
+    assert_hears(fixture, client, "/a 5 hello");
+    say(client, GET("/c"));
+    assert_hears(fixture, client, "/c 0 ");
+    close(client);
+}
+
+static void assert_answer(struct fixture *fixture, const char *request, const char *answer)
+{
+    int client = dial(fixture);
+    say(client, request);
+    assert_hears(fixture, client, answer);
+    close(client);
+}
+
+// Requests of load balancers and monitors. Browsers always send Host, so a request without it does
+// not come from a page.
+static void health_check_is_answered_with_any_host_or_none(void **state)
+{
+    struct fixture *fixture = *state;
+    static const struct {
+        const char *request;
+        const char *answer;
+    } cases[] = {
+        {"GET /a HTTP/1.0\r\n\r\n", "/a 0 "},
+        {"HEAD /a HTTP/1.0\r\n\r\n", " 200 OK"},
+        {"GET /a HTTP/1.1\r\nHost:\r\n\r\n", "/a 0 "},
+        {"GET /a HTTP/1.1\r\n\r\n", " 400 "},
+        {"GET /a HTTP/1.1\r\nHost: LocalHost.:80\r\n\r\n", "/a 0 "},
+        {"GET /a HTTP/1.1\r\nHost: pool.example\r\n\r\n", " 403 "},
+        {"GET / HTTP/1.1\r\nHost: pool.example\r\nAccept: text/html\r\n\r\n", "http-host.</p>"},
+        {"GET /ready HTTP/1.1\r\nHost: pool.example\r\n\r\n", "/ready 0 "},
+        {"OPTIONS / HTTP/1.0\r\n\r\n", " 204 "},
+        {"OPTIONS * HTTP/1.1\r\nHost: www\r\n\r\n", " 204 "},
+        {"OPTIONS / HTTP/1.0\r\n\r\n", "llow: GET, HEAD\r\n"},
+    };
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++)
+        assert_answer(fixture, cases[i].request, cases[i].answer);
+}
+
+static void host_of_an_absolute_target_is_the_one_that_counts(void **state)
+{
+    struct fixture *fixture = *state;
+    static const struct {
+        const char *request;
+        const char *answer;
+    } cases[] = {
+        {"GET http://localhost:80/a HTTP/1.1\r\nHost: pool.example\r\n\r\n", "/a 0 "},
+        {"GET HTTPS://[::1]?b HTTP/1.1\r\nHost: pool.example\r\n\r\n", "/ 0 "},
+        {"GET http://pool.example/a HTTP/1.1\r\nHost: localhost\r\n\r\n", " 403 "},
+        {"GET ftp://localhost/a HTTP/1.1\r\nHost: localhost\r\n\r\n", " 400 "},
+    };
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++)
+        assert_answer(fixture, cases[i].request, cases[i].answer);
+}
+
+// libmicrohttpd accepts these; the server refuses them, as a proxy may parse them differently.
+static void heads_that_can_be_read_in_two_ways_are_refused(void **state)
+{
+    struct fixture *fixture = *state;
+    static const struct {
+        const char *text;
+        const char *answer;
+    } cases[] = {
+        {"GET / HTTP/1.1\r\nHost: localhost\r\n\r\n", "HTTP/1.1 200 "},
+        {"GET / HTTP/1.1\r\n\r\n", "HTTP/1.1 400 "},
+        {"GET / HTTP/1.1\r\nHost: localhost\r\nHost: localhost\r\n\r\n", "HTTP/1.1 400 "},
+        {"GET /a b HTTP/1.1\r\nHost: localhost\r\n\r\n", "HTTP/1.1 400 "},
+        {"GET /\xc3\xa9 HTTP/1.1\r\nHost: localhost\r\n\r\n", "HTTP/1.1 400 "},
+        {"GET a HTTP/1.1\r\nHost: localhost\r\n\r\n", "HTTP/1.1 400 "},
+        {"POST / HTTP/1.1\r\nHost: localhost\r\nContent-Length: 1\r\nContent-Length: 2\r\n\r\na",
+         "HTTP/1.1 400 "},
+        {"POST / HTTP/1.1\r\nHost: localhost\r\nContent-Length: +1\r\n\r\na", "HTTP/1.1 400 "},
+        {"POST / HTTP/1.1\r\nHost: localhost\r\nContent-Length : 1\r\n\r\na", "HTTP/1.1 400 "},
+        {"POST / HTTP/1.1\r\nHost: localhost\r\nContent-Length: 1\r\n"
+         "Transfer-Encoding\t: chunked\r\n\r\na",
+         "HTTP/1.1 400 "},
+        {"POST / HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\n"
+         "1\r\na\r\n0\r\n\r\n",
+         "HTTP/1.1 411 "},
+        {"POST / HTTP/1.1\r\nHost: localhost\r\nContent-Length: 1\r\n"
+         "Transfer-Encoding: chunked\r\n\r\n1\r\na\r\n0\r\n\r\n",
+         "HTTP/1.1 4"}, // 411 or 400, by the library's version
+        {"POST / HTTP/1.1\r\nHost: localhost\r\nContent-Length: 16385\r\n\r\n", "HTTP/1.1 413 "},
+        {"GET / HTTP/2.0\r\nHost: localhost\r\n\r\n", "HTTP/1.1 505 "},
+    };
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++)
+        assert_answer(fixture, cases[i].text, cases[i].answer);
+}
+
+static void dial_many(struct fixture *fixture, int *clients, size_t count, const char *text)
+{
+    for (size_t i = 0; i < count; i++) {
+        clients[i] = dial(fixture);
+        say(clients[i], text);
+        if (i % 10 == 0)
+            turn(fixture);
+    }
+}
+
+static void assert_served(struct fixture *fixture)
+{
+    int client = dial(fixture);
+    say(client, GET("/whole"));
+    assert_hears(fixture, client, "/whole 0 ");
+    close(client);
+}
+
+// Some clients have disconnected, which is not visible if half of a head was their last data.
+static void who_began_to_ask_long_ago_gives_way_to_who_asks(void **state)
+{
+    struct fixture *fixture = *state;
+    int clients[HTTP_CONNECTIONS_MAX + 50];
+    const size_t count = sizeof(clients) / sizeof(clients[0]);
+    dial_many(fixture, clients, count, "GET /half HT");
+    assert_served(fixture);
+    assert_ended(fixture, clients[0]);
+    say(clients[count - 1], "TP/1.1\r\nHost: localhost\r\n\r\n");
+    assert_hears(fixture, clients[count - 1], "/half 0 ");
+    for (size_t i = 1; i < count; i++)
+        close(clients[i]);
+}
+
+static void clients_that_do_not_read_their_answers_give_way(void **state)
+{
+    struct fixture *fixture = *state;
+    int clients[HTTP_CONNECTIONS_MAX];
+    dial_many(fixture, clients, HTTP_CONNECTIONS_MAX, GET("/unread"));
+    for (size_t i = 0; i < HTTP_CONNECTIONS_MAX; i++) {
+        char first;
+        while (recv(clients[i], &first, 1, MSG_PEEK | MSG_DONTWAIT) != 1)
+            turn(fixture);
+    }
+    assert_served(fixture);
+    for (size_t i = 0; i < HTTP_CONNECTIONS_MAX; i++)
+        close(clients[i]);
+}
+
+static void answer_may_come_later_and_the_next_request_waits(void **state)
+{
+    struct fixture *fixture = *state;
+    struct buffer body;
+    int client = dial(fixture);
+    say(client, GET("/held") GET("/next"));
+    while (fixture->ticket == 0)
+        turn(fixture);
+    turn(fixture);
+    uint64_t ticket = fixture->ticket;
+    buffer_init(&body, 100);
+    write_text(&body, "at last");
+    struct http_reply reply = {.status = 201, .content_type = "text/plain", .text = &body};
+    http_server_answer(fixture->server, ticket, &reply);
+    // Only once, and only waiting ones.
+    buffer_reset(&body);
+    write_text(&body, "again");
+    http_server_answer(fixture->server, ticket, &reply);
+    http_server_answer(fixture->server, ticket + 99, &reply);
+    size_t size;
+    char *text = hear(fixture, client, "/next 0 ", &size);
+    assert_non_null(strstr(text, "at last"));
+    assert_null(strstr(text, "again"));
+    free(text);
+    buffer_clear(&body);
+    close(client);
+}
+
+static void answer_to_a_client_that_is_gone_is_dropped(void **state)
+{
+    struct fixture *fixture = *state;
+    struct buffer body;
+    int client = dial(fixture);
+    say(client, GET("/held"));
+    while (fixture->ticket == 0)
+        turn(fixture);
+    plain_reset(client);
+    turn(fixture);
+    int next = dial(fixture);
+    buffer_init(&body, 100);
+    struct http_reply reply = {.status = 200, .content_type = "text/plain", .text = &body};
+    http_server_answer(fixture->server, fixture->ticket, &reply);
+    turn(fixture);
+    say(next, GET("/c"));
+    assert_hears(fixture, next, "/c 0 ");
+    close(next);
+    buffer_clear(&body);
+}
+
+static void answer_for_everybody_is_given_again_while_it_is_good(void **state)
+{
+    struct fixture *fixture = *state;
+    static const struct {
+        const char *text;
+        const char *answer;
+    } cases[] = {
+        {GET("/kept"), "answer 1"},
+        {GET("/kept"), "answer 1"},
+        {"GET /kept HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer a\r\n\r\n", "answer 2"},
+        {"GET /kept HTTP/1.1\r\nHost: localhost\r\nCookie: a=b\r\n\r\n", "answer 3"},
+        {"POST /kept HTTP/1.1\r\nHost: localhost\r\nContent-Length: 0\r\n\r\n", "answer 4"},
+        {GET("/kept?soon=over"), "answer 5"},
+        {GET("/kept?soon=over"), "answer 6"},
+        {GET("/kept"), "answer 1"},
+    };
+    int client = dial(fixture);
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        say(client, cases[i].text);
+        assert_hears(fixture, client, cases[i].answer);
+        turn(fixture); // some milliseconds
+    }
+    close(client);
+}
+
+static void large_answer_is_whole_and_one_too_large_is_500(void **state)
+{
+    struct fixture *fixture = *state;
+    size_t size;
+    int client = dial(fixture);
+    say(client, "GET /large HTTP/1.0\r\nHost: localhost\r\n\r\n");
+    char *text = hear(fixture, client, NULL, &size);
+    char *body = memmem(text, size, "\r\n\r\n", 4);
+    assert_non_null(body);
+    assert_int_equal(size - (size_t)(body + 4 - text), LARGE_SIZE);
+    free(text);
+    close(client);
+    client = dial(fixture);
+    say(client, GET("/endless"));
+    assert_hears(fixture, client, "HTTP/1.1 500 ");
+    close(client);
+}
+
+static struct http_message *make_message(uint64_t number)
+{
+    char text[MESSAGE_SIZE];
+    memset(text, 'x', sizeof(text));
+    return http_message_new("test", number, text, sizeof(text));
+}
+
+static int open_stream(struct fixture *fixture)
+{
+    fixture->opened = 0;
+    int client = dial(fixture);
+    say(client, GET("/events"));
+    while (fixture->opened == 0)
+        turn(fixture);
+    return client;
+}
+
+static void wait_closed(struct fixture *fixture, uint64_t ticket)
+{
+    while (fixture->closed == 0)
+        turn(fixture);
+    assert_int_equal(fixture->closed, ticket);
+}
+
+// More messages than the queue takes: the reader gets all of them in order or is disconnected.
+static void flood_of_messages_reaches_the_reader_or_ends_it(void **state)
+{
+    struct fixture *fixture = *state;
+    char wanted[32];
+    size_t size;
+    int client = open_stream(fixture);
+    struct http_message *message = NULL;
+    for (unsigned number = 1; number <= 200000; number++) {
+        http_message_unref(message);
+        message = http_message_new("k", number, "1", 1);
+        http_server_publish(fixture->server, 1, message);
+    }
+    http_message_unref(message);
+    snprintf(wanted, sizeof(wanted), "id: %u\n", 200000);
+    char *text = hear(fixture, client, wanted, &size);
+    unsigned number = 0;
+    for (char *at = text; (at = strstr(at, "id: ")) != NULL; at += 4) {
+        if (strchr(at, '\n') != NULL) // the last may be cut
+            assert_int_equal(strtoul(at + 4, NULL, 10), ++number);
+    }
+    if (number < 200000)
+        wait_closed(fixture, fixture->opened);
+    free(text);
+    close(client);
+    close(open_stream(fixture)); // the next one is served
+}
+
+static void stream_gets_the_kinds_that_it_wants(void **state)
+{
+    struct fixture *fixture = *state;
+    size_t size;
+    int client = open_stream(fixture);
+    for (unsigned kind = 0; kind < 4; kind++) {
+        char json[] = {'"', (char)('a' + kind), '"'};
+        struct http_message *message = http_message_new("k", kind, json, sizeof(json));
+        http_server_publish(fixture->server, 1u << kind, message);
+        http_message_unref(message);
+    }
+    char *text = hear(fixture, client, "data: \"c\"\n\n", &size);
+    assert_non_null(strstr(text, "data: \"a\"\n\n"));
+    assert_null(strstr(text, "data: \"b\"\n\n"));
+    assert_null(strstr(text, "data: \"d\"\n\n"));
+    free(text);
+    close(client);
+}
+
+static void reader_that_does_not_read_is_dropped_and_others_are_not(void **state)
+{
+    struct fixture *fixture = *state;
+    struct http_server_counts counts = {0};
+    int slow = open_stream(fixture);
+    uint64_t slow_ticket = fixture->opened;
+    int quick = open_stream(fixture);
+    char wanted[32];
+    uint64_t number = 0;
+    // The kernel accepts some megabytes for the slow client; then its queue fills up.
+    while (counts.dropped == 0 && number < 2000) {
+        struct http_message *message = make_message(++number);
+        http_server_publish(fixture->server, 1, message);
+        http_message_unref(message);
+        snprintf(wanted, sizeof(wanted), "id: %u\n", (unsigned)number);
+        assert_hears(fixture, quick, wanted);
+        http_server_counts(fixture->server, &counts);
+    }
+    assert_int_equal(counts.dropped, 1);
+    wait_closed(fixture, slow_ticket);
+    assert_int_equal(counts.streams, 1);
+    struct http_message *last = http_message_new("k", 1, "\"last\"", 6);
+    http_server_publish(fixture->server, 1, last);
+    http_message_unref(last);
+    assert_hears(fixture, quick, "data: \"last\"\n\n");
+    close(quick);
+    assert_ended(fixture, slow);
+}
+
+// The missed messages at the start of a stream may exceed its queue limit.
+static void beginning_of_a_stream_may_be_large(void **state)
+{
+    struct fixture *fixture = *state;
+    struct http_server_counts counts;
+    int client = open_stream(fixture);
+    for (uint64_t i = 1; i <= 70; i++) {
+        struct http_message *message = make_message(i);
+        http_server_send(fixture->server, fixture->opened, message);
+        http_message_unref(message);
+    }
+    assert_hears(fixture, client, "id: 70\n");
+    http_server_counts(fixture->server, &counts);
+    assert_int_equal(counts.dropped, 0);
+    assert_int_equal(counts.streams, 1);
+    close(client);
+    while (counts.streams > 0) {
+        turn(fixture);
+        http_server_counts(fixture->server, &counts);
+    }
+    wait_closed(fixture, fixture->opened);
+}
+
+static void stream_is_ended_by_its_ticket(void **state)
+{
+    struct fixture *fixture = *state;
+    int other = open_stream(fixture);
+    int client = open_stream(fixture);
+    uint64_t ticket = fixture->opened;
+    http_server_end(fixture->server, ticket);
+    wait_closed(fixture, ticket);
+    assert_ended(fixture, client);
+    http_server_end(fixture->server, ticket);
+    struct http_message *last = http_message_new("k", 1, "\"last\"", 6);
+    http_server_publish(fixture->server, 1, last);
+    http_message_unref(last);
+    assert_hears(fixture, other, "data: \"last\"\n\n");
+    close(other);
+}
+
+static void closing_ends_streams_and_requests_under_way(void **state)
+{
+    struct fixture *fixture = *state;
+    int stream = open_stream(fixture);
+    int held = dial(fixture);
+    say(held, GET("/held"));
+    turn(fixture);
+    http_server_close(fixture->server);
+    fixture->server = NULL;
+    assert_int_equal(fixture->closed, fixture->opened);
+    assert_ended(fixture, stream);
+    assert_ended(fixture, held);
+}
+
+static void address_that_is_none_or_taken_is_refused(void **state)
+{
+    struct fixture *fixture = *state;
+    char address[64];
+    struct error error;
+    struct http_server_options options = {
+        .address = "nowhere", .handler = on_request, .log = fixture->log};
+    assert_null(http_server_open(fixture->loop, &options, &error));
+    assert_non_null(strstr(error.text, "nowhere"));
+    snprintf(address, sizeof(address), "127.0.0.1:%u", http_server_port(fixture->server));
+    options.address = address;
+    assert_null(http_server_open(fixture->loop, &options, &error));
+    assert_non_null(strstr(error.text, "port is in use"));
+}
+
+static void slow_requests_get_a_turn_each(void **state)
+{
+    struct fixture *fixture = *state;
+    struct http_server_counts counts = {.requests = 0};
+    int clients[4];
+    for (size_t i = 0; i < 4; i++) {
+        clients[i] = dial(fixture);
+        say(clients[i], GET("/slow"));
+    }
+    while (counts.requests < 4)
+        http_server_counts(fixture->server, &counts);
+    for (size_t i = 0; i < 4; i++) {
+        assert_hears(fixture, clients[i], "/slow 0 ");
+        close(clients[i]);
+    }
+    assert_int_equal(fixture->slow_turns, 4);
+}
+
+int main(void)
+{
+#define SERVER_TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
+    const struct CMUnitTest tests[] = {
+        SERVER_TEST(request_and_body_reach_the_handler),
+        SERVER_TEST(health_check_is_answered_with_any_host_or_none),
+        SERVER_TEST(host_of_an_absolute_target_is_the_one_that_counts),
+        SERVER_TEST(heads_that_can_be_read_in_two_ways_are_refused),
+        SERVER_TEST(who_began_to_ask_long_ago_gives_way_to_who_asks),
+        SERVER_TEST(clients_that_do_not_read_their_answers_give_way),
+        SERVER_TEST(answer_may_come_later_and_the_next_request_waits),
+        SERVER_TEST(answer_to_a_client_that_is_gone_is_dropped),
+        SERVER_TEST(answer_for_everybody_is_given_again_while_it_is_good),
+        SERVER_TEST(large_answer_is_whole_and_one_too_large_is_500),
+        SERVER_TEST(flood_of_messages_reaches_the_reader_or_ends_it),
+        SERVER_TEST(stream_gets_the_kinds_that_it_wants),
+        SERVER_TEST(reader_that_does_not_read_is_dropped_and_others_are_not),
+        SERVER_TEST(beginning_of_a_stream_may_be_large),
+        SERVER_TEST(stream_is_ended_by_its_ticket),
+        SERVER_TEST(closing_ends_streams_and_requests_under_way),
+        SERVER_TEST(address_that_is_none_or_taken_is_refused),
+        cmocka_unit_test_setup_teardown(slow_requests_get_a_turn_each, set_up, tear_down),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,115 @@
+// Files and names of built-in pools as the value of the key `pool`.
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+#include <cmocka.h>
+#include "node/io/pool/value.h"
+#include "sharechain/pool/built_in.h"
+#include "tests/support/test_folder.h"
+
+#define LITECOIN_ID "272096428f1d5edbfb5d966e44f246ee635b41ebcff3ffc027f10cdb6a502a30"
+
+static struct pool read_value(const char *value)
+{
+    struct pool pool;
+    struct error error;
+    if (!pool_value_read(value, &pool, &error))
+        fail_msg("%s", error.text);
+    return pool;
+}
+
+static void assert_id(const char *value, const char *wanted)
+{
+    char id[65];
+    struct pool pool = read_value(value);
+    hash_to_hex(&pool.id, id);
+    assert_string_equal(id, wanted);
+    assert_true(pool_is_built_in(&pool));
+}
+
+static void assert_refused(const char *value, const char *cause)
+{
+    struct pool pool;
+    struct error error;
+    assert_false(pool_value_read(value, &pool, &error));
+    assert_non_null(strstr(error.text, cause));
+}
+
+// Another id is another pool, which has none of the nodes.
+static void ids_of_the_built_in_pools_never_change(void **state)
+{
+    (void)state;
+    assert_id("bitcoin", "9da64cfc54c4ad0e659524411c226ed1d3d81ea07e9c28638601a5ae7a04908b");
+    assert_id("litecoin", LITECOIN_ID);
+    assert_id("testnet4", "a545a8633d0de046925f88d333822624ee1d6d0162b061f7430b993e253007a7");
+    assert_id("regtest", "f82d8fe9f2f05c6cbb5d3ade32f84561fc37d8a1e8fa12e747b121fbfbfc167c");
+    assert_id("litecoin-regtest",
+              "77e9a4557206fa900e2bc1e9d0df90f9f4160cdb1a020c1b0dd26639e1464988");
+    assert_id("bitcoincash", "a6581e284b4c4cf2081c53346a5ac411e78dc110eb38d975f7e872cf9a83ce5e");
+    assert_id("bitcoincash-regtest",
+              "9dd6b82c0261e3be957a0ffe8f5daa86596d25ffad6a548de616ddc2cb826f66");
+    assert_id("LiteCoin", LITECOIN_ID);
+}
+
+static void unknown_name_lists_all_names(void **state)
+{
+    (void)state;
+    for (size_t i = 0; pool_built_in_name(i) != NULL; i++)
+        assert_refused("dogecoin", pool_built_in_name(i));
+}
+
+static void file_of_that_name_wins_and_only_its_id_counts(void **state)
+{
+    (void)state;
+    struct error error;
+    struct pool_error wrong;
+    struct pool pool = read_value("litecoin");
+    assert_true(pool_file_write("copy", &pool, &error));
+    assert_id("copy", LITECOIN_ID);
+    pool.outputs = 13;
+    assert_true(pool_finish(&pool, &wrong));
+    assert_true(pool_file_write("litecoin", &pool, &error));
+    pool = read_value("litecoin");
+    assert_int_equal(pool.outputs, 13);
+    assert_false(pool_is_built_in(&pool));
+    assert_int_equal(unlink("copy") | unlink("litecoin"), 0);
+}
+
+static void directory_of_that_name_is_no_file(void **state)
+{
+    (void)state;
+    assert_int_equal(mkdir("litecoin", 0700), 0);
+    assert_id("litecoin", LITECOIN_ID);
+    assert_int_equal(rmdir("litecoin"), 0);
+}
+
+static void missing_file_never_joins_a_public_pool(void **state)
+{
+    (void)state;
+    assert_refused("./litecoin", "No such file");
+    assert_int_equal(symlink("missing", "litecoin"), 0);
+    assert_refused("litecoin", "No such file");
+    assert_int_equal(unlink("litecoin"), 0);
+}
+
+int main(void)
+{
+    const struct test_folder folder = test_folder_new();
+    if (chdir(folder.path) != 0)
+        return 1;
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(ids_of_the_built_in_pools_never_change),
+        cmocka_unit_test(unknown_name_lists_all_names),
+        cmocka_unit_test(file_of_that_name_wins_and_only_its_id_counts),
+        cmocka_unit_test(directory_of_that_name_is_no_file),
+        cmocka_unit_test(missing_file_never_joins_a_public_pool),
+    };
+    int failed = cmocka_run_group_tests(tests, NULL, NULL);
+    test_folder_remove(&folder);
+    return failed;
+}

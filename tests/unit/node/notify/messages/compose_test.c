@@ -1,0 +1,427 @@
+// The texts of notifications, for everybody and for one address, and their history.
+#include "node/notify/messages/compose.h"
+#include "node/notify/messages/backlog.h"
+#include "node/notify/messages/digest.h"
+#include "node/notify/messages/history.h"
+#include "node/view/problems/kinds.h"
+#include "tests/support/raw_store.h"
+#include "tests/unit/node/notify/small_farm.h"
+
+#define NOW_MS INT64_C(1700000000000)
+
+static struct notify_fact worker_fact(const char *name, uint32_t script)
+{
+    struct notify_fact fact = {.payout = maker_script(script), .since = {NOW_MS}};
+    fact.since.ms -= 12 * MINUTE_MS;
+    fact.until.ms = NOW_MS;
+    snprintf(fact.name, sizeof(fact.name), "%s", name);
+    return fact;
+}
+
+static bool make(const char *kind, const struct notify_fact *facts, size_t count,
+                 const struct script *payout, struct notify_message *message)
+{
+    struct notify_event event = {.kind = kind, .at = {NOW_MS}, .facts = facts, .count = count};
+    return compose_message(&event, farm_pool(), payout, message);
+}
+
+static void expect(const struct notify_message *message, const char *title, const char *text)
+{
+    assert_string_equal(message->title, title);
+    assert_string_equal(message->text, text);
+}
+
+static void one_worker_is_named_in_the_title(void **state)
+{
+    (void)state;
+    struct notify_message message;
+    struct notify_fact fact = worker_fact("rig1", 1);
+    assert_true(make("worker_away", &fact, 1, NULL, &message));
+    expect(&message, "rig1 has stopped mining", "No work for 12 min. Check its power and network.");
+    assert_true(make("worker_back", &fact, 1, NULL, &message));
+    expect(&message, "rig1 is mining again", "The interruption lasted 12 min.");
+    fact.value = 4e12;
+    fact.usual = 1e13;
+    assert_true(make("worker_low", &fact, 1, NULL, &message));
+    expect(&message, "rig1 mines at 40 % of its usual hashrate",
+           "4.00 TH/s instead of 10.0 TH/s. Check temperature, fans and hashboards.");
+    fact.name[0] = '\0';
+    assert_true(make("worker_usual", &fact, 1, NULL, &message));
+    assert_non_null(strstr(message.title, "The miner of bc1qqyqq...ugekmn is back"));
+}
+
+static void many_workers_are_one_message_with_the_first_names(void **state)
+{
+    (void)state;
+    struct notify_message message;
+    struct notify_fact facts[200];
+    for (size_t i = 0; i < 200; i++) {
+        char name[16];
+        snprintf(name, sizeof(name), "rig%03zu", 199 - i);
+        facts[i] = worker_fact(name, 1);
+    }
+    assert_true(make("worker_away", facts, 200, NULL, &message));
+    expect(&message, "200 workers have stopped mining",
+           "rig000, rig001, rig002, rig003, rig004, rig005, rig006, rig007, rig008, rig009 and 190 "
+           "more. No work for 12 min. Check what they share: power, a switch or the internet "
+           "connection.");
+    assert_int_equal(message.workers_count, 200);
+    assert_int_equal(strncmp(message.workers, "rig000\nrig001\n", 14), 0);
+}
+
+static void digest_gives_the_same_message_as_all_facts(void **state)
+{
+    (void)state;
+    enum { COUNT = 4 * DIGEST_FACTS_MAX };
+    static struct notify_fact facts[COUNT];
+    struct notify_digest digest = {.facts = NULL};
+    for (int i = 0; i < COUNT; i++) {
+        char name[16];
+        snprintf(name, sizeof(name), "rig%d", (i + 1) * 777 % COUNT);
+        facts[i] = worker_fact(name, 1);
+        facts[i].since.ms -= (COUNT - i) * MINUTE_MS;
+        facts[i].until.ms -= i;
+        facts[i].value = i;
+        facts[i].usual = COUNT + i;
+        digest_add(&digest, &facts[i]);
+        assert_in_range(digest.count, 1, DIGEST_FACTS_MAX);
+    }
+    const struct notify_kind *kind;
+    for (size_t i = 0; (kind = notify_kind_row(i)) != NULL; i++) {
+        const struct notify_event event =
+            digest_event(&digest, kind->name, (struct wall_time){NOW_MS});
+        struct notify_message whole, folded;
+        if (kind->subject != NOTIFY_OF_WORKERS)
+            continue;
+        assert_true(make(kind->name, facts, COUNT, NULL, &whole));
+        assert_true(compose_message(&event, farm_pool(), NULL, &folded));
+        expect(&folded, whole.title, whole.text);
+        assert_string_equal(folded.workers, whole.workers);
+        assert_int_equal(folded.workers_count, COUNT);
+        assert_int_equal(folded.since.ms, whole.since.ms);
+        assert_int_equal(folded.until.ms, whole.until.ms);
+    }
+    digest_clear(&digest);
+}
+
+static void numbers_in_names_are_sorted_by_their_value(void **state)
+{
+    (void)state;
+    struct notify_message message;
+    struct notify_fact facts[] = {worker_fact("shed-10", 1), worker_fact("shed-2", 1)};
+    assert_true(make("worker_back", facts, 2, NULL, &message));
+    assert_string_equal(message.text, "shed-2 and shed-10. The interruption lasted about 12 min.");
+}
+
+// ntfy shows the word "triggered" instead of an empty text.
+static void every_kind_has_a_title_and_a_text(void **state)
+{
+    (void)state;
+    const struct notify_kind *kind;
+    struct notify_fact fact = worker_fact("rig1", 1);
+    struct notify_event event = {
+        .at = {NOW_MS}, .facts = &fact, .count = 1, .code = "disk", .text = "Full.", .advice = ""};
+    for (size_t i = 0; (kind = notify_kind_row(i)) != NULL; i++) {
+        struct notify_message message;
+        event.kind = kind->name;
+        assert_true(compose_message(&event, farm_pool(), NULL, &message));
+        if (message.title[0] == '\0' || message.text[0] == '\0')
+            fail_msg("%s lacks a title or a text", kind->name);
+    }
+}
+
+static void programs_get_a_hundred_names_of_any_length(void **state)
+{
+    (void)state;
+    struct notify_message message;
+    struct notify_fact facts[101];
+    for (size_t i = 0; i < 101; i++) {
+        char name[NOTIFY_NAME_SIZE];
+        snprintf(name, sizeof(name), "%063zu", i);
+        facts[i] = worker_fact(name, 1);
+    }
+    assert_true(make("worker_away", facts, 101, NULL, &message));
+    assert_int_equal(strlen(message.workers), 100 * 64);
+    assert_string_equal(message.workers + 99 * 64 + 61, "99\n");
+    assert_int_equal(message.workers_count, 101);
+}
+
+static void programs_get_the_workers_of_each_event_about_workers(void **state)
+{
+    static const char *const kinds[] = {"worker_away",        "worker_back",  "worker_low",
+                                        "worker_slow",        "worker_usual", "worker_rejects",
+                                        "worker_unprofitable"};
+    (void)state;
+    struct notify_fact fact = worker_fact("rig1", 1);
+    for (size_t i = 0; i < sizeof(kinds) / sizeof(kinds[0]); i++) {
+        struct notify_message message;
+        assert_true(make(kinds[i], &fact, 1, NULL, &message));
+        assert_string_equal(message.workers, "rig1\n");
+        assert_int_equal(message.workers_count, 1);
+    }
+}
+
+static void owner_gets_only_the_own_workers(void **state)
+{
+    (void)state;
+    struct notify_message message;
+    struct notify_fact facts[] = {worker_fact("mine", 1), worker_fact("other", 2)};
+    struct script mine = maker_script(1), stranger = maker_script(3);
+    assert_true(make("worker_away", facts, 2, &mine, &message));
+    assert_string_equal(message.title, "mine has stopped mining");
+    assert_int_equal(strncmp(message.address, "bc1q", 4), 0);
+    assert_int_equal(message.workers_count, 1);
+    assert_false(make("worker_away", facts, 2, &stranger, &message));
+}
+
+static void skip_fact(void *context, const struct notify_event *event)
+{
+    (void)context;
+    (void)event;
+}
+
+static void backlog_gives_each_owner_one_event_in_parts(void **state)
+{
+    (void)state;
+    static struct farm farm;
+    struct notify_backlog backlog = {.first = NULL};
+    const struct backlog_readers readers = {skip_fact, farm_happened, &farm};
+    struct notify_fact facts[] = {worker_fact("d", 1),
+                                  worker_fact("b", 2),
+                                  worker_fact("a", 1),
+                                  {.name = "without an address"}};
+    backlog_add(&backlog,
+                &(struct notify_event){.kind = "problem", .facts = &facts[3], .count = 1});
+    assert_null(backlog.first);
+    backlog_add(&backlog,
+                &(struct notify_event){.kind = "worker_away", .facts = facts, .count = 4});
+    backlog_add(&backlog, &(struct notify_event){.kind = "payment", .facts = facts, .count = 1});
+    backlog_take(&backlog, 1, &readers);
+    assert_int_equal(farm.events_count, 1);
+    backlog_take(&backlog, 5, &readers);
+    assert_null(backlog.first);
+    assert_int_equal(farm.events_count, 3);
+    for (size_t i = 0; i < 2; i++) {
+        bool has_two = script_equal(&farm.events[i].first.payout, &facts[0].payout);
+        assert_int_equal(farm.events[i].count, has_two ? 2 : 1);
+    }
+    assert_int_equal(farm.events[0].count + farm.events[1].count, 3);
+    assert_string_equal(farm.events[2].kind, "payment");
+}
+
+static void names_cannot_change_the_display(void **state)
+{
+    (void)state;
+    struct notify_message message;
+    struct notify_fact fact = worker_fact("a\r\nb\xe2\x80\x8b"
+                                          "c\xff\x1b[1m",
+                                          1);
+    assert_true(make("worker_back", &fact, 1, NULL, &message));
+    assert_string_equal(message.title, "abc[1m is mining again");
+}
+
+static void problem_is_told_with_the_advice_of_the_dashboard(void **state)
+{
+    (void)state;
+    struct notify_message message;
+    struct notify_fact fact = {.since = {NOW_MS}, .until = {NOW_MS}};
+    struct script owner = maker_script(1);
+    struct notify_event event = {.kind = "problem",
+                                 .at = {NOW_MS},
+                                 .facts = &fact,
+                                 .count = 1,
+                                 .code = "clock",
+                                 .text = "The clock is 3.5 h ahead. No work.",
+                                 .advice = "Set it."};
+    assert_true(compose_message(&event, farm_pool(), NULL, &message));
+    expect(&message, "The clock is 3.5 h ahead", "No work. Set it.");
+    assert_string_equal(message.code, "clock");
+    assert_false(compose_message(&event, farm_pool(), &owner, &message));
+    event.kind = "solved";
+    assert_true(compose_message(&event, farm_pool(), NULL, &message));
+    expect(&message, "Solved: The clock is right again",
+           "The problem \"The clock is 3.5 h ahead\" lasted 0 s.");
+    event.code = "of_a_later_release";
+    assert_true(compose_message(&event, farm_pool(), NULL, &message));
+    assert_string_equal(message.title, "Solved: The problem is over");
+    struct pool pool = *farm_pool();
+    event.code = "aux_daemon";
+    pool.aux_chain = NULL; // the pool has changed since the problem began
+    assert_true(compose_message(&event, &pool, NULL, &message));
+    assert_string_equal(message.title, "Solved: A full node works again");
+    pool.aux_chain = aux_chain_by_name("dogecoin");
+    assert_true(compose_message(&event, &pool, NULL, &message));
+    assert_string_equal(message.title, "Solved for Dogecoin: A full node works again");
+    for (enum problem_kind kind = 0; kind < PROBLEM_KINDS_COUNT; kind++) {
+        event.code = view_problem_code(kind, COIN_OWN);
+        assert_true(compose_message(&event, &pool, NULL, &message));
+        assert_string_not_equal(message.title, "Solved: The problem is over");
+    }
+}
+
+static void change_of_the_chain_is_for_the_operator_only(void **state)
+{
+    (void)state;
+    struct notify_message message;
+    struct notify_fact fact = {.links_left = 412};
+    struct script owner = maker_script(1);
+    struct notify_event event = {.kind = "deep_fork", .at = {NOW_MS}, .facts = &fact, .count = 1};
+    assert_true(compose_message(&event, farm_pool(), NULL, &message));
+    assert_non_null(strstr(message.text, "left 412 links"));
+    event.kind = "chain_replaced";
+    assert_true(compose_message(&event, farm_pool(), NULL, &message));
+    assert_string_equal(message.title, "Share-chain replaced");
+    assert_false(compose_message(&event, farm_pool(), &owner, &message));
+}
+
+static void payments_are_summed_up(void **state)
+{
+    (void)state;
+    struct notify_message message;
+    struct notify_fact facts[] = {worker_fact("", 1), worker_fact("", 2)};
+    for (size_t i = 0; i < 2; i++) {
+        facts[i].sats = 6300000;
+        facts[i].height = 800000;
+        snprintf(facts[i].coin, sizeof(facts[i].coin), "BTC");
+    }
+    assert_true(make("payment", facts, 2, NULL, &message));
+    expect(&message, "Payment received: 0.126 BTC",
+           "To 2 addresses, from block 800000. It can be spent once the block is mature.");
+    assert_int_equal(message.sats, 12600000);
+    facts[0].workers = 3;
+    facts[0].mining = 2;
+    facts[0].payments = 2;
+    facts[0].aux_sats = 1234500000000;
+    snprintf(facts[0].aux_coin, sizeof(facts[0].aux_coin), "DOGE");
+    facts[0].value = 1e12;
+    assert_true(make("summary", facts, 1, NULL, &message));
+    expect(&message, "2 of 3 workers mining",
+           "Last 24 hours: 1.00 TH/s, 0.063 BTC and 12345 DOGE in 2 payments.");
+}
+
+static void solo_block_belongs_to_its_miner_alone(void **state)
+{
+    (void)state;
+    struct notify_message message;
+    struct notify_fact fact = worker_fact("rig1", 1);
+    fact.height = 840000;
+    fact.sats = 315000000;
+    fact.is_solo = true;
+    snprintf(fact.coin, sizeof(fact.coin), "BTC");
+    assert_true(make("block", &fact, 1, &fact.payout, &message));
+    expect(&message, "Block found",
+           "rig1 found block 840000. Its 3.15 BTC are yours alone. They count once other blocks "
+           "follow.");
+    assert_true(make("block", &fact, 1, NULL, &message));
+    expect(&message, "Block found",
+           "rig1 found block 840000. Its 3.15 BTC go to this miner alone. They count once other "
+           "blocks follow.");
+}
+
+struct span {
+    size_t count;
+    int64_t newest_ms, oldest_ms;
+};
+
+static bool extend_span(void *visitor, const struct history_entry *entry)
+{
+    struct span *span = visitor;
+    if (span->count++ == 0)
+        span->newest_ms = entry->at.ms;
+    span->oldest_ms = entry->at.ms;
+    return true;
+}
+
+static bool count_record(void *count, const void *key, size_t key_size, const void *value,
+                         size_t value_size)
+{
+    (void)value;
+    (void)value_size;
+    *(size_t *)count += key_size > 8 && memcmp(key, "notified", 8) == 0 ? 1 : 0;
+    return true;
+}
+
+// One for the node, and one for the address of each fact.
+static void add_messages(struct notify_history *history, const struct notify_event *event)
+{
+    struct notify_message message;
+    for (size_t i = 0; i <= event->count; i++) {
+        const struct script *payout = i == 0 ? NULL : &event->facts[i - 1].payout;
+        assert_true(compose_message(event, farm_pool(), payout, &message));
+        history_add(history, payout, &message);
+    }
+}
+
+static void history_drops_its_oldest_entries_also_from_the_store(void **state)
+{
+    (void)state;
+    struct store *store = store_memory_new();
+    struct notify_history *history = history_new(store);
+    struct notify_fact facts[20];
+    for (uint32_t i = 0; i < 20; i++)
+        facts[i] = worker_fact("rig", i + 1);
+    struct notify_event event = {.kind = "worker_away", .facts = facts, .count = 20};
+    for (event.at.ms = 1; event.at.ms <= HISTORY_NODE_MAX + 5; event.at.ms++) {
+        add_messages(history, &event);
+        if (event.at.ms == HISTORY_NODE_MAX) {
+            history_free(history);
+            history = history_new(store);
+        }
+    }
+    event.kind = "summary";
+    add_messages(history, &event);
+    struct span of_node = {0}, of_owner = {0};
+    history_each(history, NULL, UINT64_MAX, extend_span, &of_node);
+    history_each(history, &facts[0].payout, UINT64_MAX, extend_span, &of_owner);
+    assert_int_equal(of_node.count, HISTORY_NODE_MAX);
+    assert_int_equal(of_node.oldest_ms, 7);
+    assert_int_equal(of_owner.count, HISTORY_ADDRESSES_MAX / 20);
+    assert_int_equal(of_owner.newest_ms, HISTORY_NODE_MAX + 5); // without the summary
+    size_t stored = 0;
+    raw_each(store, STORE_META, NULL, 0, count_record, &stored);
+    assert_int_equal(stored, HISTORY_NODE_MAX + HISTORY_ADDRESSES_MAX);
+    history_free(history);
+    store_close(store);
+}
+
+static void count_made(void *count, const struct script *payout,
+                       const struct notify_message *message)
+{
+    (void)payout;
+    (void)message;
+    ++*(int *)count;
+}
+
+static void program_gets_no_message_about_a_guest(void **state)
+{
+    (void)state;
+    const struct notify_fact facts[] = {{.payout = maker_script(1), .is_guest = true},
+                                        {.payout = maker_script(2)}};
+    const struct notify_event event = {.kind = "worker_away", .facts = facts, .count = 2};
+    int count = 0;
+    compose_for_program(&event, farm_pool(), count_made, &count);
+    assert_int_equal(count, 1);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(one_worker_is_named_in_the_title),
+        cmocka_unit_test(solo_block_belongs_to_its_miner_alone),
+        cmocka_unit_test(many_workers_are_one_message_with_the_first_names),
+        cmocka_unit_test(digest_gives_the_same_message_as_all_facts),
+        cmocka_unit_test(numbers_in_names_are_sorted_by_their_value),
+        cmocka_unit_test(every_kind_has_a_title_and_a_text),
+        cmocka_unit_test(programs_get_a_hundred_names_of_any_length),
+        cmocka_unit_test(programs_get_the_workers_of_each_event_about_workers),
+        cmocka_unit_test(owner_gets_only_the_own_workers),
+        cmocka_unit_test(backlog_gives_each_owner_one_event_in_parts),
+        cmocka_unit_test(names_cannot_change_the_display),
+        cmocka_unit_test(problem_is_told_with_the_advice_of_the_dashboard),
+        cmocka_unit_test(change_of_the_chain_is_for_the_operator_only),
+        cmocka_unit_test(payments_are_summed_up),
+        cmocka_unit_test(history_drops_its_oldest_entries_also_from_the_store),
+        cmocka_unit_test(program_gets_no_message_about_a_guest),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,41 @@
+// What every row of the table of kinds must meet.
+#include "node/notify/messages/kinds.h"
+#include "tests/unit/node/notify/small_farm.h"
+
+static void names_are_unique_and_ends_are_kinds(void **state)
+{
+    (void)state;
+    const struct notify_kind *kind;
+    for (size_t i = 0; (kind = notify_kind_row(i)) != NULL; i++) {
+        assert_ptr_equal(notify_kind_find(kind->name), kind);
+        assert_true(strlen(kind->name) < NOTIFY_KIND_SIZE);
+        assert_true(kind->end == NULL || notify_kind_find(kind->end) != NULL);
+    }
+    assert_null(notify_kind_find("worker"));
+}
+
+static void manual_lists_every_kind(void **state)
+{
+    (void)state;
+    static char manual[65536];
+    FILE *file = fopen(SHOAL_SOURCE_DIR "/docs/reference/events.md", "r");
+    assert_non_null(file);
+    assert_in_range(fread(manual, 1, sizeof(manual), file), 1, sizeof(manual) - 1);
+    fclose(file);
+    const struct notify_kind *kind;
+    for (size_t i = 0; (kind = notify_kind_row(i)) != NULL; i++) {
+        char name[NOTIFY_KIND_SIZE + 2];
+        snprintf(name, sizeof(name), "`%s`", kind->name);
+        if (strstr(manual, name) == NULL)
+            fail_msg("docs/reference/events.md lacks %s", name);
+    }
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(names_are_unique_and_ends_are_kinds),
+        cmocka_unit_test(manual_lists_every_kind),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

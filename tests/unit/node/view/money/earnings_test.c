@@ -1,0 +1,123 @@
+// The payout of the next block to an address, and its reason.
+#include "node/view/money/earnings.h"
+#include <math.h>
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdlib.h>
+#include <string.h>
+#include <cmocka.h>
+#include "node/view/work/chain.h"
+#include "tests/unit/node/node_fixture.h"
+
+static bool explains(const struct node_fixture *fixture, uint32_t miner, const char *words)
+{
+    const struct script payout = maker_script(miner);
+    return strstr(view_outlook(fixture->node.view, &payout).explanation, words) != NULL;
+}
+
+// Each of the three miners has a third of the work, and the smallest payout is more.
+static void parts_below_the_smallest_payout_are_drawn_by_lot(void **state)
+{
+    struct node_fixture *fixture = *state;
+    size_t paid = 0, unpaid = 0;
+    fixture->pool.min_payout = chain_subsidy(fixture->pool.chain, PACE_USUAL, 1) / 100 * 45;
+    node_fixture_grow(fixture, 30, 3);
+    node_fixture_mint(fixture);
+    for (uint32_t miner = 1; miner <= 3; miner++) {
+        paid += explains(fixture, miner, "The next block pays this address");
+        unpaid += explains(fixture, miner, "does not pay this address");
+    }
+    assert_true(paid == 2 && unpaid == 1);
+    const struct miner_view miner = {.payout = maker_script(1), .figures.hashrates[RATE_1H] = 1e-9};
+    struct view_prospect payment = view_earnings(fixture->node.view, &miner, 0.25).payment;
+    assert_float_equal(payment.blocks_part, 0.5, 0.001);
+}
+
+static void address_without_work_in_the_window_learns_the_cause(void **state)
+{
+    struct node_fixture *fixture = *state;
+    struct idle_node *node = &fixture->node;
+    const struct script payout = maker_script(9);
+    const struct stratum_session_view session = {.channel = {1},
+                                                 .worker = "rig",
+                                                 .kind = "bitaxe",
+                                                 .team = "",
+                                                 .payout = &payout,
+                                                 .solo_percent = 100};
+    node_fixture_grow(fixture, 30, 3);
+    assert_true(explains(fixture, 9, "No work yet"));
+    node_fixture_mint(fixture);
+    assert_true(explains(fixture, 9, "no recent recorded share"));
+    assert_false(explains(fixture, 9, "counts after"));
+    struct now now = net_loop_now(node->loop);
+    const struct stratum_checked_share share = {.channel = {1}, .worker = "rig", .difficulty = 1};
+    now.mono.ms -= 600000;
+    now.wall.ms -= 600000;
+    miner_book_connected(node->books.miner_book, &session, now);
+    for (int i = 0; i < 10; i++, now.mono.ms += 60000, now.wall.ms += 60000)
+        miner_book_checked(node->books.miner_book, &share, now);
+    assert_true(explains(fixture, 9, "All miners of this address mine solo"));
+    node->mining.work.mint->is_alone = true;
+    assert_true(explains(fixture, 9, "mine solo for now"));
+}
+
+static void large_parts_are_paid_exactly_and_listed_by_their_work(void **state)
+{
+    struct node_fixture *fixture = *state;
+    struct view_payees payees;
+    node_fixture_grow(fixture, 32, 3);
+    node_fixture_mint(fixture);
+    assert_true(explains(fixture, 1, "pays exactly this part"));
+    const struct hash256 epoch = view_epoch(fixture->node.view);
+    view_payees_read(fixture->node.view, &epoch, COIN_OWN, &payees);
+    assert_int_equal(payees.count, 3);
+    for (size_t i = 1; i < 3; i++)
+        assert_true(u256_compare(&payees.items[i - 1].weight, &payees.items[i].weight) >= 0);
+    free(payees.items);
+}
+
+static void payments_at_their_interval_give_the_daily_income(void **state)
+{
+    struct node_fixture *fixture = *state;
+    node_fixture_grow(fixture, 30, 3);
+    node_fixture_mint(fixture);
+    const struct miner_view miner = {.payout = maker_script(9), .figures.hashrates[RATE_1H] = 1e-9};
+    struct view_earnings earnings = view_earnings(fixture->node.view, &miner, 0);
+    double per_day = earnings.payment.sats * 86400 / earnings.payment.interval_s;
+    assert_true(fabs(per_day / earnings.sats_per_day - 1) < 1e-6);
+    assert_true(earnings.payment.wait_s > earnings.payment.interval_s);
+}
+
+// The address has half of the window, from a time in which the pool was smaller.
+static void rare_payment_follows_the_hashrate_while_the_address_mines(void **state)
+{
+    struct node_fixture *fixture = *state;
+    node_fixture_grow(fixture, 30, 3);
+    node_fixture_mint(fixture);
+    fixture->node.mining.work.mint->header_bits = 0x1b00ffff;
+    struct miner_view miner = {.payout = maker_script(9), .figures.hashrates[RATE_1H] = 1e-9};
+    assert_true(view_earnings(fixture->node.view, &miner, 0.5).payment.work_part == 0.5);
+    miner.connections = 1;
+    struct view_earnings earnings = view_earnings(fixture->node.view, &miner, 0.5);
+    double per_day = earnings.payment.sats * 86400 / earnings.payment.interval_s;
+    assert_true(fabs(per_day / earnings.sats_per_day - 1) < 1e-6);
+    miner.figures.hashrates[RATE_10M] = view_lasting_hashrate(fixture->node.view); // after a pause
+    assert_true(view_earnings(fixture->node.view, &miner, 0.5).payment.work_part == 0.5);
+}
+
+#define TEST(name)                                                                                 \
+    cmocka_unit_test_setup_teardown(name, node_fixture_set_up, node_fixture_tear_down)
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        TEST(parts_below_the_smallest_payout_are_drawn_by_lot),
+        TEST(address_without_work_in_the_window_learns_the_cause),
+        TEST(payments_at_their_interval_give_the_daily_income),
+        TEST(rare_payment_follows_the_hashrate_while_the_address_mines),
+        TEST(large_parts_are_paid_exactly_and_listed_by_their_work),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,145 @@
+// Problems that follow from the states of the coin daemons. The linker lets the test set these.
+#include "node/view/problems/problems.h"
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdlib.h>
+#include <string.h>
+#include <cmocka.h>
+#include "node/view/work/daemons.h"
+#include "tests/unit/node/node_fixture.h"
+
+// By enum coin.
+static struct backend_view *daemons(void)
+{
+    static struct backend_view views[COINS_COUNT];
+    return views;
+}
+
+// NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming): the linker's names
+__typeof__(backend_get_view) __wrap_backend_get_view;
+
+// The fixture has no backend for the auxiliary chain.
+void __wrap_backend_get_view(struct backend *backend, struct backend_view *view)
+{
+    *view = daemons()[backend == NULL ? COIN_AUX : COIN_OWN];
+}
+// NOLINTEND(bugprone-reserved-identifier, readability-identifier-naming)
+
+enum severity { NONE, WARNING, ERROR };
+
+struct seen {
+    enum problem_kind kind;
+    enum coin coin;
+    enum severity level;
+    bool has_cause; // its advice has the error of a daemon
+};
+
+static void see(void *context, const struct view_problem *problem)
+{
+    struct seen *seen = context;
+    if (problem->kind != seen->kind || problem->coin != seen->coin)
+        return;
+    seen->level = problem->is_error ? ERROR : WARNING;
+    seen->has_cause = strstr(problem->advice, "the cause") != NULL;
+    assert_true(strlen(problem->advice) > 1);
+}
+
+static struct seen find(const struct node_fixture *fixture, enum problem_kind kind, enum coin coin)
+{
+    struct seen seen = {.kind = kind, .coin = coin};
+    view_each_problem(fixture->node.view, false, see, &seen);
+    return seen;
+}
+
+// Both coins have one daemon that works. Returns those of this coin.
+static struct backend_view *reset(enum coin coin)
+{
+    for (size_t i = 0; i < COINS_COUNT; i++)
+        daemons()[i] = (struct backend_view){.daemons_count = 1, .has_work = true};
+    return &daemons()[coin];
+}
+
+static void advice_is_the_error_of_a_daemon_only_if_there_is_no_other(void **state)
+{
+    static const struct {
+        size_t count;
+        const char *error;
+        bool has_cause;
+    } cases[] = {{1, "the cause", true}, {1, "", false}, {2, "the cause", false}};
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        struct backend_view *own = reset(COIN_OWN);
+        *own = (struct backend_view){.daemons_count = cases[i].count, .is_failing = true};
+        if (cases[i].error[0] != '\0')
+            error_set(&own->daemons[0].error, "%s", cases[i].error);
+        struct seen seen = find(*state, PROBLEM_NO_DAEMON, COIN_OWN);
+        assert_int_equal(seen.level, ERROR);
+        assert_int_equal(seen.has_cause, cases[i].has_cause);
+    }
+}
+
+static void slow_daemon_is_an_error_only_if_miners_lack_its_work(void **state)
+{
+    static const struct {
+        enum coin coin;
+        bool is_active, has_work, is_aux_required;
+        enum severity level;
+    } cases[] = {
+        {COIN_OWN, true, false, false, ERROR},   {COIN_OWN, true, true, false, WARNING},
+        {COIN_OWN, false, true, false, NONE},    {COIN_AUX, true, false, true, ERROR},
+        {COIN_AUX, true, false, false, WARNING}, {COIN_AUX, true, true, true, WARNING},
+    };
+    struct node_fixture *fixture = *state;
+    for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+        struct backend_view *slow = reset(cases[i].coin);
+        slow->has_work = cases[i].has_work;
+        slow->daemons[0] = (struct daemon_view){.is_active = cases[i].is_active, .is_slow = true};
+        error_set(&slow->daemons[0].error, "the cause");
+        fixture->config.aux_required = cases[i].is_aux_required;
+        assert_int_equal(find(fixture, PROBLEM_DAEMON_SLOW, cases[i].coin).level, cases[i].level);
+    }
+}
+
+static void auxiliary_daemon_without_work_is_a_problem_once_it_is_no_longer_awaited(void **state)
+{
+    struct node_fixture *fixture = *state;
+    struct node_merged *merged = &fixture->node.mining.merged;
+    struct backend_view *aux = reset(COIN_AUX);
+    aux->has_work = false;
+    merged->awaited_until.ms = INT64_MAX;
+    assert_int_equal(find(fixture, PROBLEM_NO_DAEMON, COIN_AUX).level, NONE);
+    merged->awaited_until.ms = INT64_MIN;
+    assert_int_equal(find(fixture, PROBLEM_NO_DAEMON, COIN_AUX).level, WARNING);
+    aux->daemons_count = 0;
+    assert_int_equal(find(fixture, PROBLEM_NO_DAEMON, COIN_AUX).level, NONE);
+}
+
+static void warnings_are_those_of_the_first_daemon_that_has_one(void **state)
+{
+    const struct node_fixture *fixture = *state;
+    struct backend_view *own = reset(COIN_OWN);
+    struct view_daemons shown;
+    own->daemons_count = 3;
+    for (size_t i = 1; i < 3; i++) {
+        error_set(&own->daemons[i].warning, "old %zu", i);
+        error_set(&own->daemons[i].notice, "notice %zu", i);
+    }
+    view_daemons(fixture->node.view, COIN_OWN, &shown);
+    assert_string_equal(shown.warning, "old 1");
+    assert_string_equal(shown.notice, "notice 1");
+}
+
+#define TEST(name)                                                                                 \
+    cmocka_unit_test_setup_teardown(name, node_fixture_set_up_merged, node_fixture_tear_down)
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        TEST(advice_is_the_error_of_a_daemon_only_if_there_is_no_other),
+        TEST(slow_daemon_is_an_error_only_if_miners_lack_its_work),
+        TEST(auxiliary_daemon_without_work_is_a_problem_once_it_is_no_longer_awaited),
+        TEST(warnings_are_those_of_the_first_daemon_that_has_one),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

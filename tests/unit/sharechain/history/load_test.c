@@ -1,0 +1,677 @@
+// Records that are late, or exist but are wrong. Those of schema 1 have no checksum, so the store
+// passes them on.
+#include <string.h>
+#include "node/mining/chain_port/state.h"
+#include "sharechain/headers/state.h"
+#include "sharechain/state.h"
+#include "tests/support/hanging_store.h"
+#include "tests/unit/sharechain/history_fixture.h"
+
+#define ROOT_TIP_AT 40 // in the record of the root
+
+// A key of two 32-bit numbers, such as a serial number and a height. `bytes` holds it.
+static struct bytes_view key_of(uint8_t bytes[RECORD_KEY_SIZE], uint64_t high, uint64_t low)
+{
+    persist_key(high << 32 | low, bytes);
+    return (struct bytes_view){bytes, RECORD_KEY_SIZE};
+}
+
+// The caller clears it.
+static struct buffer value_of(struct port_node *node, enum record_kind kind, struct bytes_view key)
+{
+    struct buffer value;
+    buffer_init(&value, SIZE_MAX);
+    assert_int_equal(record_get(node->store, kind, key, &value), FOUND_YES);
+    return value;
+}
+
+static struct bytes_view first_bytes(const struct buffer *value, size_t size)
+{
+    return (struct bytes_view){value->data, size};
+}
+
+static void share_that_is_cut_short_is_reported_and_fetched_again(void **state)
+{
+    static const size_t sizes[] = {10, 100};
+    struct pair pair;
+    uint8_t bytes[RECORD_KEY_SIZE];
+    pair_open(&pair, state, 1);
+    pair_learn(&pair, &pair.a, &pair.b);
+    for (size_t i = 0; i < 2; i++) {
+        const struct bytes_view key = key_of(bytes, 0, pair.b.chain->best->entry->record);
+        struct buffer value = value_of(&pair.b, RECORD_SHARE, key);
+        record_put(pair.b.store, RECORD_SHARE, key, first_bytes(&value, sizes[i]));
+        buffer_clear(&value);
+        port_node_restart(&pair.b);
+        assert_int_equal(pair.b.damage_reports, i + 1);
+        assert_int_equal(port_node_height(&pair.b), port_node_height(&pair.a) - 1);
+        pair_learn(&pair, &pair.a, &pair.b);
+        port_assert_clean(&pair.b, pair.clock_s);
+    }
+    pair_close(&pair);
+}
+
+// The body and the skeleton of a link have the number of its first record.
+static void second_record_of_a_share_is_removed(void **state)
+{
+    struct pair pair;
+    uint8_t bytes[RECORD_KEY_SIZE];
+    pair_open(&pair, state, 1);
+    uint64_t record = pair.a.chain->best->entry->record;
+    size_t count = port_node_entries(&pair.a, STORE_SHARES);
+    struct buffer value = value_of(&pair.a, RECORD_SHARE, key_of(bytes, 0, record));
+    record_put(pair.a.store, RECORD_SHARE, key_of(bytes, 0, record + 1),
+               first_bytes(&value, value.size));
+    buffer_clear(&value);
+    port_node_restart(&pair.a);
+    port_node_tidy(&pair.a, pair.clock_s);
+    assert_int_equal(pair.a.chain->best->entry->record, record);
+    assert_int_equal(port_node_entries(&pair.a, STORE_SHARES), count);
+    pair_close(&pair);
+}
+
+static void header_that_is_cut_short_is_reported_and_skipped(void **state)
+{
+    struct pair pair;
+    uint8_t key[STORE_KEY_SIZE_MAX];
+    pair_open(&pair, state, 1);
+    const struct hash256 tip = tip_of(&pair.a);
+    header_store_key(&(struct header_ref){.height = pair.a.chain->best->tip->height}, key);
+    record_put(pair.a.store, RECORD_HEADER, (struct bytes_view){key, HEADER_KEY_SIZE},
+               (struct bytes_view){key, 1});
+    port_node_restart(&pair.a);
+    assert_int_equal(pair.a.damage_reports, 1);
+    assert_tip(&pair.a, &tip);
+    pair_close(&pair);
+}
+
+// The index of ids shares its table with the skeletons, whose keys begin with a serial number.
+static void unfinished_proof_is_removed_without_an_id_that_resembles_its_keys(void **state)
+{
+    struct pair pair;
+    struct buffer list;
+    uint8_t id[32];
+    pair_open(&pair, state, 1);
+    buffer_init(&list, SIZE_MAX);
+    assert_int_equal(sharechain_skeletons_from(pair.a.chain, 1, 1, &list), FOUND_YES);
+    uint32_t serial = sharechain_proof_begin(pair.b.chain);
+    sharechain_proof_put(pair.b.chain, serial, 1,
+                         &(struct bytes_view){list.data + 2, list.size - 2});
+    memset(id, 0xff, sizeof id);
+    key_of(id, serial, 0);
+    record_put(pair.b.store, RECORD_OLD_LINK, (struct bytes_view){id, sizeof id},
+               (struct bytes_view){id, 4});
+    port_node_restart(&pair.b);
+    assert_int_equal(sharechain_proof_begin(pair.b.chain), serial + 1);
+    port_node_tidy(&pair.b, pair.clock_s);
+    assert_int_equal(port_node_entries(&pair.b, STORE_OLD_LINKS), 1);
+    buffer_clear(&list);
+    pair_close(&pair);
+}
+
+// `b` has a link of its own, and half of the chain of `a` beside it.
+static void open_with_other_chain(struct pair *pair, void **state)
+{
+    pair_open(pair, state, 1);
+    port_node_give_headers(&pair->b, &pair->a);
+    port_node_grow(&pair->b, &(struct port_growth){.links = 1, .seconds = 1, .scripts = 1},
+                   &pair->clock_s);
+    pair->b.port->wants_whole_proof = true;
+    pair->sync.links_max = 6;
+    assert_true(port_sync_run(&pair->sync));
+    assert_int_equal(sharechain_tip_height(sharechain_other(pair->b.chain)), 6);
+}
+
+static void failed_read_of_either_chain_refuses_the_load(void **state)
+{
+    struct pair pair;
+    struct hanging_store hanging = {.late_count = 1};
+    open_with_other_chain(&pair, state);
+    store_end_start(pair.b.store); // or the store would repeat the read
+    for (unsigned good = 0; hanging.late_count > 0; good++) {
+        struct error error = {0};
+        struct sharechain *chain = sharechain_new(&pair.b.env, &pair.pool, pair.b.store, NULL);
+        hanging_store_hang(&hanging, pair.b.store);
+        hanging.period = 100000;
+        hanging.reads = hanging.period - good;
+        bool is_loaded = sharechain_load(chain, &error);
+        hanging_store_respond(&hanging, pair.b.store);
+        assert_int_equal(is_loaded, hanging.late_count == 0);
+        sharechain_free(chain);
+    }
+    port_node_restart(&pair.b);
+    assert_int_equal(sharechain_tip_height(sharechain_other(pair.b.chain)), 6);
+    pair_close(&pair);
+}
+
+static void other_chain_whose_record_names_another_root_is_removed(void **state)
+{
+    struct pair pair;
+    open_with_other_chain(&pair, state);
+    const struct hash256 tip = tip_of(&pair.b);
+    struct buffer value = value_of(&pair.b, RECORD_OTHER_CHAIN, RECORD_NO_KEY);
+    value.data[0] ^= 1;
+    record_put(pair.b.store, RECORD_OTHER_CHAIN, RECORD_NO_KEY, first_bytes(&value, value.size));
+    buffer_clear(&value);
+    port_node_restart(&pair.b);
+    assert_null(sharechain_other(pair.b.chain));
+    assert_tip(&pair.b, &tip);
+    port_node_tidy(&pair.b, pair.clock_s);
+    assert_int_equal(port_node_entries(&pair.b, STORE_SHARES), 1);
+    pair_close(&pair);
+}
+
+// Version 1 must serve all skeletons for ever, so the root cannot pass one that is lost.
+static void pruning_stops_at_a_skeleton_that_cannot_be_rebuilt(void **state)
+{
+    struct pair pair;
+    uint8_t bytes[RECORD_KEY_SIZE];
+    pair_open(&pair, state, 1);
+    pair_grow(&pair, &pair.a, 700);
+    assert_int_equal(sharechain_prune(pair.a.chain, 2), 2);
+    const struct bytes_view key = key_of(bytes, 0, best_at(pair.a.chain, 5)->entry->record);
+    record_remove(pair.a.store, RECORD_SHARE, key);
+    record_remove(pair.a.store, RECORD_SKELETON, key);
+    assert_int_equal(sharechain_prune(pair.a.chain, 8), 0);
+    assert_int_equal(sharechain_root_height(pair.a.chain), 2);
+    pair_close(&pair);
+}
+
+// The following tests share one pruned chain of version 1, and put back what they change.
+static int open_pruned(void **state)
+{
+    struct pair *pair = test_malloc(sizeof *pair);
+    pair_open(pair, &(void *){&(uint8_t){1}}, 1);
+    pair_grow_far(pair, &pair->a);
+    *state = pair;
+    return 0;
+}
+
+static int close_pruned(void **state)
+{
+    pair_close(*state);
+    test_free(*state);
+    return 0;
+}
+
+// Loads the store once more while one record has this value, and returns the height of the root.
+static uint32_t root_with(struct port_node *node, enum record_kind kind, struct bytes_view key,
+                          struct bytes_view value)
+{
+    struct error error = {0};
+    struct buffer root = value_of(node, RECORD_ROOT, RECORD_NO_KEY);
+    struct buffer old = value_of(node, kind, key);
+    record_put(node->store, kind, key, value);
+    struct sharechain *chain = sharechain_new(&node->env, node->pool, node->store, NULL);
+    assert_true(sharechain_load(chain, &error));
+    uint32_t height = sharechain_root_height(chain);
+    sharechain_free(chain);
+    record_put(node->store, kind, key, first_bytes(&old, old.size));
+    record_put(node->store, RECORD_ROOT, RECORD_NO_KEY, first_bytes(&root, root.size));
+    buffer_clear(&old);
+    buffer_clear(&root);
+    return height;
+}
+
+static void root_with_a_wrong_record_is_not_used(void **state)
+{
+    struct port_node *node = &((struct pair *)*state)->a;
+    struct buffer root = value_of(node, RECORD_ROOT, RECORD_NO_KEY);
+    assert_int_equal(root_with(node, RECORD_ROOT, RECORD_NO_KEY, first_bytes(&root, root.size - 1)),
+                     0);
+    root.data[ROOT_TIP_AT] ^= 1;
+    assert_int_equal(root_with(node, RECORD_ROOT, RECORD_NO_KEY, first_bytes(&root, root.size)), 0);
+    buffer_clear(&root);
+}
+
+static void root_with_a_wrong_skeleton_is_not_used(void **state)
+{
+    struct port_node *node = &((struct pair *)*state)->a;
+    uint8_t bytes[RECORD_KEY_SIZE];
+    uint32_t height = sharechain_root_height(node->chain);
+    struct buffer earlier = value_of(node, RECORD_OLD_LINK, key_of(bytes, 0, height - 1));
+    const struct bytes_view key = key_of(bytes, 0, height);
+    struct buffer own = value_of(node, RECORD_OLD_LINK, key);
+    assert_int_equal(root_with(node, RECORD_OLD_LINK, key, first_bytes(&earlier, earlier.size)), 0);
+    write_u8(&own, 0);
+    assert_int_equal(root_with(node, RECORD_OLD_LINK, key, first_bytes(&own, own.size)), 0);
+    buffer_clear(&earlier);
+    buffer_clear(&own);
+}
+
+static void index_entry_that_leads_to_no_such_link_is_not_believed(void **state)
+{
+    struct port_node *node = &((struct pair *)*state)->a;
+    struct hash256 id;
+    const struct bytes_view key = {id.bytes, sizeof id.bytes};
+    static const uint8_t heights[][4] = {{0, 0, 0, 0}, {0, 0, 0, 2}, {1, 0, 0, 0}, {0, 0, 0, 1}};
+    assert_int_equal(old_id(node->chain, 1, &id), FOUND_YES);
+    for (size_t i = 0; i < 4; i++) {
+        record_put(node->store, RECORD_OLD_LINK, key, (struct bytes_view){heights[i], 4});
+        assert_int_equal(sharechain_is_old_link(node->chain, &id), found_if(i == 3));
+    }
+    uint32_t height = UINT32_MAX;
+    record_put(node->store, RECORD_OLD_LINK, key, (struct bytes_view){heights[3], 3});
+    assert_int_equal(old_height(node->chain, &id, &height), FOUND_NO);
+    assert_int_equal(height, UINT32_MAX);
+}
+
+static void skeleton_that_is_cut_short_has_no_id(void **state)
+{
+    struct port_node *node = &((struct pair *)*state)->a;
+    struct hash256 id;
+    uint8_t bytes[RECORD_KEY_SIZE];
+    const struct bytes_view key = key_of(bytes, 0, 1);
+    struct buffer value = value_of(node, RECORD_OLD_LINK, key);
+    record_put(node->store, RECORD_OLD_LINK, key, first_bytes(&value, HEADER_SIZE));
+    assert_int_equal(old_id(node->chain, 1, &id), FOUND_NO);
+    record_put(node->store, RECORD_OLD_LINK, key, first_bytes(&value, value.size));
+    buffer_clear(&value);
+}
+
+// A few shares without their anchor are normal after pruning. An invalid one is not.
+static void one_invalid_share_of_a_pruned_chain_is_reported(void **state)
+{
+    struct port_node *node = &((struct pair *)*state)->a;
+    uint8_t bytes[RECORD_KEY_SIZE];
+    const struct bytes_view key = key_of(bytes, 0, node->chain->best->entry->record);
+    struct buffer value = value_of(node, RECORD_SHARE, key);
+    size_t reports = node->damage_reports;
+    assert_int_equal(root_with(node, RECORD_SHARE, key, first_bytes(&value, value.size - 1)),
+                     sharechain_root_height(node->chain));
+    assert_int_equal(node->damage_reports, reports + 1);
+    buffer_clear(&value);
+}
+
+// The own skeleton of the same height decides whether an entry of the index stays.
+static void removal_of_a_proof_waits_for_a_late_skeleton(void **state)
+{
+    struct pair *pair = *state;
+    struct port_node *node = &pair->a;
+    struct hanging_store hanging;
+    struct buffer list;
+    size_t count = port_node_entries(node, STORE_OLD_LINKS);
+    buffer_init(&list, SIZE_MAX);
+    assert_int_equal(sharechain_skeletons_from(node->chain, port_node_height(node), 1, &list),
+                     FOUND_YES);
+    uint32_t serial = sharechain_proof_begin(node->chain);
+    sharechain_proof_put(node->chain, serial, 1,
+                         &(struct bytes_view){list.data + 2, list.size - 2});
+    sharechain_proof_end(node->chain, serial);
+    hanging_store_hang_from(&hanging, node->store, 0);
+    sharechain_tidy(node->chain, 0);
+    hanging_store_respond(&hanging, node->store);
+    assert_true(hanging.late_count > 0);
+    port_node_tidy(node, pair->clock_s);
+    assert_int_equal(port_node_entries(node, STORE_OLD_LINKS), count);
+    buffer_clear(&list);
+}
+
+static void hand_over_of_skeletons_waits_while_the_pruned_common_link_is_late(void **state)
+{
+    struct port_node *node = &((struct pair *)*state)->a;
+    struct chain_home *home = node->chain->home;
+    struct hanging_store hanging;
+    const struct sharechain_start start = {.from = tip_of(node)};
+    assert_int_equal(sharechain_other_begin(node->chain, &start), FOUND_YES);
+    home->common_height = 2; // as if pruning had passed it since
+    assert_int_equal(old_id(node->chain, 2, &home->common), FOUND_YES);
+    store_end_start(node->store);
+    hanging_store_hang(&hanging, node->store);
+    beside_hand_over(node->chain);
+    hanging_store_respond(&hanging, node->store);
+    assert_true(beside_awaits_skeletons(home));
+    beside_hand_over(node->chain);
+    assert_true(home->other != NULL && !beside_awaits_skeletons(home));
+    sharechain_other_discard(node->chain);
+}
+
+static void count_share(void *count, const struct credited_share *share)
+{
+    (void)share;
+    ++*(size_t *)count;
+}
+
+// The books must not take a part of a link's shares for all of them.
+static void list_of_shares_fails_if_the_record_of_a_grain_is_cut_short(void **state)
+{
+    struct pair pair;
+    uint8_t bytes[RECORD_KEY_SIZE];
+    struct share share;
+    struct hash256 pow;
+    size_t count = 0;
+    pair_open(&pair, state, 1);
+    struct made_share grain = pair_make(&pair, &pair.a, MAKER_GRAIN);
+    assert_int_equal(pair_relay(&pair, &pair.a, &grain), VERDICT_VALID);
+    port_node_grow(&pair.a, &(struct port_growth){.links = 1, .scripts = 1}, &pair.clock_s);
+    struct sharechain *chain = pair.a.chain;
+    const struct hash256 tip = tip_of(&pair.a);
+    assert_int_equal(sharechain_link_shares(chain, &tip, count_share, &count), FOUND_YES);
+    assert_int_equal(count, 2);
+
+    const struct entry *entry = map_find(chain->entries, &grain.id);
+    record_put(pair.a.store, RECORD_SHARE, key_of(bytes, 0, entry->record),
+               (struct bytes_view){grain.bytes, 31});
+    assert_int_equal(sharechain_share_stored(chain, &grain.id, &share, &pow), FOUND_NO);
+    struct buffer out;
+    buffer_init(&out, SIZE_MAX);
+    assert_int_equal(sharechain_share_bytes(chain, &grain.id, &out), FOUND_NO);
+    assert_int_equal(sharechain_link_shares(chain, &tip, count_share, &count), FOUND_NO);
+    made_share_clear(&grain);
+    pair_close(&pair);
+}
+
+static void record_of_the_pool_that_is_cut_short_refuses_the_load(void **state)
+{
+    struct pair pair;
+    struct error error = {0};
+    pair_open(&pair, state, 1);
+    record_put(pair.a.store, RECORD_POOL, RECORD_NO_KEY,
+               (struct bytes_view){pair.pool.id.bytes, 31});
+    struct sharechain *chain = sharechain_new(&pair.a.env, &pair.pool, pair.a.store, NULL);
+    assert_false(sharechain_load(chain, &error));
+    assert_non_null(strstr(error.text, "another pool"));
+    sharechain_free(chain);
+    pair_close(&pair);
+}
+
+// The hash of an own share's bytes is computed from its record, when a copy arrives.
+static void copy_of_a_share_whose_record_is_late_is_not_added_twice(void **state)
+{
+    struct pair pair;
+    struct hanging_store hanging;
+    pair_open(&pair, state, 1);
+    struct made_share made = pair_make(&pair, &pair.a, MAKER_GRAIN);
+    assert_int_equal(maker_add(pair.a.chain, &made, SHARECHAIN_OWN), VERDICT_VALID);
+    size_t told = pair.a.told_shares, stored = port_node_entries(&pair.a, STORE_SHARES);
+    store_end_start(pair.a.store);
+    hanging_store_hang(&hanging, pair.a.store);
+    assert_int_equal(maker_add(pair.a.chain, &made, 5), VERDICT_VALID);
+    hanging_store_respond(&hanging, pair.a.store);
+    assert_true(hanging.late_count > 0);
+    assert_int_equal(pair.a.told_shares, told);
+    assert_int_equal(port_node_entries(&pair.a, STORE_SHARES), stored);
+    made_share_clear(&made);
+    pair_close(&pair);
+}
+
+static bool *is_header_late(void)
+{
+    static bool is_late;
+    return &is_late;
+}
+
+// NOLINTBEGIN(bugprone-reserved-identifier, readability-identifier-naming): the linker's names
+__typeof__(header_chain_read) __real_header_chain_read, __wrap_header_chain_read;
+
+enum found __wrap_header_chain_read(const struct header_chain *chain, const struct hash256 *id,
+                                    const struct header_node **node)
+{
+    *node = NULL;
+    return *is_header_late() ? FOUND_LATER : __real_header_chain_read(chain, id, node);
+}
+// NOLINTEND(bugprone-reserved-identifier, readability-identifier-naming)
+
+// Lost records are removed, and these are intact.
+static void share_whose_header_is_late_refuses_the_load_and_is_not_lost(void **state)
+{
+    struct pair pair;
+    struct error error = {0};
+    pair_open(&pair, state, 1);
+    struct sharechain *chain = sharechain_new(&pair.a.env, &pair.pool, pair.a.store, NULL);
+    *is_header_late() = true;
+    bool is_loaded = sharechain_load(chain, &error);
+    *is_header_late() = false;
+    assert_false(is_loaded);
+    assert_false(tidy_has_records(&chain->home->tidy));
+    sharechain_free(chain);
+    pair_close(&pair);
+}
+
+// Versions 1 and 2: a chain that continues the own one takes its skeletons below the common link.
+static void other_chain_is_discarded_if_the_own_one_cannot_supply_its_skeletons(void **state)
+{
+    enum { INTACT, DAMAGED, OTHER_BRANCH, CASES };
+    for (int i = 0; i < CASES; i++) {
+        struct pair pair;
+        pair_open(&pair, state, 1);
+        struct sharechain *chain = pair.a.chain;
+        struct made_share race[] = {pair_make(&pair, &pair.a, MAKER_LINK),
+                                    pair_make(&pair, &pair.a, MAKER_LINK)};
+        for (size_t k = 0; k < 2; k++) {
+            assert_int_equal(maker_add(chain, &race[k], SHARECHAIN_OWN), VERDICT_VALID);
+            made_share_clear(&race[k]);
+        }
+        bool is_first_best = hash_equal(&chain->best->entry->id, &race[0].id);
+        const struct sharechain_start start = {.from =
+                                                   race[is_first_best == (i == OTHER_BRANCH)].id};
+        assert_int_equal(sharechain_other_begin(chain, &start), FOUND_YES);
+        chain->is_damaged = i == DAMAGED;
+        beside_hand_over(chain);
+        assert_int_equal(sharechain_other(chain) != NULL, i == INTACT);
+        pair_close(&pair);
+    }
+}
+
+static void other_chain_needs_a_link_after_its_root_and_continues_no_damaged_one(void **state)
+{
+    struct pair pair;
+    struct trail trail = {.count = 0};
+    struct skeleton_walk walk;
+    pair_open(&pair, state, 1);
+    struct sharechain *chain = pair.a.chain;
+    const struct hash256 tip = tip_of(&pair.a);
+    sharechain_walk_from(chain, &tip, &walk);
+    trail_add(&trail, &walk);
+    struct sharechain_start start = {.trail = &trail, .height = walk.height, .from = pair.pool.id};
+    assert_int_equal(sharechain_other_begin(chain, &start), FOUND_NO);
+    start = (struct sharechain_start){.from = tip};
+    chain->is_damaged = true;
+    assert_int_equal(sharechain_other_begin(chain, &start), FOUND_NO);
+    trail_clear(&trail);
+    pair_close(&pair);
+}
+
+static void other_chain_whose_record_names_no_skeletons_is_removed(void **state)
+{
+    struct pair pair;
+    open_with_other_chain(&pair, state);
+    pair.b.chain->home->other->old_segments_count = 0;
+    root_save_other(pair.b.chain);
+    port_node_restart(&pair.b);
+    assert_null(sharechain_other(pair.b.chain));
+    pair_close(&pair);
+}
+
+// `b` stores the first skeleton of `a` as a proven one, without its last `cut` bytes.
+static struct skeleton put_proven(struct pair *pair, size_t cut)
+{
+    struct skeleton skeleton;
+    struct buffer list;
+    buffer_init(&list, SIZE_MAX);
+    assert_int_equal(sharechain_skeletons_from(pair->a.chain, 1, 1, &list), FOUND_YES);
+    assert_true(skeleton_decode(&pair->pool, list.data + 2, list.size - 2, &skeleton));
+    sharechain_proof_put(pair->b.chain, old_serial(pair->b.chain, 1), 1,
+                         &(struct bytes_view){list.data + 2, list.size - 2 - cut});
+    buffer_clear(&list);
+    return skeleton;
+}
+
+static void only_a_whole_skeleton_of_the_proven_links_refutes_a_link(void **state)
+{
+    struct pair pair;
+    pair_open(&pair, state, 1);
+    const struct skeleton proven = put_proven(&pair, 0);
+    struct share altered = {.info = proven.info};
+    const struct copy copy = {.share = &altered};
+    memcpy(altered.header, proven.header, HEADER_SIZE);
+    altered.info.time++;
+    assert_int_equal(trust_check_link(pair.b.chain, &copy), VERDICT_VALID);
+    pair.b.chain->trust.trusted_to = 1;
+    assert_int_equal(trust_check_link(pair.b.chain, &copy), VERDICT_INVALID);
+    put_proven(&pair, 1);
+    assert_int_equal(trust_check_link(pair.b.chain, &copy), VERDICT_VALID);
+    pair_close(&pair);
+}
+
+static void root_without_a_record_and_a_link_left_of_a_side_branch_are_no_damage(void **state)
+{
+    struct pair pair;
+    uint8_t bytes[RECORD_KEY_SIZE];
+    pair_open(&pair, state, 1);
+    pair_grow(&pair, &pair.a, 700);
+    pair_grow(&pair, &pair.b, 4);
+    struct buffer value =
+        value_of(&pair.b, RECORD_SHARE, key_of(bytes, 0, pair.b.chain->best->entry->record));
+    assert_int_equal(sharechain_prune(pair.a.chain, 2), 2);
+    sharechain_check_stored(pair.a.chain, &pair.a.chain->root->entry->id);
+    assert_false(sharechain_is_damaged(pair.a.chain));
+    record_put(pair.a.store, RECORD_SHARE, key_of(bytes, 0, pair.a.chain->last_record + 1),
+               first_bytes(&value, value.size));
+    buffer_clear(&value);
+    port_node_restart(&pair.a);
+    assert_int_equal(pair.a.damage_reports, 0);
+    pair_close(&pair);
+}
+
+static void window_of_the_link_below_the_root_is_not_whole(void **state)
+{
+    struct pair pair;
+    pair_open(&pair, state, 1);
+    pair_grow(&pair, &pair.a, 700);
+    struct sharechain *chain = pair.a.chain;
+    assert_int_equal(sharechain_prune(chain, 4), 4);
+    chain->trust.whole_from = 1; // as if pruning had passed it since
+    assert_false(link_window_is_whole(chain, chain->below));
+    pair_close(&pair);
+}
+
+static void count_announced(void *count, const struct new_share *share)
+{
+    (void)share;
+    ++*(unsigned *)count;
+}
+
+static void link_whose_share_is_lost_or_cut_short_is_not_announced(void **state)
+{
+    struct pair pair;
+    unsigned count = 0;
+    pair_open(&pair, state, 1);
+    struct sharechain *chain = pair.a.chain;
+    struct made_share made = pair_make(&pair, &pair.a, MAKER_LINK);
+    const struct sharechain_events events = chain->events;
+    chain->events =
+        (struct sharechain_events){.context = &count, .share_became_valid = count_announced};
+    struct candidate candidate = {.entry = chain->best->entry, .share_size = made.size};
+    announce_candidate(chain, &candidate, NULL);
+    candidate.share = made.bytes;
+    candidate.share_size--;
+    announce_candidate(chain, &candidate, NULL);
+    assert_int_equal(count, 0);
+    candidate.share_size++;
+    announce_candidate(chain, &candidate, NULL);
+    assert_int_equal(count, 1);
+    chain->events = events;
+    made_share_clear(&made);
+    pair_close(&pair);
+}
+
+static void chain_whose_newest_window_is_not_whole_is_not_pruned_by_work(void **state)
+{
+    struct pair pair;
+    pair_open(&pair, state, 1);
+    pair_grow(&pair, &pair.a, 700);
+    struct sharechain *chain = pair.a.chain;
+    chain->trust.whole_from = chain->best->height;
+    (void)sharechain_prune(chain, 700);
+    const uint32_t base = sharechain_root_height(chain);
+    chain->trust.whole_from = 0;
+    (void)sharechain_prune(chain, 700);
+    assert_true(sharechain_root_height(chain) > base);
+    pair_close(&pair);
+}
+
+static void open_with_horizon(struct pair *pair, uint16_t horizon)
+{
+    struct pool pool;
+    port_pool(&pool);
+    pool.horizon = horizon;
+    assert_true(pool_finish(&pool, &(struct pool_error){0}));
+    pair_open_with(pair, &pool, 1);
+}
+
+static void chain_is_not_pruned_while_the_window_of_late_grains_is_not_whole(void **state)
+{
+    (void)state;
+    struct pair pair;
+    open_with_horizon(&pair, 100);
+    pair_grow(&pair, &pair.a, 900);
+    struct sharechain *chain = pair.a.chain;
+    struct link *anchor = best_at(chain, chain->best->height - 2 * pair.pool.horizon);
+    chain->trust.whole_from = link_epoch(anchor, anchor->tip)->height;
+    assert_int_equal(sharechain_prune(chain, 1), 0);
+    chain->trust.whole_from = 0;
+    assert_int_equal(sharechain_prune(chain, 1), 1);
+    pair_close(&pair);
+}
+
+// An entry holds the distance to the link that credits it in one byte.
+static void grain_that_is_credited_far_above_its_anchor_becomes_loose_again(void **state)
+{
+    (void)state;
+    struct pair pair;
+    struct port_growth growth = {.links = UINT8_MAX + 5, .seconds = 30, .scripts = 1};
+    open_with_horizon(&pair, 300);
+    struct made_share grain = pair_make(&pair, &pair.a, MAKER_GRAIN);
+    port_node_grow(&pair.a, &growth, &pair.clock_s);
+    pair_learn(&pair, &pair.a, &pair.b);
+    assert_int_equal(maker_add(pair.a.chain, &grain, SHARECHAIN_OWN), VERDICT_VALID);
+    const struct entry *entry = map_find(pair.a.chain->entries, &grain.id);
+    pair_grow(&pair, &pair.a, 1);
+    assert_int_equal(entry->loose_index, LOOSE_NONE);
+    pair_grow(&pair, &pair.b, 3);
+    assert_true(port_sync_run(
+        &(struct port_sync){.from = &pair.b, .to = &pair.a, .clock_s = pair.clock_s}));
+    assert_int_not_equal(entry->loose_index, LOOSE_NONE);
+    made_share_clear(&grain);
+    pair_close(&pair);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        IN_VERSION(share_that_is_cut_short_is_reported_and_fetched_again, 3),
+        IN_VERSION(second_record_of_a_share_is_removed, 3),
+        IN_VERSION(header_that_is_cut_short_is_reported_and_skipped, 3),
+        IN_VERSION(unfinished_proof_is_removed_without_an_id_that_resembles_its_keys, 1),
+        IN_VERSION(failed_read_of_either_chain_refuses_the_load, 1),
+        IN_VERSION(failed_read_of_either_chain_refuses_the_load, 3),
+        IN_VERSION(other_chain_whose_record_names_another_root_is_removed, 3),
+        IN_VERSION(pruning_stops_at_a_skeleton_that_cannot_be_rebuilt, 1),
+        IN_VERSION(list_of_shares_fails_if_the_record_of_a_grain_is_cut_short, 1),
+        IN_VERSION(record_of_the_pool_that_is_cut_short_refuses_the_load, 1),
+        IN_VERSION(copy_of_a_share_whose_record_is_late_is_not_added_twice, 1),
+        IN_VERSION(share_whose_header_is_late_refuses_the_load_and_is_not_lost, 1),
+        IN_VERSION(other_chain_is_discarded_if_the_own_one_cannot_supply_its_skeletons, 1),
+    };
+    const struct CMUnitTest pruned[] = {
+        cmocka_unit_test(root_with_a_wrong_record_is_not_used),
+        cmocka_unit_test(root_with_a_wrong_skeleton_is_not_used),
+        cmocka_unit_test(index_entry_that_leads_to_no_such_link_is_not_believed),
+        cmocka_unit_test(skeleton_that_is_cut_short_has_no_id),
+        cmocka_unit_test(one_invalid_share_of_a_pruned_chain_is_reported),
+        cmocka_unit_test(removal_of_a_proof_waits_for_a_late_skeleton),
+        cmocka_unit_test(hand_over_of_skeletons_waits_while_the_pruned_common_link_is_late),
+        IN_VERSION(other_chain_needs_a_link_after_its_root_and_continues_no_damaged_one, 1),
+        IN_VERSION(other_chain_whose_record_names_no_skeletons_is_removed, 3),
+        IN_VERSION(only_a_whole_skeleton_of_the_proven_links_refutes_a_link, 1),
+        IN_VERSION(root_without_a_record_and_a_link_left_of_a_side_branch_are_no_damage, 1),
+        IN_VERSION(window_of_the_link_below_the_root_is_not_whole, 1),
+        IN_VERSION(link_whose_share_is_lost_or_cut_short_is_not_announced, 1),
+        IN_VERSION(chain_whose_newest_window_is_not_whole_is_not_pruned_by_work, 1),
+        cmocka_unit_test(chain_is_not_pruned_while_the_window_of_late_grains_is_not_whole),
+        cmocka_unit_test(grain_that_is_credited_far_above_its_anchor_becomes_loose_again),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL) +
+           cmocka_run_group_tests(pruned, open_pruned, close_pruned);
+}

@@ -1,0 +1,205 @@
+// A node keeps its records while the clock of its machine is wrong, and deletes old ones when time
+// has really passed.
+#include "tests/world/actors/inbox.h"
+#include "tests/world/actors/scene.h"
+#include "tests/world/client.h"
+#include "tests/world/scenes/network/cluster.h"
+#include "tests/world/scenes/notifications/lasting.h"
+
+#define YEAR (365 * DAY)
+
+struct site {
+    struct scene scene;
+    struct inbox *hook;
+    struct client *client;
+};
+
+// One worker mines. A second one has left, which the hook was told.
+static struct site begin(struct world *world)
+{
+    struct site site = {.scene = scene_prepare(world), .hook = inbox_new(world, "hook")};
+    shoal_configure(site.scene.node, "notify-away = 1\nnotify = http://hook/");
+    scene_start(&site.scene);
+    site.client = client_with_role(site.scene.node, "viewer");
+    struct rig *gone = rig_start(site.scene.node, "ana.gone");
+    rig_submit(gone, SHARE_PLAIN);
+    rig_submit(site.scene.rig, SHARE_PLAIN);
+    world_advance(world, 10 * SECOND);
+    rig_disconnect(gone);
+    world_until(world, inbox_count(site.hook, "worker_away") == 1, 2 * MINUTE);
+    return site;
+}
+
+static struct json_value read_page(const struct site *site, const char *part)
+{
+    return client_read(site->client, "addresses/%s%s", rig_address(site->scene.rig), part);
+}
+
+static int64_t shares_of_the_week(const struct site *site)
+{
+    struct json_value week = value_at(read_page(site, ""), "history.week");
+    int64_t shares = 0;
+    for (struct json_value hour = json_first(week); json_exists(hour); hour = json_next(hour))
+        shares += integer_at(hour, "2");
+    return shares;
+}
+
+static size_t workers_in_statement(const struct site *site, const char *days)
+{
+    return count_at(read_page(site, world_text(site->scene.world, "/statement?%s", days)),
+                    "workers");
+}
+
+// A miner gets no work from a clock that is behind. Returns the number of its shares.
+static int64_t mine_with_wrong_clock(const struct site *site, int64_t ahead_ms)
+{
+    world_advance(site->scene.world, 2 * MINUTE);
+    if (ahead_ms < 0)
+        return 0;
+    // A miner of Stratum V2 would refuse the certificate, which has the wrong date.
+    rig_submit(rig_start_with(site->scene.node, "ana.rig", RIG_V1, NULL), SHARE_PLAIN);
+    world_advance(site->scene.world, 2 * MINUTE);
+    return 1;
+}
+
+static void assert_all_is_kept(const struct site *site, int64_t shares)
+{
+    struct world *world = site->scene.world;
+    host_set_clock(shoal_host(site->scene.node), 0);
+    world_advance(world, 2 * MINUTE);
+    assert_int_equal(integer_at(read_page(site, ""), "workers_count"), 2);
+    assert_int_equal(shares_of_the_week(site), shares);
+    assert_int_equal(workers_in_statement(site, "since=2027-01-01&until=2027-01-01"), 2);
+    assert_int_equal(inbox_count(site->hook, "summary"), 0);
+    rig_submit(rig_start(site->scene.node, "ana.gone"), SHARE_PLAIN);
+    world_until(world, inbox_count(site->hook, "worker_back") > 0, 2 * MINUTE);
+}
+
+static void jump(struct world *world, int64_t ahead_ms)
+{
+    struct site site = begin(world);
+    host_set_clock(shoal_host(site.scene.node), ahead_ms);
+    assert_all_is_kept(&site, 2 + mine_with_wrong_clock(&site, ahead_ms));
+}
+
+WORLD_TEST(clock_that_jumps_ahead_deletes_nothing)
+{
+    jump(world, 4 * YEAR);
+}
+
+WORLD_TEST(clock_that_jumps_back_deletes_nothing)
+{
+    jump(world, -4 * YEAR);
+}
+
+// The second start finds what the first one has stored.
+static void start_twice(struct world *world, int64_t ahead_ms)
+{
+    struct site site = begin(world);
+    int64_t shares = 2;
+    shoal_ask(site.scene.node,
+              "{\"command\":\"miners/ban\",\"address\":\"192.0.2.1\",\"seconds\":3600}");
+    for (int i = 0; i < 2; i++) {
+        shoal_stop(site.scene.node);
+        host_set_clock(shoal_host(site.scene.node), ahead_ms);
+        shoal_start(site.scene.node);
+        shares += mine_with_wrong_clock(&site, ahead_ms);
+    }
+    assert_all_is_kept(&site, shares);
+    assert_true(integer_at(read_page(&site, ""), "last_share_at") < WORLD_START_S + 3600);
+    shoal_stop(site.scene.node);
+    shoal_start(site.scene.node);
+    assert_true(truth_at(
+        shoal_ask(site.scene.node, "{\"command\":\"miners/unban\",\"address\":\"192.0.2.1\"}"),
+        "was_banned"));
+}
+
+WORLD_TEST(clock_that_is_ahead_at_the_start_deletes_nothing)
+{
+    start_twice(world, 4 * YEAR);
+}
+
+WORLD_TEST(clock_that_is_behind_at_the_start_deletes_nothing)
+{
+    start_twice(world, -4 * YEAR);
+}
+
+static void stay_off(struct site *site, int64_t ms)
+{
+    shoal_stop(site->scene.node);
+    coin_daemon_stop(site->scene.daemon);
+    world_advance(site->scene.world, ms);
+    coin_daemon_start(site->scene.daemon);
+    shoal_start(site->scene.node);
+    world_advance(site->scene.world, 2 * MINUTE);
+    site->client = client_with_role(site->scene.node, "viewer"); // the old token has expired
+}
+
+WORLD_TEST(node_that_was_off_for_years_deletes_old_records_once_a_block_confirms_that)
+{
+    struct site site = begin(world);
+    stay_off(&site, YEAR);
+    assert_int_equal(integer_at(read_page(&site, ""), "workers_count"), 2);
+    coin_daemon_mine(site.scene.daemon, 1);
+    world_advance(world, 2 * MINUTE);
+    assert_int_equal(integer_at(read_page(&site, ""), "workers_count"), 0);
+    rig_submit(rig_start(site.scene.node, "ana.rig"), SHARE_PLAIN);
+    world_advance(world, MINUTE);
+    assert_int_equal(shares_of_the_week(&site), 1);
+    assert_int_equal(workers_in_statement(&site, "since=2027-01-01&until=2027-01-01"), 2);
+    assert_int_equal(workers_in_statement(&site, "since=2028-01-01&until=2028-01-01"), 1);
+
+    stay_off(&site, 3 * YEAR);
+    coin_daemon_mine(site.scene.daemon, 1);
+    world_advance(world, 2 * MINUTE);
+    host_set_clock(shoal_host(site.scene.node), -3 * YEAR); // statements end three years back
+    assert_int_equal(workers_in_statement(&site, "since=2027-01-01&until=2027-01-01"), 0);
+    assert_int_equal(workers_in_statement(&site, "since=2028-01-01&until=2028-01-01"), 1);
+}
+
+static void mine(void *daemon)
+{
+    coin_daemon_mine(daemon, 1);
+}
+
+WORLD_TEST(only_the_right_time_solves_a_wrong_clock)
+{
+    struct site site = begin(world);
+    struct shoal *node = site.scene.node;
+    struct lasting lasting = {node, site.hook, .span_ms = 7 * MINUTE};
+    shoal_stop(node);
+    world_advance(world, 4 * HOUR); // the pool's start must not be the evidence
+    coin_daemon_mine(site.scene.daemon, 11);
+    host_set_clock(shoal_host(node), -3 * HOUR);
+    shoal_start(node);
+    world_until(world, inbox_count(site.hook, "\"clock\"") > 0, 5 * MINUTE);
+    coin_daemon_stop(site.scene.daemon);
+    lasting_keep("clock", &lasting);
+    host_set_clock(shoal_host(node), 0);
+    coin_daemon_start(site.scene.daemon);
+    lasting.step = mine;
+    lasting.context = site.scene.daemon;
+    lasting.step_ms = 5 * MINUTE;
+    lasting_end("clock", &lasting);
+}
+
+WORLD_TEST(clock_that_three_peers_have_shown_wrong_stays_so_when_fewer_remain)
+{
+    struct inbox *hook = inbox_new(world, "hook");
+    struct cluster cluster = cluster_begin(world, 3);
+    struct shoal *node = scene_add_node(&cluster.scene, "late");
+    shoal_seed(node, cluster.nodes[0]);
+    shoal_configure(node, "notify = http://hook/");
+    host_set_clock(shoal_host(node), 30 * MINUTE);
+    shoal_start(node);
+    world_until(world, inbox_count(hook, "\"clock\"") > 0, 15 * MINUTE);
+    const struct lasting lasting = {node, hook, .span_ms = 7 * MINUTE};
+    shoal_stop(cluster.nodes[2]);
+    lasting_keep("clock", &lasting);
+    shoal_stop(cluster.nodes[1]);
+    shoal_stop(cluster.nodes[0]);
+    lasting_keep("clock", &lasting);
+    host_set_clock(shoal_host(node), 0);
+    shoal_start(cluster.nodes[0]);
+    lasting_end("clock", &lasting);
+}

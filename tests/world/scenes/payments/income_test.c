@@ -1,0 +1,118 @@
+// Documents and commands count only the hashrate that works here.
+#include <math.h>
+#include <string.h>
+#include "node/base/text/units.h"
+#include "sharechain/pool/built_in.h"
+#include "tests/world/actors/foreign_pool.h"
+#include "tests/world/actors/scene.h"
+#include "tests/world/command.h"
+
+static struct scene begin(struct scene scene, int split)
+{
+    struct foreign_settings *settings = foreign_pool_settings(foreign_pool_new(scene.world, "old"));
+    settings->pow = scene.pool.chain->pow;
+    settings->difficulty = settings->pow == POW_SCRYPT ? 1e-4 : 1e-9;
+    shoal_configure(scene.node, "upstream-url = old:3333\nupstream-share = %d", split);
+    scene_start(&scene);
+    return scene;
+}
+
+static void mine(const struct scene *scene, struct rig *rig)
+{
+    world_advance(scene->world, 10 * SECOND);
+    struct rig_share share = rig_find_difficulty(rig, 1.001 * rig_difficulty(rig));
+    assert_string_equal(rig_send(rig, &share), "accepted");
+}
+
+static void assert_part(struct json_value document, const char *part, const char *all, int percent)
+{
+    assert_int_equal(lround(100 * number_at(document, part) / number_at(document, all)), percent);
+}
+
+// One share is enough for all figures to follow.
+static void assert_percent_here(const struct scene *scene, int percent)
+{
+    char rate[UNITS_TEXT_SIZE];
+    mine(scene, scene->rig);
+    const char *text = shoal_run(scene->node, "status");
+    struct json_value stratum = value_at(shoal_ask(scene->node, "status"), "stratum");
+    struct json_value address = shoal_ask(
+        scene->node, "{\"command\":\"address\",\"address\":\"%s\"}", rig_address(scene->rig));
+    assert_part(stratum, "hashrate_here", "hashrate_10m", percent);
+    assert_part(shoal_ask(scene->node, "activity"), "hashrate_here", "hashrate_10m", percent);
+    assert_part(address, "earnings.hashrate", "hashrate_1h", percent);
+    assert_part(address, "earnings.split_hashrate", "hashrate_1h", 100 - percent);
+    assert_int_equal(integer_at(address, "workers.0.fall_back_percent"), 100 - percent);
+    assert_int_equal(strstr(text, "of that works here") != NULL, percent > 0 && percent < 100);
+    assert_int_equal(strstr(text, "all of that works for") != NULL, percent == 0);
+    units_hashrate(number_at(stratum, "hashrate_here"), rate);
+    if (percent > 0)
+        assert_contains(text, world_text(scene->world, "a day for %s", rate));
+    else
+        assert_null(strstr(text, "a day for"));
+}
+
+static void assert_follows_a_fall_back(struct world *world, int split)
+{
+    struct scene scene = begin(scene_prepare(world), split);
+    assert_percent_here(&scene, 100 - split);
+    coin_daemon_stop(scene.daemon);
+    world_advance(world, 3 * MINUTE);
+    assert_percent_here(&scene, 0);
+    assert_contains(shoal_run(scene.node, "workers"), "fall-back 100 %");
+    coin_daemon_start(scene.daemon);
+    world_advance(world, MINUTE);
+    assert_percent_here(&scene, 0); // the node has work, but the miners have not returned yet
+    world_advance(world, 6 * MINUTE);
+    assert_percent_here(&scene, 100 - split);
+}
+
+WORLD_TEST(income_leaves_out_a_fall_back)
+{
+    assert_follows_a_fall_back(world, 0);
+}
+
+WORLD_TEST(income_leaves_out_a_split_and_its_fall_back)
+{
+    assert_follows_a_fall_back(world, 90);
+}
+
+WORLD_TEST(node_that_is_alone_counts_its_part_of_a_split_as_solo)
+{
+    struct scene scene = {.world = world};
+    assert_true(pool_built_in_find("regtest", &scene.pool));
+    scene.daemon = coin_daemon_new_built_in(world, "daemon", &scene.pool);
+    scene.node = scene_add_node(&scene, "node");
+    shoal_configure(scene.node, "first-node =\nrendezvous-node = 127.0.0.1:6881");
+    scene = begin(scene, 90);
+    world_advance(world, 7 * MINUTE);
+    assert_percent_here(&scene, 10);
+    assert_part(shoal_ask(scene.node, "status"), "stratum.hashrate_solo", "stratum.hashrate_here",
+                100);
+}
+
+WORLD_TEST(miner_that_falls_back_alone_is_left_out_alone)
+{
+    struct scene scene = scene_prepare_merged(world);
+    shoal_configure(scene.node, "aux-required = 1");
+    scene = begin(scene, 0);
+    struct rig *staying =
+        rig_new(scene.node, &(struct rig_options){.name = "ben.rig", .has_no_aux_address = true});
+    assert_true(rig_connect(staying));
+    coin_daemon_stop(scene.aux_daemon);
+    world_advance(world, 15 * MINUTE);
+    assert_percent_here(&scene, 0);
+    mine(&scene, staying);
+    struct json_value stratum = value_at(shoal_ask(scene.node, "status"), "stratum");
+    assert_true(number_at(stratum, "hashrate_here") > 0);
+    assert_true(number_at(stratum, "hashrate_here") < number_at(stratum, "hashrate_10m"));
+}
+
+WORLD_TEST(status_promises_solo_miners_nothing_from_the_pool)
+{
+    struct scene scene = begin(scene_prepare(world), 90);
+    mine(&scene, rig_start_with(scene.node, "ben.rig", RIG_ANY, "solo"));
+    assert_part(shoal_ask(scene.node, "status"), "stratum.hashrate_solo", "stratum.hashrate_10m",
+                10);
+    assert_contains(shoal_run(scene.node, "status"), "paid only for a block");
+}
