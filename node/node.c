@@ -47,15 +47,15 @@ struct node {
     struct access *access; // accounts and the audit log
     struct exporter *exporter;
     struct notify *notify;
-    struct report_sources sources;
-    struct report_queue *queue;
-    struct meter *meter;
+    struct document_sources sources;
+    struct document_queue *queue;
+    struct metrics *metrics;
     struct http_port http_port;
-    struct node_operate operate;
+    struct node_actions actions;
     struct control *control;
     struct node_dashboard dashboard;
 
-    struct net_proxy_watch *proxy_watch;
+    struct net_proxy_monitor *proxy_monitor;
     struct net_timer *read_timer;
     bool is_read_timed;
     bool wants_restart;
@@ -68,8 +68,8 @@ static void publish(void *context, const struct event *event)
 {
     struct node *node = context;
     books_apply(&node->books, event);
-    if (node->meter != NULL)
-        meter_apply(node->meter, event);
+    if (node->metrics != NULL)
+        metrics_apply(node->metrics, event);
     if (node->exporter != NULL)
         exporter_apply(node->exporter, event);
     if (node->notify != NULL)
@@ -106,7 +106,7 @@ static void on_store_woken(void *context)
     data_store_log_notices(&node->data);
     pass_on_repair(node);
     mining_store_woken(&node->mining);
-    report_queue_wake(node->queue);
+    document_queue_wake(node->queue);
 }
 
 static void on_read_timer(void *context, struct now now)
@@ -264,16 +264,16 @@ static bool open_documents(struct node *node, struct error *error)
     node->exporter =
         exporter_new(&(struct exporter_options){core->loop, core->env, core->pool, node->view});
     exporter_configure(node->exporter, core->config);
-    node->sources = (struct report_sources){.config = core->config,
-                                            .pool = core->pool,
-                                            .view = node->view,
-                                            .books = &node->books,
-                                            .sharechain = core->sharechain,
-                                            .store = core->store,
-                                            .access = node->access,
-                                            .exporter = node->exporter};
-    node->queue = report_queue_new(core->loop, core->store);
-    node->meter = meter_new(&node->sources, node->options.log_output);
+    node->sources = (struct document_sources){.config = core->config,
+                                              .pool = core->pool,
+                                              .view = node->view,
+                                              .books = &node->books,
+                                              .sharechain = core->sharechain,
+                                              .store = core->store,
+                                              .access = node->access,
+                                              .exporter = node->exporter};
+    node->queue = document_queue_new(core->loop, core->store);
+    node->metrics = metrics_new(&node->sources, node->options.log_output);
     struct notify_options notify = {.loop = core->loop,
                                     .env = core->env,
                                     .store = core->store,
@@ -305,7 +305,7 @@ static bool open_servers(struct node *node, struct error *error)
                                          .loop = options->loop,
                                          .log = options->log,
                                          .miners = &node->mining.miners};
-    node->operate = (struct node_operate){.config = options->config,
+    node->actions = (struct node_actions){.config = options->config,
                                           .core = &node->core,
                                           .mining = &node->mining,
                                           .upgrade = &node->upgrade,
@@ -322,12 +322,12 @@ static bool open_servers(struct node *node, struct error *error)
                                               .log = options->log,
                                               .env = &node->env,
                                               .access = node->access,
-                                              .meter = node->meter,
-                                              .operate = &node->operate,
+                                              .metrics = node->metrics,
+                                              .actions = &node->actions,
                                               .port = &node->http_port,
                                               .sources = &node->sources,
                                               .queue = node->queue};
-    node->control = control_new(&node->operate, node->queue, error);
+    node->control = control_new(&node->actions, node->queue, error);
     return node->control != NULL && dashboard_open(&node->dashboard, error);
 }
 
@@ -362,7 +362,7 @@ struct node *node_new(const struct node_options *options, struct error *error)
     struct node *node = memory_new(1, sizeof(*node));
     node->options = *options;
     net_proxy_set(options->loop, options->config->proxy);
-    node->proxy_watch = net_proxy_watch_new(options->loop, options->log, NULL, NULL);
+    node->proxy_monitor = net_proxy_monitor_new(options->loop, options->log, NULL, NULL);
     if (!open_parts(node, error)) {
         takeover_fail(options->takeover, error->text);
         node_free(node);
@@ -397,7 +397,7 @@ void node_stop(struct node *node)
     log_plain(core->log, LOG_INFO, "node", "stopping, asking miners to reconnect");
     upgrade_close(&node->upgrade);
     mining_stop(&node->mining);
-    report_queue_stop(node->queue);
+    document_queue_stop(node->queue);
     node->stop_timer = net_timer_new(core->loop, on_stop_timer, core->loop);
     net_timer_start(node->stop_timer, mono_after(now.mono, STOP_WAIT_MS));
 }
@@ -409,22 +409,22 @@ bool node_wants_restart(const struct node *node)
 
 void node_reload(struct node *node)
 {
-    operate_hangup(&node->operate);
+    action_hangup(&node->actions);
 }
 
 static void close_api(struct node *node)
 {
-    operate_end_tests(&node->operate);
+    action_end_tests(&node->actions);
     access_close(node->access); // early: an action that is being saved still takes effect
     if (node->control != NULL)
         dashboard_close(&node->dashboard);
     control_free(node->control);
-    report_queue_free(node->queue);
-    store_copy_end(node->operate.copy);
+    document_queue_free(node->queue);
+    store_copy_end(node->actions.copy);
     notify_free(node->notify);
     node->notify = NULL;
-    meter_free(node->meter);
-    node->meter = NULL;
+    metrics_free(node->metrics);
+    node->metrics = NULL;
     exporter_free(node->exporter);
     node->exporter = NULL;
 }
@@ -434,7 +434,7 @@ void node_free(struct node *node)
     if (node == NULL)
         return;
     net_loop_each_turn(node->options.loop, NULL, NULL);
-    net_proxy_watch_free(node->proxy_watch);
+    net_proxy_monitor_free(node->proxy_monitor);
     upgrade_close(&node->upgrade);
     close_api(node);
     view_free(node->view);

@@ -195,7 +195,7 @@ struct stratum {
     struct mono_time blocks_since;
     struct entrance entrance; // It admits the owner's miners, and has the operator's bans.
     struct guests guests;
-    struct owners owners;
+    struct turned_away turned_away;
     struct mono_time refusing_nearby_until;
     struct mono_time refusing_until; // See `refusing` in struct stratum_totals.
     struct refused_ring strangers;   // These clients were not miners.
@@ -229,8 +229,8 @@ void engine_count_refusal(struct stratum *stratum, const struct stratum_peer *pe
 void engine_release_work(struct stratum *stratum, struct workbase *work);
 void engine_release_job(struct stratum *stratum, struct job *job); // Accepts NULL.
 
-void report_channel(const struct channel *channel, struct now now,
-                    struct stratum_session_view *view);
-void report_worker_rate(struct channel *channel);
+void views_fill_channel(const struct channel *channel, struct now now,
+                        struct stratum_session_view *view);
+void views_report_rate(struct channel *channel);
 
 #endif

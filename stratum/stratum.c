@@ -169,7 +169,7 @@ void engine_count_refusal(struct stratum *stratum, const struct stratum_peer *pe
         return;
     stratum->totals.refusing = refusal;
     stratum->refusing_until = mono_after(stratum->now.mono, STRATUM_REFUSING_MS);
-    if (owners_is_nearby(peer))
+    if (turned_away_is_nearby(peer))
         stratum->refusing_nearby_until = stratum->refusing_until;
 }
 
@@ -177,7 +177,7 @@ enum stratum_refusal stratum_connected(struct stratum *stratum, const struct str
                                        struct now now, uint64_t *session_id)
 {
     engine_enter(stratum, now);
-    stratum->totals.has_seen_nearby |= owners_is_nearby(peer);
+    stratum->totals.has_seen_nearby |= turned_away_is_nearby(peer);
     enum stratum_refusal refusal = engine_admit(stratum, peer, true);
     struct session *session = refusal == STRATUM_CONNECTED ? session_open(stratum, peer) : NULL;
     recording_note_connection(stratum, peer, refusal, session);

@@ -6,8 +6,8 @@
 
 #define SHARES_FOR_A_RATE 16
 
-void report_channel(const struct channel *channel, struct now now,
-                    struct stratum_session_view *view)
+void views_fill_channel(const struct channel *channel, struct now now,
+                        struct stratum_session_view *view)
 {
     const struct session *session = channel->session;
     const struct user_name *user = &channel->user;
@@ -64,7 +64,7 @@ void report_channel(const struct channel *channel, struct now now,
         view->shares[i] = share_counts_get(&channel->shares, i);
 }
 
-void report_worker_rate(struct channel *channel)
+void views_report_rate(struct channel *channel)
 {
     struct stratum *stratum = channel->session->engine;
     channel->rate_sent_at = stratum->now.mono;
@@ -81,7 +81,7 @@ bool stratum_find_session(const struct stratum *stratum, struct channel_id id, s
     // A connection with channels is no miner itself.
     if (channel == NULL || (channel->v2 == NULL && channel->session->channels_count > 0))
         return false;
-    report_channel(channel, now, view);
+    views_fill_channel(channel, now, view);
     return true;
 }
 

@@ -39,7 +39,7 @@ static void announce_fresh(struct gossip *gossip)
 // copy is wasted, and each delay would delay the whole network. *rest are the peers that neither
 // have it nor got it.
 static void push(struct gossip *gossip, const struct new_share *share, struct seen_entry *entry,
-                 struct peer_set *rest)
+                 struct peer_set *others)
 {
     struct peer_message message = {.type = share->body == NULL ? PEER_SHARE : PEER_LINK,
                                    .share = {share->bytes, share->size},
@@ -57,7 +57,7 @@ static void push(struct gossip *gossip, const struct new_share *share, struct se
             gossip->events.send(gossip->events.context, peer->number, lane, message.type, bytes))
             peer_set_add(&entry->has, i);
         else
-            peer_set_add(rest, i);
+            peer_set_add(others, i);
     }
     shared_bytes_release(bytes);
 }
@@ -85,19 +85,19 @@ static struct seen_entry *begin_to_announce(struct gossip *gossip, const struct 
 
 void gossip_announce(struct gossip *gossip, const struct new_share *share, struct now now)
 {
-    struct peer_set rest = {0};
+    struct peer_set others = {0};
     if (gossip->is_quiet && !share->is_own)
         return;
     struct seen_entry *entry = begin_to_announce(gossip, share, now);
     if (entry == NULL)
         return;
     gossip->stats.shares_sent++;
-    push(gossip, share, entry, &rest);
-    if (peer_set_is_empty(&rest))
+    push(gossip, share, entry, &others);
+    if (peer_set_is_empty(&others))
         return;
     if (gossip->fresh_count == GOSSIP_FRESH_MAX)
         announce_fresh(gossip);
-    gossip->fresh[gossip->fresh_count++] = (struct fresh){share->id, rest};
+    gossip->fresh[gossip->fresh_count++] = (struct fresh){share->id, others};
     gossip_due(gossip, now.mono);
 }
 

@@ -14,8 +14,8 @@
 
 #define THIN_BYTES_PER_MS 100  // a little less than an up-link of 1 Mbit/s carries
 #define FULL_WAIT_MAX_MS  8000 // for a free up-link, as other traffic may keep it full
-#define REST_FACTOR       3    // spare copies take one part in this many of a thin up-link
-#define REST_MAX_MS       30000
+#define PAUSE_FACTOR      3    // spare copies take one part in this many of a thin up-link
+#define PAUSE_MAX_MS      30000
 #define LOCAL_MS          5 // a peer with a shorter round trip may be on our side of the router
 
 #define RELAYED_MAX   3  // copies of one block that a node relays, and so accepts from one peer
@@ -255,7 +255,7 @@ static bool may_send_block(struct gossip *gossip, const struct gossip_block *ent
     int64_t waited_ms = now.mono.ms - copy->sent_at.ms;
     int64_t thin_ms = (int64_t)copy->unsent->size / THIN_BYTES_PER_MS;
     if (is_spare(entry, copy))
-        return waited_ms >= REST_FACTOR * thin_ms || waited_ms >= REST_MAX_MS;
+        return waited_ms >= PAUSE_FACTOR * thin_ms || waited_ms >= PAUSE_MAX_MS;
     return waited_ms >= thin_ms || waited_ms >= FULL_WAIT_MAX_MS || probe_uplink(gossip, copy, now);
 }
 

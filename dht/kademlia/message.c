@@ -94,12 +94,13 @@ static bool shorten(struct dht_answer *answer, size_t excess)
 
 bool dht_answer_encode(const struct dht_answer *answer, size_t size_max, struct buffer *out)
 {
-    struct dht_answer rest = *answer;
+    struct dht_answer remainder = *answer;
     uint8_t bytes[4 * MESSAGE_SIZE_MAX];
     struct buffer encoded;
     buffer_init_fixed(&encoded, bytes, sizeof bytes);
-    for (encode_answer(&rest, &encoded); encoded.size > size_max; encode_answer(&rest, &encoded)) {
-        if (!shorten(&rest, encoded.size - size_max))
+    for (encode_answer(&remainder, &encoded); encoded.size > size_max;
+         encode_answer(&remainder, &encoded)) {
+        if (!shorten(&remainder, encoded.size - size_max))
             return false;
         buffer_reset(&encoded);
     }

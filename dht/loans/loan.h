@@ -31,7 +31,7 @@
 #define LOAN_BEHIND_MS     60000  // a lender may be behind for this long
 #define LOAN_KEPT_MS       300000 // a former lender stays connected, for blocks of its jobs
 #define LOAN_HAND_OVER_MS  120000 // a found block is repeated for this long
-#define LOAN_REST_MS       10000  // wait before asking a peer again that had nothing to lend
+#define LOAN_PAUSE_MS      10000  // wait before asking a peer again that had nothing to lend
 #define LOAN_AVOID_MS      600000 // a peer is avoided this long after a fault; doubles each time
 #define LOAN_OFFER_MS      10000  // shortest time between two offers of an empty block to one peer
 

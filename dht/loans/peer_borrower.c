@@ -71,7 +71,7 @@ static struct standing *find_standing(const struct coin_loans *borrowing, const 
 static int64_t needed_until_ms(const struct standing *standing)
 {
     int64_t avoided_ms = standing->avoided_until.ms;
-    return avoided_ms > standing->rests_until.ms ? avoided_ms : standing->rests_until.ms;
+    return avoided_ms > standing->paused_until.ms ? avoided_ms : standing->paused_until.ms;
 }
 
 // A new node replaces the one that has been free to ask for the longest time.
@@ -200,7 +200,7 @@ static void end_loan(struct peer_borrower *borrower, struct coin_loans *borrowin
     struct standing *standing = get_standing(borrowing, &loan->peer.lender);
     bool is_lost = loan == borrowing->present;
     bool is_needed = end != LOAN_END_NOT_NEEDED && end != LOAN_END_DISCONNECTED;
-    standing->rests_until = mono_after(now.mono, is_needed ? LOAN_REST_MS : 0);
+    standing->paused_until = mono_after(now.mono, is_needed ? LOAN_PAUSE_MS : 0);
     if (loan_end_is_fault(end))
         avoid(standing, end, now);
     if (end != LOAN_END_DISCONNECTED && end != LOAN_END_WITHDRAWN)
@@ -377,7 +377,7 @@ static enum choice choice_of(const struct peer_borrower *borrower,
     const struct standing *standing = find_standing(borrowing, &peer->lender.id);
     if (standing == NULL)
         return CHOICE_GOOD;
-    if (!mono_is_due(standing->rests_until, now))
+    if (!mono_is_due(standing->paused_until, now))
         return CHOICE_NEVER;
     if (mono_is_due(standing->avoided_until, now))
         return CHOICE_GOOD;
@@ -439,7 +439,7 @@ static void search(struct peer_borrower *borrower, struct coin_loans *borrowing,
         return;
     borrowing->ask_at = mono_after(now.mono, ASK_MS);
     // The standing is needed from now on, as the node may accuse this lender.
-    get_standing(borrowing, &peer->lender)->rests_until = borrowing->ask_at;
+    get_standing(borrowing, &peer->lender)->paused_until = borrowing->ask_at;
     borrowing->loans[slot] = peer_borrower_begin_loan(borrower, borrowing->coin, peer, now);
 }
 

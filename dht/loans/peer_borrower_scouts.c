@@ -65,7 +65,7 @@ bool peer_borrower_step_scouts(struct peer_borrower *borrower, bool are_wanted, 
     for (size_t i = 0; i < borrower->scouts_count; i++) {
         struct loan *scout = borrower->scouts[i];
         peer_borrower_judge(borrower, COIN_OWN, scout, now);
-        if (has_passed(scout->asked_at, scout->size == 0 ? LOAN_REST_MS : LOAN_RENEW_MS, now))
+        if (has_passed(scout->asked_at, scout->size == 0 ? LOAN_PAUSE_MS : LOAN_RENEW_MS, now))
             peer_borrower_request(borrower, COIN_OWN, scout, now);
         if (scout->size == 0 || !loan_is_usable(scout) || mono_is_due(scout->silent_at, now))
             continue;

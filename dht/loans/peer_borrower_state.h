@@ -41,7 +41,7 @@ struct loan {
 // The borrower's record of a node that it has asked. It outlasts the connection.
 struct standing {
     struct loan_lender lender;
-    struct mono_time rests_until;
+    struct mono_time paused_until;
     struct mono_time avoided_until;
     struct mono_time barred_until; // like avoided_until, but also if there is no other lender
     enum loan_end barred_for;

@@ -208,21 +208,21 @@ void network_stream_connected(struct stream *stream, struct now now)
 
 void network_stream_received(struct stream *stream, const void *data, size_t size, struct now now)
 {
-    struct bytes_view rest = {data, size};
+    struct bytes_view remainder = {data, size};
     network_touch(stream);
     if (stream->kind == STREAM_KNOCK) {
-        network_knock_received(stream, rest, now);
+        network_knock_received(stream, remainder, now);
         return;
     }
     if (stream->opening.is_awaited)
-        rest = network_receive_opening(stream, rest, now);
+        remainder = network_receive_opening(stream, remainder, now);
     // Two dials made one connection. Both nodes must count it the same way: as dialled by the one
     // that began the handshake.
     if (stream->lets_peer_begin) {
         stream->lets_peer_begin = false;
         stream->kind = STREAM_INBOUND;
     }
-    transport_receive(stream->transport, rest.data, rest.size, now);
+    transport_receive(stream->transport, remainder.data, remainder.size, now);
     network_limit_blocks(stream, now);
     if (stream->end.reason != NULL)
         return;

@@ -143,14 +143,14 @@ bool peers_next_drop(struct peers *peers, struct now now, uint32_t *peer)
                       (counts.unmeasured > 0 || has_candidate(peers, WISH_TRIED, NULL, now));
     bool is_full = counts.chosen >= counts.slots + PEERS_EXTRA;
     struct connected_peer *connection = NULL;
-    int64_t rest_ms = PEERS_RETRY_MIN_MS;
+    int64_t pause_ms = PEERS_RETRY_MIN_MS;
     if (!is_running)
         connection = find_surplus(peers, &counts, now);
     else if (is_full)
         connection = find_worst(peers, PEER_ROLE_TRIED, now);
     if (connection == NULL && !is_running) {
         connection = rotate(peers, &counts, now);
-        rest_ms = PEERS_RETRY_MAX_MS; // the next draw could return the same node again
+        pause_ms = PEERS_RETRY_MAX_MS; // the next draw could return the same node again
     }
     if (connection == NULL) {
         peers->drop_look = drop_deadline(peers, is_running, now);
@@ -159,7 +159,7 @@ bool peers_next_drop(struct peers *peers, struct now now, uint32_t *peer)
     *peer = connection->connection.peer;
     struct book_node *node = book_find(peers, &connection->connection.id);
     if (node != NULL)
-        node->next_dial.ms = now.mono.ms + rest_ms;
+        node->next_dial.ms = now.mono.ms + pause_ms;
     peers_remove_connection(peers, connection, now);
     return true;
 }

@@ -82,7 +82,7 @@ void sync_prove_clear(struct sync *sync)
     struct proving *proving = &sync->proving;
     if (proving->proof != NULL)
         sync->chain->proof_free(proving->proof);
-    buffer_clear(&proving->rest);
+    buffer_clear(&proving->remainder);
     buffer_clear(&proving->headers);
     *proving = (struct proving){0};
 }
@@ -107,7 +107,7 @@ void sync_prove_pause(struct sync *sync, struct now now)
     if (proving->answers > ANSWERS_OF_PROGRESS)
         peer->retry_ms = 0;
     sync_claim_delay(sync, proving->peer, now);
-    buffer_clear(&proving->rest);
+    buffer_clear(&proving->remainder);
     buffer_clear(&proving->headers);
     *proving = (struct proving){
         .step = PROOF_PAUSED,
@@ -276,23 +276,23 @@ static void begin(struct sync *sync, const struct sync_peer *peer, struct now no
     proving->peer = peer->number;
     proving->claim = peer->claim;
     proving->started = now.mono;
-    buffer_init(&proving->rest, PEER_ANSWER_BYTES_MAX);
+    buffer_init(&proving->remainder, PEER_ANSWER_BYTES_MAX);
     buffer_init(&proving->headers, PEER_ANSWER_BYTES_MAX);
     request_links(sync, now);
 }
 
 // Keeps the skeletons from `item` on, to check them later. They fit, because the decoder has
 // limited the size of the whole answer.
-static void keep_rest(struct proving *proving, const struct peer_message *message, size_t offset,
-                      struct bytes_view item)
+static void keep_remainder(struct proving *proving, const struct peer_message *message,
+                           size_t offset, struct bytes_view item)
 {
-    struct buffer rest;
-    buffer_init(&rest, PEER_ANSWER_BYTES_MAX);
+    struct buffer remainder;
+    buffer_init(&remainder, PEER_ANSWER_BYTES_MAX);
     do
-        peer_item_write(PEER_LINKS, item.data, item.size, &rest);
+        peer_item_write(PEER_LINKS, item.data, item.size, &remainder);
     while (peer_item_next(message, &offset, &item));
-    buffer_clear(&proving->rest);
-    proving->rest = rest;
+    buffer_clear(&proving->remainder);
+    proving->remainder = remainder;
 }
 
 enum following { FOLLOWED, WAITS_FOR_HEADER, WAITS_FOR_DISK, INVALID };
@@ -315,10 +315,10 @@ static enum following follow(struct sync *sync, const struct peer_message *messa
         case CHAIN_PROOF_BAD:
             return INVALID;
         case CHAIN_PROOF_LACKS_HEADER:
-            keep_rest(proving, message, offset, item);
+            keep_remainder(proving, message, offset, item);
             return WAITS_FOR_HEADER;
         case CHAIN_PROOF_AGAIN:
-            keep_rest(proving, message, offset, item);
+            keep_remainder(proving, message, offset, item);
             return WAITS_FOR_DISK;
         }
     }
@@ -368,11 +368,11 @@ static void follow_answer(struct sync *sync, const struct peer_message *message,
         return;
     case WAITS_FOR_HEADER:
         sync->proving.step = PROOF_WANTS_HEADERS;
-        sync->proving.is_rest_short = is_short;
+        sync->proving.is_remainder_short = is_short;
         request_headers(sync, now);
         return;
     case WAITS_FOR_DISK:
-        sync->proving.is_rest_short = is_short;
+        sync->proving.is_remainder_short = is_short;
         hold(&sync->proving, PROOF_HOLDS_LINKS, now);
         return;
     case INVALID:
@@ -440,21 +440,21 @@ void sync_prove_links(struct sync *sync, const struct peer_message *message, str
     } else if (is_ready_for(sync, message)) {
         follow_answer(sync, message, is_short, now);
     } else {
-        write_bytes(&proving->rest, message->items.data, message->items.size);
-        proving->is_rest_short = is_short;
+        write_bytes(&proving->remainder, message->items.data, message->items.size);
+        proving->is_remainder_short = is_short;
         hold(proving, PROOF_HOLDS_LINKS, now);
     }
 }
 
-static void follow_rest(struct sync *sync, struct now now)
+static void follow_remainder(struct sync *sync, struct now now)
 {
     struct proving *proving = &sync->proving;
-    struct buffer rest = proving->rest;
-    struct peer_message message = {.type = PEER_LINKS, .items = {rest.data, rest.size}};
+    struct buffer remainder = proving->remainder;
+    struct peer_message message = {.type = PEER_LINKS, .items = {remainder.data, remainder.size}};
     proving->step = PROOF_WANTS_LINKS;
-    buffer_init(&proving->rest, PEER_ANSWER_BYTES_MAX);
-    follow_answer(sync, &message, proving->is_rest_short, now);
-    buffer_clear(&rest);
+    buffer_init(&proving->remainder, PEER_ANSWER_BYTES_MAX);
+    follow_answer(sync, &message, proving->is_remainder_short, now);
+    buffer_clear(&remainder);
 }
 
 // Whether another request may bring the missing header. That is so if the peer's best chain goes on
@@ -491,7 +491,7 @@ static void add_headers(struct sync *sync, const struct bytes_view *headers, str
     if (verdict == VERDICT_INVALID)
         penalise(sync, PEER_FAULT_BAD_HEADERS, now);
     else if (chain->has_header(chain->context, &proving->state.header))
-        follow_rest(sync, now);
+        follow_remainder(sync, now);
     else if (verdict == VERDICT_LATER)
         keep_headers(proving, headers, now);
     // Both are limits of ours, and no fault: three years of fast blocks need that many rounds.
@@ -534,7 +534,7 @@ static void release(struct sync *sync, struct now now)
         proving->step = PROOF_WANTS_HEADERS;
         add_headers(sync, &(struct bytes_view){headers.data, headers.size}, now);
     } else {
-        follow_rest(sync, now);
+        follow_remainder(sync, now);
     }
     buffer_clear(&headers);
 }

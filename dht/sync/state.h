@@ -88,8 +88,8 @@ enum proof_step {
     PROOF_PAUSED,  // the links proven so far are kept for the next peer
     PROOF_RESUMES, // the next peer is asked to continue the paused proof
     PROOF_WANTS_LINKS,
-    PROOF_WANTS_HEADERS, // `rest` needs state.header
-    PROOF_HOLDS_LINKS,   // `rest` waits for hashes or the disk
+    PROOF_WANTS_HEADERS, // `remainder` needs state.header
+    PROOF_HOLDS_LINKS,   // `remainder` waits for hashes or the disk
     PROOF_HOLDS_HEADERS, // `headers` waits for hashes or the disk
     PROOF_HOLDS_RESULT,  // the complete proof waits for hashes or the disk
 };
@@ -119,8 +119,8 @@ struct proving {
     unsigned header_rounds;
     bool has_best_headers;      // all headers of the peer's best chain were received
     struct hash256 best_header; // the own best header when headers were last requested
-    struct buffer rest;         // skeletons that are not checked yet
-    bool is_rest_short;         // the answer in `rest` had fewer skeletons than requested
+    struct buffer remainder;    // skeletons that are not checked yet
+    bool is_remainder_short;    // the answer in `remainder` had fewer skeletons than requested
     struct buffer headers;
     uint64_t hashes; // result of hash_ahead, to pass to is_ready
     struct mono_time held_since;

@@ -52,7 +52,7 @@ void sync_stats(const struct sync *sync, struct sync_stats *stats)
         stats->target_height = proving->claim.height;
         stats->proven_height = proving->links > 0 ? proving->state.tip.height : 0;
     }
-    stats->memory = sizeof *sync + proving->rest.capacity + proving->headers.capacity;
+    stats->memory = sizeof *sync + proving->remainder.capacity + proving->headers.capacity;
     for (size_t kind = 0; kind < MISSING_KINDS; kind++)
         stats->lacking += sync->lacks.lists[kind].count + sync->batch_lacks.lists[kind].count;
     for (size_t i = 0; i < fetching->count; i++)

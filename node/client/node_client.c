@@ -163,7 +163,7 @@ struct node_client *node_client_new(struct net_loop *loop, const char *data,
     client->loop = loop;
     client->answered = answered;
     client->context = context;
-    buffer_init(&client->answer, REPORT_SIZE_MAX + 1);
+    buffer_init(&client->answer, DOCUMENT_SIZE_MAX + 1);
     buffer_init(&client->request, REQUEST_SIZE_MAX);
     snprintf(client->address, sizeof(client->address), "unix:%s/control.sock", data);
     client->timeout = net_timer_new(loop, on_timeout, client);
@@ -182,7 +182,7 @@ struct json_writer *node_client_request(struct node_client *client, const char *
     json_writer_init(&client->writer, &client->request);
     json_begin_object(&client->writer, NULL);
     json_write_text(&client->writer, "command", command);
-    client->is_document = report_find(command) != NULL;
+    client->is_document = document_find(command) != NULL;
     // Lists of miners are shown whole; other lists begin with the newest entries.
     if (strcmp(command, "miners") == 0 || strcmp(command, "addresses") == 0 ||
         strcmp(command, "standings") == 0 || strcmp(command, "workers") == 0)
@@ -198,7 +198,8 @@ bool node_client_send(struct node_client *client)
         return false;
     client->has_timed_out = false;
     client->is_repeated = false;
-    net_timer_start(client->timeout, mono_after(net_loop_now(client->loop).mono, REPORT_ANSWER_MS));
+    net_timer_start(client->timeout,
+                    mono_after(net_loop_now(client->loop).mono, DOCUMENT_ANSWER_MS));
     if (client->is_connected)
         send_request(client);
     else if (client->connection == NULL)

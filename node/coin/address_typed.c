@@ -46,8 +46,8 @@ static size_t scheme_size(const struct chain_params *params, const char *text, s
         word++;
     if (word == size || text[word] != ':')
         return 0;
-    const char *rest = text + word + 1;
-    size_t rest_size = size - word - 1;
+    const char *remainder = text + word + 1;
+    size_t remainder_size = size - word - 1;
     for (size_t i = 0; (coin = address_known_coin(i)) != NULL; i++) {
         if (coin->cashaddr_prefix != NULL &&
             cashaddr_has_prefix(coin->cashaddr_prefix, text, word + 1))
@@ -55,9 +55,10 @@ static size_t scheme_size(const struct chain_params *params, const char *text, s
         const char *scheme = (params != NULL ? params : coin)->uri_scheme;
         is_own |= scheme != NULL && strlen(scheme) == word && begins_with(text, size, scheme);
     }
-    if (begins_with(rest, rest_size, "//"))
+    if (begins_with(remainder, remainder_size, "//"))
         return is_own || params == NULL || begins_with(text, size, "stratum") ? word + 3 : 0;
-    return is_own && !cashaddr_has_shape(rest, word_size(rest, rest_size)) ? word + 1 : 0;
+    return is_own && !cashaddr_has_shape(remainder, word_size(remainder, remainder_size)) ? word + 1
+                                                                                          : 0;
 }
 
 size_t address_typed_character(const char *text, size_t size, uint32_t *code)
@@ -117,7 +118,7 @@ void address_typed_read(const struct chain_params *params, const char *text, siz
 {
     size_t at = skip_wrapping(text, size);
     bool is_grouped = false; // "bc1q w508 d6qe", a format that some wallets display
-    *typed = (struct address_typed){.rest = size};
+    *typed = (struct address_typed){.remainder = size};
     at += scheme_size(params, text + at, size - at);
     while (at < size) {
         uint32_t code, next = '.';
@@ -144,7 +145,7 @@ void address_typed_read(const struct chain_params *params, const char *text, siz
         }
         if (separator != '\0') {
             typed->separator = separator;
-            typed->rest = at;
+            typed->remainder = at;
             return;
         }
         if (code == '?')
@@ -300,7 +301,7 @@ static const char *reason_of_other_text(const struct chain_params *params, const
         return of_colon;
     if (address.size < typed->size)
         return address.size < SHORTEST_ADDRESS ? address_result_text(ADDRESS_BAD_LENGTH) : NULL;
-    if (typed->separator == '@' && strchr(text + typed->rest, '.') != NULL &&
+    if (typed->separator == '@' && strchr(text + typed->remainder, '.') != NULL &&
         !cashaddr_has_shape(address.at, address.size))
         return "a Lightning address cannot be paid by a coinbase";
     if (address.size > 0 && address.size < SHORTEST_ADDRESS && !is_segwit(params, address))

@@ -11,8 +11,8 @@
 struct address_typed {
     char text[ADDRESS_SIZE_MAX + 1]; // cut if it is longer than any address; it is then invalid
     size_t size;
-    char separator; // the character after the address: one of "._@", or 0 for the end of the text
-    size_t rest;    // offset of the text after the separator
+    char separator;   // the character after the address: one of "._@", or 0 for the end of the text
+    size_t remainder; // offset of the text after the separator
 };
 
 // Reads the address at the start of a text. Ignores what pasting adds: the chain's URI scheme

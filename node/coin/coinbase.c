@@ -36,8 +36,8 @@ size_t coinbase_height_push(int64_t height, uint8_t out[9])
         return 1;
     }
     size_t size = 0;
-    for (uint64_t rest = (uint64_t)height; rest != 0; rest >>= 8)
-        out[++size] = (uint8_t)rest;
+    for (uint64_t remainder = (uint64_t)height; remainder != 0; remainder >>= 8)
+        out[++size] = (uint8_t)remainder;
     // The top bit of a script number is its sign.
     if (out[size] & 0x80)
         out[++size] = 0;
@@ -136,7 +136,7 @@ static void hash_from(const struct coinbase_prefix *prefix, size_t at, struct sh
     if (at < size)
         sha256_update(sha, prefix->head + at, size - at);
     at = at > size ? at - size : 0;
-    sha256_update(sha, prefix->rest + at, prefix->rest_size - at);
+    sha256_update(sha, prefix->remainder + at, prefix->remainder_size - at);
 }
 
 static void hash_blocks(struct coinbase_prefix *prefix)
@@ -154,15 +154,15 @@ void coinbase_prefix_init(struct coinbase_prefix *prefix, const uint8_t *bytes, 
     assert(size > SCRIPT_SIG_AT && size >= head_size(bytes) && size < 64 * UINT16_MAX);
     *prefix = (struct coinbase_prefix){
         .is_early = is_early, .head = bytes, .head_size = head_size(bytes)};
-    prefix->rest = bytes + prefix->head_size;
-    prefix->rest_size = (uint32_t)(size - prefix->head_size);
+    prefix->remainder = bytes + prefix->head_size;
+    prefix->remainder_size = (uint32_t)(size - prefix->head_size);
     hash_blocks(prefix);
 }
 
 void coinbase_prefix_join(struct coinbase_prefix *prefix, const uint8_t *head,
-                          const struct coinbase_prefix *rest)
+                          const struct coinbase_prefix *remainder)
 {
-    *prefix = *rest;
+    *prefix = *remainder;
     prefix->head = head;
     prefix->head_size = head_size(head);
     hash_blocks(prefix);
@@ -207,7 +207,7 @@ void coinbase_write(const struct coinbase_prefix *prefix, const struct coinbase_
     } else {
         write_bytes(out, prefix->head, prefix->head_size);
     }
-    write_bytes(out, prefix->rest, prefix->rest_size);
+    write_bytes(out, prefix->remainder, prefix->remainder_size);
     write_end(prefix, end, out);
 }
 
@@ -223,8 +223,8 @@ void coinbase_message(const struct coinbase_prefix *prefix, const struct coinbas
     hash_from(prefix, (size_t)prefix->blocks * 64, &message->begun);
     if (prefix->is_early)
         sha256_update(&message->begun, end->extranonce, COINBASE_EXTRANONCE_SIZE);
-    message->middle = prefix->rest;
-    message->middle_size = prefix->is_early ? prefix->rest_size : 0;
+    message->middle = prefix->remainder;
+    message->middle_size = prefix->is_early ? prefix->remainder_size : 0;
 }
 
 void coinbase_txid(const struct coinbase_prefix *prefix, const struct coinbase_end *end,

@@ -60,8 +60,8 @@ void coinbase_write_tail(const struct hash256 *share_info_hash,
 // borrowed and need not be adjacent.
 struct coinbase_prefix {
     const uint8_t *head; // up to the end of the scriptSig
-    const uint8_t *rest;
-    uint32_t rest_size;
+    const uint8_t *remainder;
+    uint32_t remainder_size;
     uint8_t head_size;
     bool is_early;   // the extranonce stands in the scriptSig
     uint16_t blocks; // 64-byte blocks before the extranonce that `state` has absorbed
@@ -71,7 +71,7 @@ void coinbase_prefix_init(struct coinbase_prefix *prefix, const uint8_t *bytes, 
                           bool is_early);
 // Like coinbase_prefix_init, but combines a new head with the remainder of an existing prefix.
 void coinbase_prefix_join(struct coinbase_prefix *prefix, const uint8_t *head,
-                          const struct coinbase_prefix *rest);
+                          const struct coinbase_prefix *remainder);
 // Writes the bytes before an early extranonce and returns their number.
 size_t coinbase_early_head(const struct coinbase_prefix *prefix,
                            uint8_t head[COINBASE_EARLY_HEAD_MAX]);

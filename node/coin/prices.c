@@ -222,9 +222,9 @@ static void find_in_heading(const struct coin_names *names, const char *line,
 
 static void find_in_table(const struct coin_names *names, const char *text, struct mentions *found)
 {
-    struct text_span rest = text_span_of(text);
-    for (size_t i = 0; i <= TITLES_MAX && rest.size > 0; i++) {
-        char *line = copy_of(plain_text_line(&rest));
+    struct text_span remainder = text_span_of(text);
+    for (size_t i = 0; i <= TITLES_MAX && remainder.size > 0; i++) {
+        char *line = copy_of(plain_text_line(&remainder));
         struct price_heading heading;
         if (price_heading_read(line, &heading))
             find_in_heading(names, line, &heading, found);
@@ -232,7 +232,7 @@ static void find_in_table(const struct coin_names *names, const char *text, stru
             find_mentions(names, line, found);
         free(line);
     }
-    find_mentions(names, rest.at, found);
+    find_mentions(names, remainder.at, found);
 }
 
 bool coin_prices_read(struct prices *prices, const struct coin_prices_input *input,

@@ -84,7 +84,7 @@ bool config_check_url(const char *value, struct error *wrong)
 {
     const struct url url = url_split(value);
     uint16_t port;
-    if (!url_is_http(&url) || url.rest.size == 0)
+    if (!url_is_http(&url) || url.remainder.size == 0)
         return error_set(wrong, "is not an http:// or https:// URL");
     if (url.host.size == 0)
         return error_set(wrong, "has no host");
@@ -113,7 +113,7 @@ static bool is_bare_daemon(const struct url *url)
 // The name of a wallet, which ends a path, may have @.
 static bool has_cut_password(const struct url *url)
 {
-    return memchr(url->rest.at, ':', url->rest.size - url->tail.size) != NULL &&
+    return memchr(url->remainder.at, ':', url->remainder.size - url->tail.size) != NULL &&
            strchr(url->tail.at, '@') != NULL && strncmp(url->tail.at, "/wallet/", 8) != 0;
 }
 
@@ -183,7 +183,7 @@ bool config_check_origin(const char *value, struct error *wrong)
     if (!config_check_url(value, wrong))
         return false;
     const struct url url = url_split(value);
-    const char *host = url.rest.at;
+    const char *host = url.remainder.at;
     size_t size =
         strspn(host, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-.:[]");
     if (host[size] == '/')

@@ -198,10 +198,10 @@ void config_file_warn_if_readable(struct config_reader *reader, const char *path
 
 static bool read_lines(struct ini_source *source, const struct buffer *text)
 {
-    struct text_span rest = {(const char *)text->data, text->size};
-    while (rest.size > 0) {
+    struct text_span remainder = {(const char *)text->data, text->size};
+    while (remainder.size > 0) {
         source->line++;
-        if (!read_line(source, plain_text_line(&rest)))
+        if (!read_line(source, plain_text_line(&remainder)))
             return false;
     }
     return true;

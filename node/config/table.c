@@ -562,7 +562,7 @@ static bool set_number(const struct config_row *row, const char *value, double *
 // Operators paste the URL that they give to miners; its scheme and path are removed.
 static bool set_contact(char *field, size_t size, const char *value, struct error *wrong)
 {
-    if (!set_text(field, size, url_split(value).rest.at, wrong))
+    if (!set_text(field, size, url_split(value).remainder.at, wrong))
         return false;
     size_t kept = strcspn(field, "/");
     memset(field + kept, 0, size - kept);

@@ -46,7 +46,7 @@ bool typed_daemon_url(char url[CONFIG_TEXT_SIZE], const char *user, const char *
     if ((user[0] == '\0' && password[0] == '\0') || url_split(url).has_login)
         return true;
     memcpy(typed, url, sizeof(typed));
-    const char *host = url_split(typed).rest.at;
+    const char *host = url_split(typed).remainder.at;
     buffer_init_fixed(&whole, url, CONFIG_TEXT_SIZE);
     write_bytes(&whole, typed, (size_t)(host - typed));
     hex_percent_write(&whole, user);
@@ -57,9 +57,9 @@ bool typed_daemon_url(char url[CONFIG_TEXT_SIZE], const char *user, const char *
     return !whole.failed || fail(problem, "The URL is too long.");
 }
 
-bool typed_next_word(const char **rest, char word[CONFIG_TEXT_SIZE])
+bool typed_next_word(const char **remainder, char word[CONFIG_TEXT_SIZE])
 {
-    struct text_span plain = plain_text_next_word(rest);
+    struct text_span plain = plain_text_next_word(remainder);
     if (plain.size > 0)
         snprintf(word, CONFIG_TEXT_SIZE, "%.*s", (int)plain.size, plain.at);
     return plain.size > 0;

@@ -20,6 +20,6 @@ bool typed_seeds(const char *text, struct config_list *seeds, struct error *prob
 bool typed_pools(const char *text, const char *port, struct config_list *pools,
                  struct error *problem);
 // Copies the result of plain_text_next_word. False at the end of the text.
-bool typed_next_word(const char **rest, char word[CONFIG_TEXT_SIZE]);
+bool typed_next_word(const char **remainder, char word[CONFIG_TEXT_SIZE]);
 
 #endif

@@ -63,8 +63,8 @@ static bool find(const char *name, struct zone_path *path)
     memcpy(parts, name, strlen(name) + 1);
     for (char *space = parts; (space = strchr(space, ' ')) != NULL;) // "America/New York"
         *space = '_';
-    for (char *rest = parts; rest != NULL;) {
-        if (!descend(path, strsep(&rest, "/")))
+    for (char *remainder = parts; remainder != NULL;) {
+        if (!descend(path, strsep(&remainder, "/")))
             return false;
     }
     return true;

@@ -9,7 +9,7 @@
 #include "node/mining/credit_watch.h"
 #include "node/mining/swarm/swarm.h"
 
-struct chain_watch {
+struct chain_news {
     // Borrowed
     const struct node_core *core;
     const struct credit_watch *credit;
@@ -21,9 +21,9 @@ struct chain_watch {
 };
 
 // Checks the progress once a second. Returns true if this call did so.
-bool chain_watch_turn_ended(struct chain_watch *watch, const struct swarm *swarm, struct now now);
+bool chain_news_turn_ended(struct chain_news *news, const struct swarm *swarm, struct now now);
 // One such check, with figures from the caller.
-void chain_watch_look(struct chain_watch *watch, const struct swarm_progress *progress,
-                      struct now now);
+void chain_news_look(struct chain_news *news, const struct swarm_progress *progress,
+                     struct now now);
 
 #endif

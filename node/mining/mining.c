@@ -14,7 +14,7 @@ static void on_share_became_valid(void *context, const struct new_share *news)
                   news->is_announced ? "share became a link" : "new share", LOG_TEXT("id", text));
     }
     swarm_share_became_valid(mining->swarm, news);
-    chain_lag_note_share(&mining->coins[COIN_AUX].daemons.lag, news);
+    chain_behind_note_share(&mining->coins[COIN_AUX].daemons.behind, news);
     waste_share_became_valid(&mining->waste, news);
     if (!news->is_announced)
         core_publish(mining->core, &(struct event){.kind = EVENT_GRAIN, .grain = news});
@@ -168,7 +168,7 @@ void mining_init(struct mining *mining, struct node_core *core, struct books *bo
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
         init_coin(mining, coin);
     own_credit_init(&mining->credit, core, &mining->work);
-    mining->chain_watch = (struct chain_watch){.core = core, .credit = &mining->credit.watch};
+    mining->chain_news = (struct chain_news){.core = core, .credit = &mining->credit.watch};
     mining->clock = (struct node_clock){.core = core, .swarm = swarm};
     mining->merged = (struct node_merged){
         .core = core, .swarm = swarm, .daemons = &mining->coins[COIN_AUX].daemons};
@@ -245,7 +245,7 @@ static void follow_books(struct mining *mining, struct now now)
 {
     const struct block_template *aux = mining->merged.block_template;
     const struct books_tips tips = {
-        .is_behind = mining->chain_watch.seen.is_behind,
+        .is_behind = mining->chain_news.seen.is_behind,
         .aux_prev = aux == NULL ? NULL : &aux->prev,
         .block_s = clock_block_time(&mining->clock, mining->work.block_template)};
     books_follow(mining->books, &tips, now);
@@ -296,9 +296,9 @@ static void follow_plan(struct mining *mining, struct now now)
 static void poll_headers(struct mining *mining, struct now now)
 {
     const struct coin_mining *of = &mining->coins[COIN_OWN];
-    const struct chain_lag *lag = &of->daemons.lag;
-    bool is_still = of->sources.own != NULL && !hash_is_zero(&lag->tip) &&
-                    mono_is_due(mono_after(lag->tip_at, STILL_MS), now);
+    const struct chain_behind *behind = &of->daemons.behind;
+    bool is_still = of->sources.own != NULL && !hash_is_zero(&behind->tip) &&
+                    mono_is_due(mono_after(behind->tip_at, STILL_MS), now);
     if (is_still || blocks_need_headers(&of->blocks))
         swarm_poll_headers(mining->swarm, now);
 }
@@ -325,7 +325,7 @@ void mining_turn_ended(struct mining *mining, struct now now)
     if (!stratum_owes_clean_jobs(mining->miners.stratum))
         stopwatch_work_sent(&mining->stopwatch);
     // The notice of a fork comes first, because it needs the samples that a strike deletes.
-    if (chain_watch_turn_ended(&mining->chain_watch, mining->swarm, now))
+    if (chain_news_turn_ended(&mining->chain_news, mining->swarm, now))
         own_credit_follow(&mining->credit, now);
     miners_deadline(&mining->miners);
     follow_tip(mining, now);

@@ -38,7 +38,7 @@ struct mining {
     struct node_work work;
     struct node_waste waste;
     struct own_credit credit;
-    struct chain_watch chain_watch;
+    struct chain_news chain_news;
     struct node_own_shares own_shares;
     struct node_miners miners;
     struct firsts firsts;

@@ -76,10 +76,10 @@ static const struct {
     [REASON_NO_AUX] = {"no_aux_work", "the full node for merged mining provides no work"},
     [REASON_AUX_BEHIND] = {"aux_daemon_behind",
                            "the full node for merged mining does not get new blocks"},
-    [REASON_LAGGING] = {"daemon_late", "the full node gets new blocks late"},
+    [REASON_LATE_BLOCKS] = {"daemon_late", "the full node gets new blocks late"},
     [REASON_BORROWING] = {"borrowing", "no full node provides work, so the node uses its peers"},
-    [REASON_DOUBTED] = {"daemon_failed", "the full node has just failed"},
-    [REASON_DUBIOUS] = {"daemon_dubious", "the full node may have left the coin's chain"},
+    [REASON_DAEMON_FAILED] = {"daemon_failed", "the full node has just failed"},
+    [REASON_FORKED_OR_STILL] = {"daemon_dubious", "the full node may have left the coin's chain"},
     [REASON_DAEMON] = {"daemon", "the full node works"},
 };
 
@@ -90,31 +90,31 @@ const char *plan_reason_code(enum work_reason reason)
 
 static bool is_working(const struct coin_facts *facts)
 {
-    return facts->daemon == DAEMON_OFFER_GOOD || facts->daemon == DAEMON_OFFER_TRAILING;
+    return facts->daemon == DAEMON_OFFER_GOOD || facts->daemon == DAEMON_OFFER_MAYBE_BEHIND;
 }
 
-bool plan_is_lagging(const struct coin_facts *facts)
+bool plan_has_late_blocks(const struct coin_facts *facts)
 {
-    return facts->lags && is_working(facts) && !facts->is_refused;
+    return facts->has_late_blocks && is_working(facts) && !facts->is_refused;
 }
 
 static enum work_source choose_source(const struct coin_facts *facts)
 {
     bool has_loan = facts->peers == PEERS_OFFER_LEVEL || facts->peers == PEERS_OFFER_AHEAD;
-    switch (plan_is_lagging(facts) ? DAEMON_OFFER_TRAILING : facts->daemon) {
+    switch (plan_has_late_blocks(facts) ? DAEMON_OFFER_MAYBE_BEHIND : facts->daemon) {
     case DAEMON_OFFER_GOOD:
         return WORK_SOURCE_DAEMON;
-    case DAEMON_OFFER_TRAILING:
+    case DAEMON_OFFER_MAYBE_BEHIND:
     case DAEMON_OFFER_BEHIND:
         return facts->peers == PEERS_OFFER_AHEAD ? WORK_SOURCE_PEERS : WORK_SOURCE_DAEMON;
-    case DAEMON_OFFER_DOUBTED:
+    case DAEMON_OFFER_FAILED_SINCE:
         return has_loan ? WORK_SOURCE_PEERS : WORK_SOURCE_DAEMON;
     case DAEMON_OFFER_EXPIRED:
         if (facts->peers == PEERS_OFFER_UNTRIED)
             return WORK_SOURCE_DAEMON;
         break;
     case DAEMON_OFFER_STARTING:
-    case DAEMON_OFFER_LATE:
+    case DAEMON_OFFER_SLOW:
     case DAEMON_OFFER_NONE:
         break;
     }
@@ -125,15 +125,15 @@ static struct coin_plan choose_coin(const struct coin_facts *facts)
 {
     enum work_source source = choose_source(facts);
     bool is_content = source == WORK_SOURCE_DAEMON && is_working(facts);
-    bool may_offer = is_content || (plan_is_lagging(facts) && facts->is_lead_new);
+    bool may_offer = is_content || (plan_has_late_blocks(facts) && facts->is_lead_new);
     bool is_starting = source == WORK_SOURCE_NONE && facts->daemon == DAEMON_OFFER_STARTING;
-    return (struct coin_plan){.source = source,
-                              .is_mined = source == WORK_SOURCE_PEERS ||
-                                          (source == WORK_SOURCE_DAEMON && !facts->is_refused),
-                              .seeks_peers = facts->peers != PEERS_OFFER_FORBIDDEN &&
-                                             (!is_content || plan_is_lagging(facts)) &&
-                                             !is_starting,
-                              .may_lend = may_offer && !facts->is_refused && !facts->is_dubious};
+    return (struct coin_plan){
+        .source = source,
+        .is_mined =
+            source == WORK_SOURCE_PEERS || (source == WORK_SOURCE_DAEMON && !facts->is_refused),
+        .seeks_peers = facts->peers != PEERS_OFFER_FORBIDDEN &&
+                       (!is_content || plan_has_late_blocks(facts)) && !is_starting,
+        .may_lend = may_offer && !facts->is_refused && !facts->is_forked_or_still};
 }
 
 static struct coin_plan choose_without_peers(struct coin_facts facts)
@@ -146,7 +146,7 @@ static struct coin_plan choose_without_peers(struct coin_facts facts)
 
 static bool is_awaited(const struct coin_facts *facts)
 {
-    return facts->daemon == DAEMON_OFFER_STARTING || facts->daemon == DAEMON_OFFER_LATE;
+    return facts->daemon == DAEMON_OFFER_STARTING || facts->daemon == DAEMON_OFFER_SLOW;
 }
 
 // Miners that have left stay away for minutes, so the peers get their seconds first.
@@ -237,14 +237,14 @@ static enum work_supply choose_jobs(const struct work_facts *facts, struct work_
         plan->is_lasting |= facts->is_resting;
         return facts->has_split ? SUPPLY_OWN : prefer_pool(facts);
     }
-    if (plan_is_lagging(&facts->coins[COIN_OWN]) && !facts->coins[COIN_OWN].is_dubious)
-        plan->reason = REASON_LAGGING;
+    if (plan_has_late_blocks(&facts->coins[COIN_OWN]) && !facts->coins[COIN_OWN].is_forked_or_still)
+        plan->reason = REASON_LATE_BLOCKS;
     else if (own->source == WORK_SOURCE_PEERS)
         plan->reason = REASON_BORROWING;
-    else if (facts->coins[COIN_OWN].is_dubious)
-        plan->reason = REASON_DUBIOUS;
+    else if (facts->coins[COIN_OWN].is_forked_or_still)
+        plan->reason = REASON_FORKED_OR_STILL;
     else
-        plan->reason = own->may_lend ? REASON_DAEMON : REASON_DOUBTED;
+        plan->reason = own->may_lend ? REASON_DAEMON : REASON_DAEMON_FAILED;
     return SUPPLY_OWN;
 }
 

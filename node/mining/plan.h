@@ -11,13 +11,13 @@
 enum daemon_offer {
     // Without a template:
     DAEMON_OFFER_STARTING, // the node has just started
-    DAEMON_OFFER_LATE,     // they have not failed, but their template takes long
+    DAEMON_OFFER_SLOW,     // they have not failed, but their template takes long
     DAEMON_OFFER_NONE,     // there is no daemon, or all have failed or are syncing
     // With a template:
-    DAEMON_OFFER_EXPIRED,  // no daemon has confirmed it for too long
-    DAEMON_OFFER_DOUBTED,  // all daemons have failed since the template arrived
-    DAEMON_OFFER_BEHIND,   // its daemon does not get the coin's new blocks (daemons/chain_behind.h)
-    DAEMON_OFFER_TRAILING, // it may be behind: the node cannot be sure yet
+    DAEMON_OFFER_EXPIRED,      // no daemon has confirmed it for too long
+    DAEMON_OFFER_FAILED_SINCE, // all daemons have failed since the template arrived
+    DAEMON_OFFER_BEHIND, // its daemon does not get the coin's new blocks (daemons/chain_behind.h)
+    DAEMON_OFFER_MAYBE_BEHIND, // it may be behind: the node cannot be sure yet
     DAEMON_OFFER_GOOD,
 };
 
@@ -39,8 +39,10 @@ enum pools_offer {
 struct coin_facts {
     enum daemon_offer daemon;
     enum peers_offer peers;
-    bool is_dubious; // the daemon may have left the coin's chain, but no better work is known
-    bool lags;       // the daemon keeps getting new blocks after the node (node/books/efficiency.h)
+    // The daemon may have left the coin's chain, but no better work is known.
+    bool is_forked_or_still;
+    // The daemon keeps getting new blocks after the node (node/books/efficiency.h).
+    bool has_late_blocks;
     bool is_lead_new; // the peers have been ahead for a moment only
     bool is_refused;  // the daemon refuses the node's blocks (self_check.h)
     bool disagrees;   // the daemon has other rules for fast blocks than the pool (agreement.h)
@@ -92,10 +94,10 @@ enum work_reason {
     REASON_ALONE,
     REASON_NO_AUX,
     REASON_AUX_BEHIND,
-    REASON_LAGGING,
+    REASON_LATE_BLOCKS,
     REASON_BORROWING,
-    REASON_DOUBTED,
-    REASON_DUBIOUS,
+    REASON_DAEMON_FAILED,
+    REASON_FORKED_OR_STILL,
     REASON_DAEMON,
     REASONS_COUNT
 };
@@ -126,7 +128,7 @@ bool plan_is_alone(const struct work_facts *facts);
 // True if the source of this coin is a daemon that is behind.
 bool plan_is_behind(const struct work_facts *facts, const struct work_plan *plan, enum coin coin);
 // True if the daemon works and accepts the node's blocks, but lags.
-bool plan_is_lagging(const struct coin_facts *facts);
+bool plan_has_late_blocks(const struct coin_facts *facts);
 // True if the miners get the same work under both plans, at the same time.
 bool plan_moves_alike(const struct work_plan *a, const struct work_plan *b);
 // The public name of a reason: "daemon_behind". It never changes.

@@ -5,10 +5,10 @@
 
 static void observe_ns(struct stopwatch *watch, enum stopwatch_stage stage, uint64_t duration_ns)
 {
-    struct metrics_histogram *histogram = &watch->stages[stage];
+    struct prometheus_histogram *histogram = &watch->stages[stage];
     double seconds = (double)duration_ns / 1e9;
     size_t bucket = 0;
-    while (bucket < METRICS_BOUNDS_COUNT && seconds > metrics_bounds[bucket])
+    while (bucket < PROMETHEUS_BOUNDS_COUNT && seconds > prometheus_bounds[bucket])
         bucket++;
     histogram->counts[bucket]++;
     histogram->sum += seconds;

@@ -52,7 +52,7 @@ struct stopwatch_find {
 struct stopwatch {
     const struct node_core *core;
     uint64_t (*clock)(void); // net_clock_ns, except in tests
-    struct metrics_histogram stages[STAGES_COUNT];
+    struct prometheus_histogram stages[STAGES_COUNT];
     uint64_t committed_bytes; // bytes written in STAGE_COMMIT
 
     uint64_t received_ns;                  // time of the first read in this turn; 0: none

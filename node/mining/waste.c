@@ -127,8 +127,8 @@ static void note_block(struct node_waste *waste, enum coin coin, struct seen_blo
     struct coin_waste *of = &waste->coins[coin];
     // Empty blocks follow the headers themselves, so a stranger could prove its own header.
     if (coin == COIN_AUX || !block_template_is_empty_block(waste->work->block_template))
-        lateness_note(&of->jobs, &block, of->accepted);
-    lateness_note(&of->daemon, &block, (double)now_of(waste).mono.ms);
+        block_delay_note(&of->jobs, &block, of->accepted);
+    block_delay_note(&of->daemon, &block, (double)now_of(waste).mono.ms);
 }
 
 static void note_news(struct node_waste *waste, enum coin coin)
@@ -160,8 +160,9 @@ static const struct header_chain *headers_of(const struct node_waste *waste, enu
 static void follow_jobs(struct node_waste *waste, enum coin coin, struct seen_block tip)
 {
     struct coin_waste *of = &waste->coins[coin];
-    efficiency_mark_late(&waste->books->efficiency.coins[coin],
-                         lateness_follow(&of->jobs, &tip, headers_of(waste, coin), of->accepted));
+    efficiency_mark_late(
+        &waste->books->efficiency.coins[coin],
+        block_delay_follow(&of->jobs, &tip, headers_of(waste, coin), of->accepted));
 }
 
 // A delay is seen only from the next share of another node on, and in a small pool often not at
@@ -177,12 +178,12 @@ static void follow_daemon(struct node_waste *waste, enum coin coin, struct now n
     const struct coin_mining *mining = &waste->work->coins[coin];
     struct coin_waste *of = &waste->coins[coin];
     // A daemon that is down or syncs has a problem of its own.
-    if (mining->sources.own == NULL || mining->sources.is_doubted) {
-        lateness_interrupt(&of->daemon);
+    if (mining->sources.own == NULL || mining->sources.has_failed_since) {
+        block_delay_interrupt(&of->daemon);
         return;
     }
     const struct seen_block tip = tip_of(mining->sources.own);
-    double ms = lateness_follow(&of->daemon, &tip, headers_of(waste, coin), (double)now.mono.ms);
+    double ms = block_delay_follow(&of->daemon, &tip, headers_of(waste, coin), (double)now.mono.ms);
     if (ms <= 0)
         return;
     if (mining->borrowing.state != BORROW_ACTIVE) // a lender announces each block at once

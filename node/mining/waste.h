@@ -17,8 +17,8 @@ struct node_waste {
     // State
     struct coin_waste {
         double accepted;                 // work on the newest jobs of the node, since the start
-        struct lateness jobs;            // measures the work on outdated blocks
-        struct lateness daemon;          // measures the daemon's delay in milliseconds
+        struct block_delay jobs;         // measures the work on outdated blocks
+        struct block_delay daemon;       // measures the daemon's delay in milliseconds
         struct mono_time daemon_late_at; // when the daemon last adopted a block with a delay
         // Arrivals of other nodes' shares, which reveal new blocks.
         bool has_had_news;

@@ -38,14 +38,14 @@ struct notify {
     struct delivery_means means;
     struct net_timer *timer;
     struct roster *roster;
-    struct watches *watches;
+    struct detectors *detectors;
     struct notify_history *history;
     // The look that has filled it is saved when it is empty, so that a crash loses no message.
     struct notify_backlog backlog;
-    bool is_looking;            // the watches need another turn
-    bool is_saving;             // so does their record
-    uint64_t number_before;     // of the outbox, when that look began
-    struct watch_node failures; // of receivers; the code of each is the receiver's id
+    bool is_looking;               // the detectors need another turn
+    bool is_saving;                // so does their record
+    uint64_t number_before;        // of the outbox, when that look began
+    struct detector_node failures; // of receivers; the code of each is the receiver's id
     struct notify_delivery *to[NOTIFY_RECEIVERS_MAX];
     size_t to_count;
     uint64_t dropped; // by receivers that are removed, and over guests_limit
@@ -219,15 +219,15 @@ static void look_for_failures(struct notify *notify, const struct look *look)
     struct notify_failure failure;
     for (size_t i = 0; i < notify->to_count; i++) {
         if (!notify->to[i]->queue.has_delivered)
-            watch_node_keep(&notify->failures, notify->to[i]->id);
+            detector_node_keep(&notify->failures, notify->to[i]->id);
         if (!delivery_is_failing(notify->to[i]))
             continue;
         delivery_explain(notify->to[i], &failure);
-        const struct watch_problem problem = {
+        const struct detector_problem problem = {
             .code = notify->to[i]->id, .text = failure.text, .advice = failure.advice};
-        watch_node_see(&notify->failures, &problem, look);
+        detector_node_see(&notify->failures, &problem, look);
     }
-    watch_node_report(&notify->failures, look);
+    detector_node_report(&notify->failures, look);
 }
 
 static void report_now(struct notify *notify, const char *kind, struct notify_fact fact)
@@ -269,16 +269,16 @@ static void save_state(struct notify *notify)
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
         const struct chain_params *chain = pool_coins_chain(notify->options.pool, coin);
         if (chain != NULL)
-            paid_marks_save(watches_marks(notify->watches, coin), notify->options.store, chain);
+            paid_marks_save(detectors_marks(notify->detectors, coin), notify->options.store, chain);
     }
     buffer_init(&out, STATE_SIZE_MAX);
-    if (watches_save(notify->watches, &out))
+    if (detectors_save(notify->detectors, &out))
         record_put(notify->options.store, RECORD_NOTIFY_STATE, RECORD_NO_KEY,
                    (struct bytes_view){out.data, out.size});
     buffer_reset(&out);
-    if (watch_node_has_changed(&notify->failures)) {
+    if (detector_node_has_changed(&notify->failures)) {
         struct codec codec = codec_writer(CODEC_PACKED, &out);
-        watch_node_save(&notify->failures, &codec);
+        detector_node_save(&notify->failures, &codec);
         record_put(notify->options.store, RECORD_NOTIFY_FAILURES, RECORD_NO_KEY,
                    (struct bytes_view){out.data, out.size});
     }
@@ -292,18 +292,19 @@ static bool load_state(struct notify *notify)
     struct buffer saved;
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
         const struct chain_params *chain = pool_coins_chain(notify->options.pool, coin);
-        if (chain != NULL && !paid_marks_load(watches_marks(notify->watches, coin), store, chain))
+        if (chain != NULL &&
+            !paid_marks_load(detectors_marks(notify->detectors, coin), store, chain))
             return false;
     }
     buffer_init(&saved, STATE_SIZE_MAX);
     enum found state = record_get(store, RECORD_NOTIFY_STATE, RECORD_NO_KEY, &saved);
     if (state == FOUND_YES)
-        watches_load(notify->watches, saved.data, saved.size, now_of(notify));
+        detectors_load(notify->detectors, saved.data, saved.size, now_of(notify));
     buffer_reset(&saved);
     enum found failures = record_get(store, RECORD_NOTIFY_FAILURES, RECORD_NO_KEY, &saved);
     if (failures == FOUND_YES) {
         struct codec codec = codec_reader(CODEC_PACKED, saved.data, saved.size);
-        watch_node_load(&notify->failures, &codec, now_of(notify));
+        detector_node_load(&notify->failures, &codec, now_of(notify));
     }
     buffer_clear(&saved);
     return state != FOUND_LATER && failures != FOUND_LATER;
@@ -317,7 +318,8 @@ static bool move_to_summary(void *context, const struct notify_message *message)
     if (!message->kind->awaits_disk || message->kind->level != NOTIFY_GOOD)
         return false;
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
-        is_moved |= paid_marks_doubt_messages(watches_marks(notify->watches, coin), message->at);
+        is_moved |=
+            paid_marks_doubt_messages(detectors_marks(notify->detectors, coin), message->at);
     return is_moved;
 }
 
@@ -328,7 +330,7 @@ static bool note_restore(struct notify *notify)
     if (restored != FOUND_YES)
         return restored == FOUND_NO;
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
-        paid_marks_note_restore(watches_marks(notify->watches, coin), now_of(notify).wall);
+        paid_marks_note_restore(detectors_marks(notify->detectors, coin), now_of(notify).wall);
     outbox_withdraw(notify->means.outbox, move_to_summary, notify);
     save_state(notify);
     record_remove(notify->options.store, RECORD_RESTORED, RECORD_NO_KEY);
@@ -367,7 +369,7 @@ static void finish_look(struct notify *notify, struct now now)
                  &(struct backlog_readers){add_for_worker, add_for_owner, notify});
     if (notify->is_looking || notify->backlog.first != NULL)
         return;
-    notify->is_saving = !watches_prepare(notify->watches);
+    notify->is_saving = !detectors_prepare(notify->detectors);
     if (notify->is_saving)
         return;
     save_state(notify);
@@ -382,13 +384,13 @@ static void continue_look(struct notify *notify, struct now now)
 {
     const struct look look = {notify->options.view, notify->options.clock, notify->away_ms, now,
                               notify->is_one_of_several};
-    notify->is_looking = !watches_look(notify->watches, &look);
+    notify->is_looking = !detectors_look(notify->detectors, &look);
     if (!notify->is_looking)
         look_for_failures(notify, &look);
     finish_look(notify, now);
 }
 
-// The backlog may read from the watches, so they wait for it.
+// The backlog may read from the detectors, so they wait for it.
 static void take_step(struct notify *notify)
 {
     if (notify->is_looking && notify->backlog.first == NULL)
@@ -617,8 +619,8 @@ struct notify *notify_new(const struct notify_options *options, struct error *er
     notify->means.options = &notify->options;
     notify->means.client = http_client_new(options->loop);
     notify->timer = net_timer_new(options->loop, on_timer, notify);
-    notify->watches = watches_new(options->env, on_event, notify, now_of(notify));
-    notify->failures = (struct watch_node){.happened = on_failure, .context = notify};
+    notify->detectors = detectors_new(options->env, on_event, notify, now_of(notify));
+    notify->failures = (struct detector_node){.happened = on_failure, .context = notify};
     if (notify->means.client != NULL && load(notify))
         return notify;
     error_set(error, "%s",
@@ -642,7 +644,7 @@ void notify_free(struct notify *notify)
     http_client_free(notify->means.client);
     roster_free(notify->roster);
     outbox_free(notify->means.outbox);
-    watches_free(notify->watches);
+    detectors_free(notify->detectors);
     history_free(notify->history);
     explicit_bzero(notify->secret, sizeof(notify->secret));
     free(notify);

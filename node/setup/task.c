@@ -10,9 +10,9 @@
 #include "node/setup/request.h"
 #include "node/setup/survey.h"
 
-#define TOKENS_MAX        96 // fewer than a change reads, so the cards of a valid body are valid
-#define DOCUMENT_SIZE_MAX 65536
-#define ESCAPE_SIZE       6 // of a character in JSON, at most
+#define TOKENS_MAX           96 // fewer than a change reads, so the cards of a valid body are valid
+#define TASK_ANSWER_SIZE_MAX 65536
+#define ESCAPE_SIZE          6 // of a character in JSON, at most
 
 // The proxy decides how the others are tested, the daemon the coin, and the pool the second coin.
 // Whether the node may borrow depends on all of these, and on the fall-back pools.
@@ -62,7 +62,7 @@ struct setup_task *setup_task_new(enum setup_task_kind kind, const struct setup_
     struct setup_task *task = memory_new(1, sizeof(*task));
     task->kind = kind;
     task->asked_at = now;
-    buffer_init(&task->document, DOCUMENT_SIZE_MAX);
+    buffer_init(&task->document, TASK_ANSWER_SIZE_MAX);
     buffer_init(&task->body_text, body.size + 1);
     write_bytes(&task->body_text, body.at, body.size);
     write_u8(&task->body_text, '\0');
@@ -71,7 +71,7 @@ struct setup_task *setup_task_new(enum setup_task_kind kind, const struct setup_
         setup_task_free(task);
         return NULL;
     }
-    buffer_init(&cards, ESCAPE_SIZE * body.size + DOCUMENT_SIZE_MAX);
+    buffer_init(&cards, ESCAPE_SIZE * body.size + TASK_ANSWER_SIZE_MAX);
     if (kind == SETUP_INVITATION)
         setup_request_write_invitation(json_root(task->body), &cards);
     else

@@ -572,11 +572,11 @@ static bool check_keys(const struct pool *pool, uint32_t seen, struct pool_error
     return true;
 }
 
-static bool parse_lines(struct text_span rest, struct pool *pool, uint32_t *seen,
+static bool parse_lines(struct text_span remainder, struct pool *pool, uint32_t *seen,
                         struct pool_error *error)
 {
-    while (rest.size > 0) {
-        struct text_span line = cut_before(cut_before(plain_text_line(&rest), '#'), ';');
+    while (remainder.size > 0) {
+        struct text_span line = cut_before(cut_before(plain_text_line(&remainder), '#'), ';');
         line = plain_text_trim(line);
         error->line++;
         if (line.size == 0 || parse_line(line, pool, seen, error))

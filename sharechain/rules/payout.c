@@ -15,7 +15,7 @@ struct plan_row {
 struct payout_plan {
     size_t references;
     enum payout_branch branch;
-    // For PAYOUT_REST_HIT: the last output receives min_payout / subsidy of the value, and the
+    // For PAYOUT_REMAINDER_HIT: the last output receives min_payout / subsidy of the value, and the
     // others share the remainder.
     uint64_t min_payout;
     uint64_t subsidy;
@@ -35,14 +35,14 @@ struct payout_candidate {
 struct split {
     const struct payout_spec *spec;
     struct payout_candidate *candidates;
-    size_t rest_count; // candidates[0 .. rest_count) are not exact
-    unsigned shift;    // of step 1
-    uint64_t total;    // C
-    uint64_t rest;     // S
-    uint64_t slots;    // m
+    size_t remainder_count; // candidates[0 .. remainder_count) are not exact
+    unsigned shift;         // of step 1
+    uint64_t total;         // C
+    uint64_t remainder;     // S
+    uint64_t slots;         // m
     struct payout_plan *plan;
-    uint64_t tick_seed; // x
-    uint64_t rest_seed; // y
+    uint64_t tick_seed;      // x
+    uint64_t remainder_seed; // y
 };
 
 struct payout_spec payout_spec_of(const struct pool *pool, const struct header_node *prev,
@@ -71,12 +71,12 @@ static void normalise(struct split *split, const struct payout_weight *weights, 
         uint64_t weight = u256_low_u64(&shifted);
         if (weight == 0)
             continue;
-        struct payout_candidate *candidate = &split->candidates[split->rest_count++];
+        struct payout_candidate *candidate = &split->candidates[split->remainder_count++];
         candidate->weight = weight;
         candidate->script = &weights[i].script;
         split->total += weight;
     }
-    split->rest = split->total;
+    split->remainder = split->total;
 }
 
 // Step 2, order: weight descending, then script ascending.
@@ -108,7 +108,7 @@ static void sift_down(struct payout_candidate *heap, size_t count, size_t at)
 static uint64_t slots_left(const struct split *split)
 {
     const struct payout_spec *spec = split->spec;
-    u128 planned = (u128)split->rest * spec->subsidy / ((u128)split->total * spec->min_payout);
+    u128 planned = (u128)split->remainder * spec->subsidy / ((u128)split->total * spec->min_payout);
     uint64_t free_count = spec->outputs_max - split->plan->count;
     return planned < free_count ? (uint64_t)planned : free_count;
 }
@@ -122,17 +122,17 @@ static void append(struct payout_plan *plan, const struct script *script, u128 w
 // Moves the exact scripts from the heap to the plan, with their own weights at first.
 static void append_exact(struct split *split)
 {
-    for (size_t at = split->rest_count / 2; at > 0; at--)
-        sift_down(split->candidates, split->rest_count, at - 1);
-    while (split->rest_count > 0) {
+    for (size_t at = split->remainder_count / 2; at > 0; at--)
+        sift_down(split->candidates, split->remainder_count, at - 1);
+    while (split->remainder_count > 0) {
         split->slots = slots_left(split);
         struct payout_candidate next = split->candidates[0];
-        if (split->slots < 1 || (u128)next.weight * split->slots < split->rest)
+        if (split->slots < 1 || (u128)next.weight * split->slots < split->remainder)
             return;
         append(split->plan, next.script, next.weight);
-        split->rest -= next.weight;
-        split->candidates[0] = split->candidates[--split->rest_count];
-        sift_down(split->candidates, split->rest_count, 0);
+        split->remainder -= next.weight;
+        split->candidates[0] = split->candidates[--split->remainder_count];
+        sift_down(split->candidates, split->remainder_count, 0);
     }
 }
 
@@ -156,45 +156,45 @@ static void draw(struct split *split)
     sha256_tagged("shoal/seed", seed.bytes, sizeof(seed.bytes), &numbers);
     struct reader reader = reader_init(numbers.bytes, sizeof(numbers.bytes));
     split->tick_seed = read_u64(&reader);
-    split->rest_seed = read_u64(&reader);
+    split->remainder_seed = read_u64(&reader);
     struct sha256 order;
     sha256_init_tagged(&order, "shoal/order");
     sha256_update(&order, seed.bytes, sizeof(seed.bytes));
-    for (size_t i = 0; i < split->rest_count; i++) {
+    for (size_t i = 0; i < split->remainder_count; i++) {
         struct payout_candidate *candidate = &split->candidates[i];
         sha = order;
         sha256_update(&sha, candidate->script->bytes, candidate->script->size);
         sha256_final(&sha, &candidate->order);
     }
-    qsort(split->candidates, split->rest_count, sizeof(split->candidates[0]), compare_order);
+    qsort(split->candidates, split->remainder_count, sizeof(split->candidates[0]), compare_order);
 }
 
 // Step 4, ticks: the script whose range contains a tick wins it and receives this weight in the
 // list.
 static void append_winners(struct split *split, uint64_t slots, u128 weight)
 {
-    u128 tick = (u128)split->tick_seed * split->rest >> 64;
+    u128 tick = (u128)split->tick_seed * split->remainder >> 64;
     u128 range_end = 0;
     uint64_t won = 0;
-    for (size_t i = 0; i < split->rest_count && won < slots; i++) {
+    for (size_t i = 0; i < split->remainder_count && won < slots; i++) {
         range_end += (u128)split->candidates[i].weight * slots;
         if (tick >= range_end)
             continue;
         append(split->plan, split->candidates[i].script, weight);
-        tick += split->rest;
+        tick += split->remainder;
         won++;
     }
     assert(won == slots); // no remaining weight reaches the distance between two ticks
 }
 
 // Step 4, m = 0: is q = floor(y * C * min_payout / 2^64) < S * R0? The product has up to 192 bits.
-static bool rest_is_drawn(const struct split *split)
+static bool remainder_is_drawn(const struct split *split)
 {
     const struct payout_spec *spec = split->spec;
     struct u256 product = u256_from_u128((u128)split->total * spec->min_payout);
-    product = u256_multiply_u64(&product, split->rest_seed, NULL);
+    product = u256_multiply_u64(&product, split->remainder_seed, NULL);
     struct u256 q = u256_shift_right(&product, 64);
-    struct u256 bound = u256_from_u128((u128)split->rest * spec->subsidy);
+    struct u256 bound = u256_from_u128((u128)split->remainder * spec->subsidy);
     return u256_compare(&q, &bound) < 0;
 }
 
@@ -204,24 +204,24 @@ static enum payout_branch fill_plan(struct split *split)
         return PAYOUT_EMPTY;
     append_exact(split);
     split->plan->exact_count = split->plan->count;
-    if (split->rest_count == 0)
+    if (split->remainder_count == 0)
         return PAYOUT_ALL_EXACT;
     draw(split);
     if (split->slots >= 1) {
         // Exact scripts with weight w*m, then the winners in tick order with weight S.
         for (size_t i = 0; i < split->plan->count; i++)
             split->plan->rows[i].cumulative *= split->slots;
-        append_winners(split, split->slots, split->rest);
+        append_winners(split, split->slots, split->remainder);
         return PAYOUT_SAMPLED;
     }
     if (split->plan->count == 0) {
         append_winners(split, 1, 1);
         return PAYOUT_ONE_WINNER;
     }
-    if (!rest_is_drawn(split))
-        return PAYOUT_REST_MISS;
+    if (!remainder_is_drawn(split))
+        return PAYOUT_REMAINDER_MISS;
     append_winners(split, 1, 0);
-    return PAYOUT_REST_HIT;
+    return PAYOUT_REMAINDER_HIT;
 }
 
 static struct split make_split(const struct payout_spec *spec, const struct payout_weight *weights,
@@ -310,7 +310,7 @@ size_t payout_plan_outputs(const struct payout_plan *plan, uint64_t coinbase_val
         outputs[0] = (struct coinbase_output){.amount = coinbase_value, .script = *own_script};
         return 1;
     }
-    if (plan->branch != PAYOUT_REST_HIT) {
+    if (plan->branch != PAYOUT_REMAINDER_HIT) {
         share_out(plan, plan->count, coinbase_value, outputs);
         return plan->count;
     }
@@ -334,12 +334,12 @@ size_t payout_aux_outputs(const struct payout_plan *plan, uint64_t value,
 // The expected number of winners, divided by the weight that takes part in the draw.
 static double chance_per_weight(const struct split *split)
 {
-    if (split->rest == 0)
+    if (split->remainder == 0)
         return 0;
     if (split->slots >= 1)
-        return (double)split->slots / (double)split->rest;
+        return (double)split->slots / (double)split->remainder;
     if (split->plan->exact_count == 0)
-        return 1 / (double)split->rest;
+        return 1 / (double)split->remainder;
     return (double)split->spec->subsidy / (double)split->total / (double)split->spec->min_payout;
 }
 

@@ -29,12 +29,12 @@ struct payout_spec {
 };
 
 enum payout_branch {
-    PAYOUT_EMPTY,     // the window's sum is 0: the share's own script receives everything
-    PAYOUT_ALL_EXACT, // "all exact"
-    PAYOUT_SAMPLED,   // "m>=1"
-    PAYOUT_REST_HIT,  // "m0 hit"
-    PAYOUT_REST_MISS, // "m0 miss"
-    PAYOUT_ONE_WINNER // "m0 d0"
+    PAYOUT_EMPTY,          // the window's sum is 0: the share's own script receives everything
+    PAYOUT_ALL_EXACT,      // "all exact"
+    PAYOUT_SAMPLED,        // "m>=1"
+    PAYOUT_REMAINDER_HIT,  // "m0 hit"
+    PAYOUT_REMAINDER_MISS, // "m0 miss"
+    PAYOUT_ONE_WINNER      // "m0 d0"
 };
 
 // The spec for shares on prev. The auxiliary list has its own rules, but the same random seed.

@@ -37,8 +37,8 @@ static struct u256 scale_target(const struct u256 *target, uint64_t factor, uint
     if (u256_bit_length(&high) + 64 - shift > 256)
         return u256_max();
     struct u256 scaled = u256_shift_left(&high, 64 - (unsigned)shift);
-    struct u256 rest = u256_from_u64((uint64_t)low_product >> shift);
-    return u256_add(&scaled, &rest);
+    struct u256 remainder = u256_from_u64((uint64_t)low_product >> shift);
+    return u256_add(&scaled, &remainder);
 }
 
 // target * 2^(x / 65536), at most 2^256 - 1.

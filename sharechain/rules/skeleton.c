@@ -30,8 +30,8 @@ void skeleton_make(const struct share *share, const uint8_t *coinbase, size_t co
     sha256_update(&sha, coinbase, blocks * 64);
     skeleton->state = sha.state;
     skeleton->blocks = (uint16_t)blocks;
-    skeleton->rest_size = (uint8_t)(coinbase_size - blocks * 64);
-    memcpy(skeleton->rest, coinbase + blocks * 64, skeleton->rest_size);
+    skeleton->remainder_size = (uint8_t)(coinbase_size - blocks * 64);
+    memcpy(skeleton->remainder, coinbase + blocks * 64, skeleton->remainder_size);
 }
 
 void skeleton_encode(const struct skeleton *skeleton, struct buffer *out)
@@ -43,26 +43,26 @@ void skeleton_encode(const struct skeleton *skeleton, struct buffer *out)
     for (size_t i = 0; i < 8; i++)
         write_u32_be(out, skeleton->state.words[i]);
     write_u16(out, skeleton->blocks);
-    write_varint(out, skeleton->rest_size);
-    write_bytes(out, skeleton->rest, skeleton->rest_size);
+    write_varint(out, skeleton->remainder_size);
+    write_bytes(out, skeleton->remainder, skeleton->remainder_size);
 }
 
-static bool read_rest(struct reader *reader, struct skeleton *skeleton)
+static bool read_remainder(struct reader *reader, struct skeleton *skeleton)
 {
     for (size_t i = 0; i < 8; i++)
         skeleton->state.words[i] = read_u32_be(reader);
     skeleton->blocks = read_u16(reader);
     uint64_t size = read_varint(reader);
-    if (reader->failed || skeleton->blocks < 1 || size < TAIL_SIZE || size > SKELETON_REST_MAX)
+    if (reader->failed || skeleton->blocks < 1 || size < TAIL_SIZE || size > SKELETON_REMAINDER_MAX)
         return false;
-    skeleton->rest_size = (uint8_t)size;
-    read_bytes(reader, skeleton->rest, skeleton->rest_size);
+    skeleton->remainder_size = (uint8_t)size;
+    read_bytes(reader, skeleton->remainder, skeleton->remainder_size);
     return reader_is_done(reader);
 }
 
 static const uint8_t *tail_of(const struct skeleton *skeleton)
 {
-    return skeleton->rest + skeleton->rest_size - TAIL_SIZE;
+    return skeleton->remainder + skeleton->remainder_size - TAIL_SIZE;
 }
 
 static bool commits_to_info(const struct skeleton *skeleton)
@@ -81,7 +81,7 @@ static bool hashes_to_merkle_root(const struct skeleton *skeleton)
     struct hash256 root;
     struct header header;
     sha256_init_from_midstate(&sha, &skeleton->state, skeleton->blocks);
-    sha256_update(&sha, skeleton->rest, skeleton->rest_size);
+    sha256_update(&sha, skeleton->remainder, skeleton->remainder_size);
     sha256d_final(&sha, &txid);
     merkle_branch_root(&skeleton->branch, &txid, &root);
     header_decode(skeleton->header, &header);
@@ -98,7 +98,7 @@ bool skeleton_decode(const struct pool *pool, const uint8_t *bytes, size_t size,
     if (reader.failed || version != pool->version)
         return false;
     if (!share_branch_decode(&reader, &skeleton->branch) ||
-        !share_info_decode(pool, &reader, &skeleton->info) || !read_rest(&reader, skeleton))
+        !share_info_decode(pool, &reader, &skeleton->info) || !read_remainder(&reader, skeleton))
         return false;
     return commits_to_info(skeleton) && hashes_to_merkle_root(skeleton);
 }

@@ -11,8 +11,8 @@
 #include "sharechain/pool/pool.h"
 #include "sharechain/rules/share.h"
 
-#define SKELETON_REST_MAX 126
-#define SKELETON_SIZE_MAX 1024 // upper bound for every skeleton
+#define SKELETON_REMAINDER_MAX 126
+#define SKELETON_SIZE_MAX      1024 // upper bound for every skeleton
 
 struct skeleton {
     uint8_t header[HEADER_SIZE];
@@ -20,8 +20,8 @@ struct skeleton {
     struct share_info info;
     struct sha256_midstate state;
     uint16_t blocks;
-    uint8_t rest_size;
-    uint8_t rest[SKELETON_REST_MAX];
+    uint8_t remainder_size;
+    uint8_t remainder[SKELETON_REMAINDER_MAX];
 };
 
 // Builds a skeleton from a share (only header, branch and info are used) and its whole coinbase

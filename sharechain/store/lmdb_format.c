@@ -187,16 +187,16 @@ static struct page_node node_at(const uint8_t *bytes, bool is_leaf)
 {
     struct page_node node = {
         .item = {.key = bytes + NODE_HEADER_SIZE, .key_size = u16_at(bytes + NODE_KEY_SIZE)}};
-    const uint8_t *rest = node.item.key + node.item.key_size;
+    const uint8_t *remainder = node.item.key + node.item.key_size;
     if (!is_leaf) {
         node.page = lmdb_number_at(bytes, 4) | (uint64_t)u16_at(bytes + NODE_FLAGS) << 32;
         return node;
     }
     node.item.value_size = lmdb_number_at(bytes, 4);
     if (u16_at(bytes + NODE_FLAGS) == HAS_OWN_PAGES)
-        node.page = lmdb_number_at(rest, 8);
+        node.page = lmdb_number_at(remainder, 8);
     else
-        node.item.value = rest;
+        node.item.value = remainder;
     return node;
 }
 

@@ -194,62 +194,64 @@ static void add_neighbours(struct lmdb_range *range)
 static bool read_part(struct lmdb_cursor *cursor)
 {
     struct lmdb_reader *reader = cursor->reader;
-    struct lmdb_range *rest = &cursor->rest;
+    struct lmdb_range *remainder = &cursor->remainder;
     // Removals that are not on disk yet hide entries, so a walk may need more than its count.
     if (cursor->count_max > 0)
-        rest->count_max =
+        remainder->count_max =
             cursor->count < cursor->count_max ? cursor->count_max - cursor->count : cursor->count;
-    buffer_reset(&rest->entries);
+    buffer_reset(&remainder->entries);
     if (!reader->has_started) // during the start, waiting delays no miner
-        return lmdb_view_read(reader->options.view, rest);
-    if (lmdb_view_read_at_once(reader->options.view, rest))
+        return lmdb_view_read(reader->options.view, remainder);
+    if (lmdb_view_read_at_once(reader->options.view, remainder))
         return true;
     if (cursor->is_get)
-        add_neighbours(rest);
-    request_range(reader, rest);
+        add_neighbours(remainder);
+    request_range(reader, remainder);
     return false;
 }
 
 static bool begin_part(struct lmdb_cursor *cursor)
 {
-    struct lmdb_range *rest = &cursor->rest;
-    cursor->fetched =
-        lmdb_fetched_find(cursor->reader->fetched, rest->table, rest->first, rest->first_size);
+    struct lmdb_range *remainder = &cursor->remainder;
+    cursor->fetched = lmdb_fetched_find(cursor->reader->fetched, remainder->table, remainder->first,
+                                        remainder->first_size);
     if (cursor->fetched == NULL && !read_part(cursor))
         return false;
     const struct buffer *entries =
-        cursor->fetched != NULL ? &cursor->fetched->entries : &rest->entries;
+        cursor->fetched != NULL ? &cursor->fetched->entries : &remainder->entries;
     cursor->entries = reader_init(entries->data, entries->size);
-    if (rest->bytes_max < PART_BYTES_MAX)
-        rest->bytes_max *= PART_GROWTH;
+    if (remainder->bytes_max < PART_BYTES_MAX)
+        remainder->bytes_max *= PART_GROWTH;
     return true;
 }
 
 // Moves the beginning of the rest behind the present part. Returns false if nothing follows.
 static bool end_part(struct lmdb_cursor *cursor)
 {
-    struct lmdb_range *rest = &cursor->rest;
+    struct lmdb_range *remainder = &cursor->remainder;
     if (cursor->fetched != NULL) {
-        rest->first_size = cursor->fetched->end_size;
-        memcpy(rest->first, cursor->fetched->end, rest->first_size);
-    } else if (!rest->has_more) {
+        remainder->first_size = cursor->fetched->end_size;
+        memcpy(remainder->first, cursor->fetched->end, remainder->first_size);
+    } else if (!remainder->has_more) {
         return false;
     } else if (cursor->count > 0) {
-        rest->first_size = write_following(cursor->item.key, cursor->item.key_size, rest->first);
+        remainder->first_size =
+            write_following(cursor->item.key, cursor->item.key_size, remainder->first);
     }
-    return !lmdb_cursor_ends_before(cursor, rest->first, rest->first_size);
+    return !lmdb_cursor_ends_before(cursor, remainder->first, remainder->first_size);
 }
 
 // A fetched range was read for some other cursor or attempt, so it may have entries before this
 // part, behind its own end, or behind the end of the walk.
 static bool next_in_part(struct lmdb_cursor *cursor)
 {
-    const struct lmdb_range *rest = &cursor->rest, *fetched = cursor->fetched;
+    const struct lmdb_range *remainder = &cursor->remainder, *fetched = cursor->fetched;
     struct lmdb_item *item = &cursor->item;
     while (lmdb_range_next(&cursor->entries, item)) {
         if (fetched == NULL)
             return true;
-        if (sorted_map_compare(item->key, item->key_size, rest->first, rest->first_size) >= 0)
+        if (sorted_map_compare(item->key, item->key_size, remainder->first,
+                               remainder->first_size) >= 0)
             return sorted_map_compare(item->key, item->key_size, fetched->end, fetched->end_size) <
                        0 &&
                    !lmdb_cursor_ends_before(cursor, item->key, item->key_size);
@@ -271,7 +273,8 @@ enum found lmdb_cursor_next(struct lmdb_cursor *cursor)
 
 bool lmdb_cursor_ends_before(const struct lmdb_cursor *cursor, const void *key, size_t key_size)
 {
-    return sorted_map_compare(cursor->rest.end, cursor->rest.end_size, key, key_size) <= 0;
+    return sorted_map_compare(cursor->remainder.end, cursor->remainder.end_size, key, key_size) <=
+           0;
 }
 
 // Sets the end to the lowest key above all that begin with the prefix.
@@ -296,20 +299,20 @@ void lmdb_cursor_init(struct lmdb_cursor *cursor, struct lmdb_reader *reader,
 {
     *cursor = (struct lmdb_cursor){
         .reader = reader,
-        .rest = {.table = range->table,
-                 .first_size = range->from_size,
-                 .bytes_max = range->count_max > 0 ? PART_BYTES_MAX : PART_BYTES_FIRST,
-                 .has_more = true},
+        .remainder = {.table = range->table,
+                      .first_size = range->from_size,
+                      .bytes_max = range->count_max > 0 ? PART_BYTES_MAX : PART_BYTES_FIRST,
+                      .has_more = true},
         .count_max = range->count_max};
     if (range->from_size > 0)
-        memcpy(cursor->rest.first, range->from, range->from_size);
-    end_behind_prefix(&cursor->rest, range->prefix_size);
-    buffer_init(&cursor->rest.entries, SIZE_MAX);
+        memcpy(cursor->remainder.first, range->from, range->from_size);
+    end_behind_prefix(&cursor->remainder, range->prefix_size);
+    buffer_init(&cursor->remainder.entries, SIZE_MAX);
 }
 
 void lmdb_cursor_clear(struct lmdb_cursor *cursor)
 {
-    buffer_clear(&cursor->rest.entries);
+    buffer_clear(&cursor->remainder.entries);
 }
 
 enum found lmdb_reader_get(struct lmdb_reader *reader, enum store_table table, const void *key,
@@ -320,7 +323,7 @@ enum found lmdb_reader_get(struct lmdb_reader *reader, enum store_table table, c
     struct lmdb_cursor cursor;
     lmdb_cursor_init(&cursor, reader, &range);
     cursor.is_get = true;
-    cursor.rest.end_size = write_following(key, key_size, cursor.rest.end);
+    cursor.remainder.end_size = write_following(key, key_size, cursor.remainder.end);
     enum found found = lmdb_cursor_next(&cursor);
     if (found == FOUND_YES)
         write_bytes(out, cursor.item.value, cursor.item.value_size);

@@ -47,11 +47,11 @@ MUST_USE enum found lmdb_reader_get(struct lmdb_reader *reader, enum store_table
 // A walk over committed entries. It reads them in parts of growing size.
 struct lmdb_cursor {
     struct lmdb_reader *reader;
-    struct lmdb_range rest; // the remaining range; owns the entries of a part read at once
-    size_t count_max;       // the entries that the caller expects to need; 0: unknown
-    size_t count;           // entries returned so far
-    bool is_get;            // the reader thread then also fetches the key's neighbours
-    const struct lmdb_range *fetched; // the present part; NULL: it is in `rest`
+    struct lmdb_range remainder; // the remaining range; owns the entries of a part read at once
+    size_t count_max;            // the entries that the caller expects to need; 0: unknown
+    size_t count;                // entries returned so far
+    bool is_get;                 // the reader thread then also fetches the key's neighbours
+    const struct lmdb_range *fetched; // the present part; NULL: it is in `remainder`
     struct reader entries;
     struct lmdb_item item; // the last result of lmdb_cursor_next
 };

@@ -42,7 +42,7 @@ static const struct record_row kinds[RECORD_KINDS_COUNT] = {
     [RECORD_WORKER_CHART] = KIND(STORE_WORKERS, "\3"),
     [RECORD_WORK_LOG] = CARRIED(STORE_WORKERS, "\4", CARRY_MERGE),
     [RECORD_WORK_DAY] = CARRIED(STORE_META, "work_day", CARRY_MERGE),
-    [RECORD_WORK_REST] = CARRIED(STORE_META, "work_rest", CARRY_MERGE),
+    [RECORD_WORK_REMAINDER] = CARRIED(STORE_META, "work_rest", CARRY_MERGE),
     [RECORD_WORK_RESTORED] = CARRIED(STORE_META, "work_copy", CARRY_REPLACE),
     [RECORD_STANDINGS] = KIND(STORE_META, "standings"),
     [RECORD_CREDITED_DAY] = KIND(STORE_META, "credited_day"),
@@ -140,8 +140,8 @@ static bool visit(void *context, const void *key, size_t key_size, const void *v
 {
     const struct record_walk *walk = context;
     size_t skipped = kinds[walk->kind].prefix_size;
-    const struct bytes_view rest = {(const uint8_t *)key + skipped, key_size - skipped};
-    return walk->visitor(walk->context, rest, (struct bytes_view){value, value_size});
+    const struct bytes_view remainder = {(const uint8_t *)key + skipped, key_size - skipped};
+    return walk->visitor(walk->context, remainder, (struct bytes_view){value, value_size});
 }
 
 enum found record_each(struct store *store, const struct record_walk *walk)

@@ -32,7 +32,7 @@ enum record_kind {
     RECORD_WORKER_HISTORY,  // books/miners/work_chart.h
     RECORD_WORK_LOG,        // books/miners/work_log.h
     RECORD_WORK_DAY,        // books/miners/work_records.h
-    RECORD_WORK_REST,       // books/miners/work_records.h
+    RECORD_WORK_REMAINDER,  // books/miners/work_records.h
     RECORD_WORK_RESTORED,   // books/miners/work_restored.h
     RECORD_STANDINGS,       // books/standings/store.c
     RECORD_CREDITED_DAY,    // books/credited_days.c

@@ -123,18 +123,18 @@ enum found store_each(struct store *store, const struct store_range *range)
     assert((unsigned)range->table < STORE_TABLES_COUNT);
     assert(range->prefix_size <= range->from_size && range->from_size <= STORE_KEY_SIZE_MAX);
     struct store_progress walk = {.range = range};
-    struct store_range rest = *range;
+    struct store_range remainder = *range;
     uint8_t from[sizeof walk.last];
-    rest.visitor = visit;
-    rest.context = &walk;
+    remainder.visitor = visit;
+    remainder.context = &walk;
     for (unsigned attempts = 1;; attempts++) {
         size_t before = walk.count;
-        if (store->kind->each(store, &rest) != FOUND_LATER || walk.has_ended)
+        if (store->kind->each(store, &remainder) != FOUND_LATER || walk.has_ended)
             return walk.count > 0 ? FOUND_YES : FOUND_NO;
         if (walk.count > before) {
             attempts = 1;
-            rest.from_size = walk.last_size + 1;
-            rest.from = memcpy(from, walk.last, rest.from_size);
+            remainder.from_size = walk.last_size + 1;
+            remainder.from = memcpy(from, walk.last, remainder.from_size);
         }
         if (!is_repeated(store, attempts))
             return FOUND_LATER;

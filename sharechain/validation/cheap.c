@@ -102,13 +102,13 @@ static bool can_pay(const struct sharechain *chain, const struct charge *charge)
 // Takes what there is: the caller keeps the share in any case.
 static void pay(struct sharechain *chain, const struct charge *charge)
 {
-    double rest = charge->bytes - (charge->branch != NULL ? charge->branch->spare_bytes : 0);
+    double remainder = charge->bytes - (charge->branch != NULL ? charge->branch->spare_bytes : 0);
     if (charge->branch != NULL)
-        charge->branch->spare_bytes = rest < 0 ? (float)-rest : 0;
-    if (rest <= 0)
+        charge->branch->spare_bytes = remainder < 0 ? (float)-remainder : 0;
+    if (remainder <= 0)
         return;
     double left = budget_left(chain);
-    chain->cheap.spent = BUDGET_BYTES - (left > rest ? left - rest : 0);
+    chain->cheap.spent = BUDGET_BYTES - (left > remainder ? left - remainder : 0);
     chain->cheap.spent_height = chain->best->height;
 }
 

@@ -118,10 +118,10 @@ static void credit_grain(const struct pool *pool, struct credit_list *list,
                          const struct u256 *weight, uint32_t link_script, uint32_t grain_script)
 {
     struct u256 fee = inclusion_fee(pool, weight);
-    struct u256 rest = u256_subtract(weight, &fee);
+    struct u256 remainder = u256_subtract(weight, &fee);
     if (link_script != SCRIPT_NONE)
         credit_add(list, link_script, &fee);
-    credit_add(list, grain_script, &rest);
+    credit_add(list, grain_script, &remainder);
 }
 
 // Grains whose prev is further than this behind the link's tip earn nothing on the auxiliary chain.

@@ -39,7 +39,7 @@ bool failover_refuse_probe(struct session *session, const struct request_id *id)
                             !needs_were_unmet(&session->channel)))
         return false;
     if (needs_were_unmet(&session->channel))
-        owners_note_rebuff(&session->channel, REBUFF_NO_WORK);
+        turned_away_add(&session->channel, REBUFF_NO_WORK);
     refusal->refused_at = session->engine->now.mono;
     device_refuse(&session->channel, id, refusal->device.reason, NULL);
     return true;

@@ -13,15 +13,16 @@
 // still has the reason, unless another ban has taken its place.
 #define BAN_EXPLAINS_MS 86400000
 
-bool owners_is_nearby(const struct stratum_peer *peer)
+bool turned_away_is_nearby(const struct stratum_peer *peer)
 {
     return !peer->is_guest && (peer->is_neighbor || !ip_is_public(&peer->ip));
 }
 
 static struct rebuffed *list_of(const struct session *session, enum rebuff rebuff)
 {
-    struct owners *owners = &session->engine->owners;
-    return owners_is_nearby(&session->peer) ? owners->nearby.of[rebuff] : owners->remote.of[rebuff];
+    struct turned_away *turned_away = &session->engine->turned_away;
+    return turned_away_is_nearby(&session->peer) ? turned_away->nearby.of[rebuff]
+                                                 : turned_away->remote.of[rebuff];
 }
 
 static uint64_t agent_key(const struct session *session)
@@ -47,10 +48,10 @@ static bool has_room_for_login(const struct session *session)
 {
     const struct rebuffed *list = list_of(session, REBUFF_LOGIN);
     size_t count = 0;
-    for (const struct rebuffed *entry = list; entry < list + OWNERS_REBUFFED_MAX; entry++)
+    for (const struct rebuffed *entry = list; entry < list + TURNED_AWAY_MAX; entry++)
         count += !mono_is_due(entry->until, session->engine->now) &&
                  ip_equal(&entry->ip, &session->peer.ip);
-    return count < REMOTE_LOGINS_PER_HOST || owners_is_nearby(&session->peer);
+    return count < REMOTE_LOGINS_PER_HOST || turned_away_is_nearby(&session->peer);
 }
 
 // Returns the miner's entry; NULL if it gets none.
@@ -60,7 +61,7 @@ static struct rebuffed *note(const struct channel *channel, enum rebuff rebuff, 
     const struct stratum *stratum = session->engine;
     struct rebuffed *list = list_of(session, rebuff), *unused = NULL;
     struct mono_time until = mono_after(stratum->now.mono, lasts_ms);
-    for (struct rebuffed *entry = list; entry < list + OWNERS_REBUFFED_MAX; entry++) {
+    for (struct rebuffed *entry = list; entry < list + TURNED_AWAY_MAX; entry++) {
         if (is_entry_of(entry, channel, rebuff)) {
             entry->until = until;
             entry->count++;
@@ -83,12 +84,12 @@ static struct rebuffed *note(const struct channel *channel, enum rebuff rebuff, 
     return unused;
 }
 
-void owners_note_rebuff(const struct channel *channel, enum rebuff rebuff)
+void turned_away_add(const struct channel *channel, enum rebuff rebuff)
 {
     note(channel, rebuff, STRATUM_UNSERVED_MS);
 }
 
-void owners_note_ban(const struct channel *channel, enum stratum_close reason)
+void turned_away_note_ban(const struct channel *channel, enum stratum_close reason)
 {
     struct rebuffed *entry = note(channel, REBUFF_BAN, STRATUM_BANNED_MS);
     if (entry == NULL)
@@ -99,18 +100,18 @@ void owners_note_ban(const struct channel *channel, enum stratum_close reason)
 }
 
 // The entry of a ban stays, because a faulty miner often mines between two bans.
-void owners_note_first_share(const struct channel *channel)
+void turned_away_note_first_share(const struct channel *channel)
 {
     struct rebuffed *list = list_of(channel->session, REBUFF_BAN);
-    for (struct rebuffed *entry = list; entry < list + OWNERS_REBUFFED_MAX; entry++)
+    for (struct rebuffed *entry = list; entry < list + TURNED_AWAY_MAX; entry++)
         entry->has_mined |= is_entry_of(entry, channel, REBUFF_BAN);
-    owners_settle(channel, REBUFF_INVALID_SHARE);
+    turned_away_settle(channel, REBUFF_INVALID_SHARE);
 }
 
-void owners_settle(const struct channel *channel, enum rebuff rebuff)
+void turned_away_settle(const struct channel *channel, enum rebuff rebuff)
 {
     struct rebuffed *list = list_of(channel->session, rebuff);
-    for (struct rebuffed *entry = list; entry < list + OWNERS_REBUFFED_MAX; entry++) {
+    for (struct rebuffed *entry = list; entry < list + TURNED_AWAY_MAX; entry++) {
         if (is_entry_of(entry, channel, rebuff))
             entry->until.ms = 0;
     }
@@ -121,14 +122,14 @@ void stratum_turn_away(struct stratum *stratum, struct channel_id id, struct now
     engine_enter(stratum, now);
     const struct channel *channel = engine_channel(stratum, id);
     if (channel != NULL)
-        owners_note_rebuff(channel, REBUFF_NO_WORK);
+        turned_away_add(channel, REBUFF_NO_WORK);
     stratum_disconnect(stratum, id, now);
     engine_leave(stratum);
 }
 
 static void forget_group(struct rebuffed *list, enum stratum_group group)
 {
-    for (struct rebuffed *entry = list; entry < list + OWNERS_REBUFFED_MAX; entry++) {
+    for (struct rebuffed *entry = list; entry < list + TURNED_AWAY_MAX; entry++) {
         if (entry->group == group)
             entry->until.ms = 0;
     }
@@ -136,14 +137,14 @@ static void forget_group(struct rebuffed *list, enum stratum_group group)
 
 void stratum_forget_unserved(struct stratum *stratum, enum stratum_group group)
 {
-    forget_group(stratum->owners.nearby.of[REBUFF_NO_WORK], group);
-    forget_group(stratum->owners.remote.of[REBUFF_NO_WORK], group);
+    forget_group(stratum->turned_away.nearby.of[REBUFF_NO_WORK], group);
+    forget_group(stratum->turned_away.remote.of[REBUFF_NO_WORK], group);
 }
 
 static void add_counts(struct stratum_rebuffs *counts, const struct rebuffed_lists *lists,
                        int64_t logins_ms_min, struct now now)
 {
-    for (size_t i = 0; i < OWNERS_REBUFFED_MAX; i++) {
+    for (size_t i = 0; i < TURNED_AWAY_MAX; i++) {
         const struct rebuffed *login = &lists->of[REBUFF_LOGIN][i];
         int64_t logins_ms = login->until.ms - STRATUM_UNSERVED_MS - login->since.ms;
         counts->refused += !mono_is_due(login->until, now) && logins_ms >= logins_ms_min;
@@ -169,7 +170,7 @@ static void add_bans(struct stratum_rebuffs *counts, const struct stratum *strat
                      const struct rebuffed *list, struct now now)
 {
     const struct rebuffed *standing = NULL, *ended = NULL;
-    for (const struct rebuffed *entry = list; entry < list + OWNERS_REBUFFED_MAX; entry++) {
+    for (const struct rebuffed *entry = list; entry < list + TURNED_AWAY_MAX; entry++) {
         if (mono_is_due(entry->until, now))
             continue;
         bool stands = ban_is_banned(stratum->entrance.bans, &entry->ip, now.mono);
@@ -191,9 +192,9 @@ static void add_bans(struct stratum_rebuffs *counts, const struct stratum *strat
 static bool has_returned(const struct stratum *stratum, enum rebuff rebuff, struct now now)
 {
     struct mono_time end = mono_after(stratum->service.admitting_since, STRATUM_UNSERVED_MS);
-    for (size_t i = 0; i < OWNERS_REBUFFED_MAX; i++) {
-        const struct rebuffed *nearby = &stratum->owners.nearby.of[rebuff][i];
-        const struct rebuffed *remote = &stratum->owners.remote.of[rebuff][i];
+    for (size_t i = 0; i < TURNED_AWAY_MAX; i++) {
+        const struct rebuffed *nearby = &stratum->turned_away.nearby.of[rebuff][i];
+        const struct rebuffed *remote = &stratum->turned_away.remote.of[rebuff][i];
         if ((!mono_is_due(nearby->until, now) && nearby->since.ms < end.ms) ||
             (!mono_is_due(remote->until, now) && remote->since.ms < end.ms))
             return true;
@@ -206,21 +207,22 @@ struct stratum_turned_away stratum_turned_away(const struct stratum *stratum, st
     struct stratum_turned_away miners = {
         .has_refused_again = has_returned(stratum, REBUFF_LOGIN, now),
         .has_invalid_again = has_returned(stratum, REBUFF_INVALID_SHARE, now)};
-    add_counts(&miners.nearby, &stratum->owners.nearby, 0, now);
-    add_bans(&miners.nearby, stratum, stratum->owners.nearby.of[REBUFF_BAN], now);
+    add_counts(&miners.nearby, &stratum->turned_away.nearby, 0, now);
+    add_bans(&miners.nearby, stratum, stratum->turned_away.nearby.of[REBUFF_BAN], now);
     miners.all = miners.nearby;
-    add_bans(&miners.all, stratum, stratum->owners.remote.of[REBUFF_BAN], now);
-    add_counts(&miners.all, &stratum->owners.remote, REMOTE_LOGINS_MS_MIN, now);
+    add_bans(&miners.all, stratum, stratum->turned_away.remote.of[REBUFF_BAN], now);
+    add_counts(&miners.all, &stratum->turned_away.remote, REMOTE_LOGINS_MS_MIN, now);
     return miners;
 }
 
 const char *stratum_find_ban(const struct stratum *stratum, const struct script *payout,
                              const char *worker, struct wall_time since, struct now now)
 {
-    const struct rebuffed_lists *places[] = {&stratum->owners.nearby, &stratum->owners.remote};
-    for (size_t i = 0; i < (size_t)2 * OWNERS_REBUFFED_MAX; i++) {
+    const struct rebuffed_lists *places[] = {&stratum->turned_away.nearby,
+                                             &stratum->turned_away.remote};
+    for (size_t i = 0; i < (size_t)2 * TURNED_AWAY_MAX; i++) {
         const struct rebuffed *entry =
-            &places[i / OWNERS_REBUFFED_MAX]->of[REBUFF_BAN][i % OWNERS_REBUFFED_MAX];
+            &places[i / TURNED_AWAY_MAX]->of[REBUFF_BAN][i % TURNED_AWAY_MAX];
         if (entry->banned_at.ms > now.wall.ms - BAN_EXPLAINS_MS &&
             entry->banned_at.ms >= since.ms && script_equal(&entry->payout, payout) &&
             strcmp(entry->user.text + entry->user.worker_at, worker) == 0)

@@ -10,7 +10,7 @@
 #include "stratum/stratum.h"
 #include "stratum/login/user_name.h"
 
-#define OWNERS_REBUFFED_MAX 32
+#define TURNED_AWAY_MAX 32
 
 struct channel;
 
@@ -31,20 +31,20 @@ struct rebuffed {
     bool has_mined; // it has mined since banned_at
 };
 
-struct owners {
+struct turned_away {
     struct rebuffed_lists {
-        struct rebuffed of[REBUFFS_COUNT][OWNERS_REBUFFED_MAX];
+        struct rebuffed of[REBUFFS_COUNT][TURNED_AWAY_MAX];
     } nearby, remote;
 };
 
 // True if the miner is in the node's own network, and is no guest.
-bool owners_is_nearby(const struct stratum_peer *peer);
-// Records that the miner was turned away for this reason. owners_settle clears that record.
-void owners_note_rebuff(const struct channel *channel, enum rebuff rebuff);
-void owners_settle(const struct channel *channel, enum rebuff rebuff);
+bool turned_away_is_nearby(const struct stratum_peer *peer);
+// Records that the miner was turned away for this reason. turned_away_settle clears that record.
+void turned_away_add(const struct channel *channel, enum rebuff rebuff);
+void turned_away_settle(const struct channel *channel, enum rebuff rebuff);
 // The engine has banned the miner's address for its offence.
-void owners_note_ban(const struct channel *channel, enum stratum_close reason);
+void turned_away_note_ban(const struct channel *channel, enum stratum_close reason);
 // The engine has accepted the first share of this channel.
-void owners_note_first_share(const struct channel *channel);
+void turned_away_note_first_share(const struct channel *channel);
 
 #endif

@@ -53,12 +53,12 @@ void channel_close(struct channel *channel, enum stratum_close reason)
     struct stratum_session_view view;
     if (reason == STRATUM_CLOSE_DISCONNECTED || reason == STRATUM_CLOSE_RESUMED ||
         reason == STRATUM_CLOSE_INVALID_SHARES)
-        watch_note_hang_up(channel);
+        screening_note_hang_up(channel);
     channel->is_closed = true;
     stratum->channels_authorized -= channel->is_authorized ? 1 : 0;
     feed_leave(channel);
-    report_worker_rate(channel);
-    report_channel(channel, stratum->now, &view);
+    views_report_rate(channel);
+    views_fill_channel(channel, stratum->now, &view);
     schedule_remove(&stratum->channels_schedule, &channel->node);
     stratum->events.session_closed(stratum->events.context, &view, reason);
 }
@@ -114,7 +114,7 @@ static struct mono_time next_deadline(const struct channel *channel)
     if (!channel->is_mining || channel->session->queued > 0 || !split_has_work(channel))
         return channel->switch_at;
     return mono_min(mono_min(channel->job_until, channel->switch_at),
-                    mono_min(vardiff_deadline(&channel->vardiff), watch_deadline(channel)));
+                    mono_min(vardiff_deadline(&channel->vardiff), screening_deadline(channel)));
 }
 
 void channel_reschedule(struct channel *channel)
@@ -136,8 +136,8 @@ void channel_tick(struct channel *channel)
     if (channel->is_closed)
         return;
     if (now.ms - channel->rate_sent_at.ms >= RATE_REPORT_MS)
-        report_worker_rate(channel);
-    watch_tick(channel);
+        views_report_rate(channel);
+    screening_tick(channel);
     assign_adjust(channel);
     if (now.ms >= channel->job_until.ms && !channel->is_job_due)
         assign_job(channel, false);

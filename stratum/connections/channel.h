@@ -102,7 +102,7 @@ struct channel {
     double difficulty_sent;
     struct vardiff vardiff;
     struct asic_floor floor;
-    struct watch watch;
+    struct screening screening;
 
     struct mono_time job_until; // The next job is due then.
     struct mono_time switch_at; // Its current slice of the split ends then.

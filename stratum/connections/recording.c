@@ -237,9 +237,9 @@ void recording_note_line(struct session *session, const char *text, size_t size)
 
 void recording_note_output(struct session *session, const struct buffer *lines)
 {
-    struct text_span rest = {(const char *)lines->data, lines->size};
-    while (session->recorded != NULL && session->protocol == SESSION_V1 && rest.size > 0)
-        add(session, RECORDED_SENT, plain_text_line(&rest));
+    struct text_span remainder = {(const char *)lines->data, lines->size};
+    while (session->recorded != NULL && session->protocol == SESSION_V1 && remainder.size > 0)
+        add(session, RECORDED_SENT, plain_text_line(&remainder));
 }
 
 void recording_note_frame(struct session *session, const struct v2_frame *frame, enum recorded kind)

@@ -356,7 +356,7 @@ void session_offend(struct channel *channel, enum ban_offence offence, enum stra
     log_event(stratum->env->log, level, "stratum", "address banned",
               LOG_TEXT("address", session->peer.text), LOG_TEXT("why", stratum_close_text(reason)),
               LOG_I64("seconds", stratum->config.ban_ms / 1000));
-    owners_note_ban(channel, reason);
+    turned_away_note_ban(channel, reason);
     session_close(session, reason);
 }
 

@@ -25,7 +25,8 @@ struct stratum_refused_device device_describe(const struct channel *channel, con
     struct stratum_refused_device device = {.time = channel->session->engine->now.wall,
                                             .kind = channel->session->kind->name,
                                             .is_guest = channel->session->peer.is_guest,
-                                            .is_nearby = owners_is_nearby(&channel->session->peer)};
+                                            .is_nearby =
+                                                turned_away_is_nearby(&channel->session->peer)};
     _Static_assert(sizeof(device.aux_address) >= ADDRESS_SIZE_MAX, "has room for an address");
     if (aux != NULL)
         address_encode(&aux->params, &channel->payee.aux, device.aux_address);
@@ -40,7 +41,7 @@ struct stratum_refused_device device_describe(const struct channel *channel, con
 static void record(const struct channel *channel, const struct stratum_refused_device *device)
 {
     struct stratum *stratum = channel->session->engine;
-    owners_settle(channel, REBUFF_INVALID_SHARE); // this report explains them
+    turned_away_settle(channel, REBUFF_INVALID_SHARE); // this report explains them
     if (refused_ring_add(&session_entrance(channel->session)->refused, device, stratum->now.mono) ||
         (channel->session->kind->failover == MINER_FAILS_ON_ERROR && !device->is_diverted))
         stratum->events.device_refused(stratum->events.context, device);
@@ -97,7 +98,7 @@ uint32_t device_coinbase_allowed(const struct channel *channel, bool presumes)
 {
     return device_lower_limit(
         is_trusted(channel) ? 0 : limit_in(channel, channel->feed->work, presumes),
-        watch_coinbase_max(channel));
+        screening_coinbase_max(channel));
 }
 
 static bool is_within(const struct channel *channel, const struct workbase *work, uint32_t most)
@@ -112,7 +113,7 @@ static bool fits_table(const struct channel *channel, const struct workbase *wor
 
 static bool fits_verdict(const struct channel *channel, const struct workbase *work)
 {
-    return is_within(channel, work, watch_coinbase_max(channel));
+    return is_within(channel, work, screening_coinbase_max(channel));
 }
 
 bool device_fits_work(const struct channel *channel, const struct workbase *work)
@@ -205,7 +206,7 @@ void device_report_foreign_coinbase(const struct channel *channel, size_t size, 
 {
     struct stratum_refused_device device = device_describe(channel, reason);
     uint32_t most = device_coinbase_allowed(channel, true);
-    if (most != watch_coinbase_max(channel))
+    if (most != screening_coinbase_max(channel))
         set_limit(&device, channel->session->kind, size, most);
     report(channel, device, "");
 }
@@ -224,7 +225,7 @@ static void explain_table(const struct channel *channel, const struct workbase *
                      kind->drops_long_jobs ? "ignore all jobs" : "send invalid shares");
 }
 
-static void explain_verdict(const struct channel *channel, const struct watch_verdict *verdict,
+static void explain_verdict(const struct channel *channel, const struct screening_verdict *verdict,
                             struct stratum_refused_device *device, struct error *text)
 {
     static const char *const symptoms[STRATUM_SYMPTOMS_COUNT] = {
@@ -233,7 +234,7 @@ static void explain_verdict(const struct channel *channel, const struct watch_ve
         [STRATUM_SYMPTOM_SILENT] = "sends no shares",
         [STRATUM_SYMPTOM_DISCONNECTS] = "disconnects"};
     device->coinbase_size = verdict->size;
-    device->coinbase_good = channel->watch.proven;
+    device->coinbase_good = channel->screening.proven;
     device->symptom = verdict->symptom;
     error_append(text, "it %s with a coinbase of %u bytes", symptoms[verdict->symptom],
                  verdict->size);
@@ -262,14 +263,14 @@ static struct stratum_refused_device describe_unfit(const struct channel *channe
     if (fits_verdict(channel, work))
         explain_table(channel, work, &device, &text);
     else
-        explain_verdict(channel, &channel->watch.verdict, &device, &text);
+        explain_verdict(channel, &channel->screening.verdict, &device, &text);
     error_append(&text, ". %s%s", find_remedy(channel, device.coinbase_size).text,
                  solo_remedy(channel, work));
     set_reason(&device, &text);
     return device;
 }
 
-void device_report_namesake(const struct channel *channel, const struct watch_verdict *verdict)
+void device_report_namesake(const struct channel *channel, const struct screening_verdict *verdict)
 {
     struct stratum_refused_device device = device_describe(channel, "");
     struct error text;
@@ -307,7 +308,7 @@ static bool review_diverted(struct channel *channel)
         return false;
     if (device_fits_work(channel, work))
         return now_ms - channel->unfit_at.ms >= RECALL_MS ||
-               (is_trusted(channel) && watch_coinbase_max(channel) == 0);
+               (is_trusted(channel) && screening_coinbase_max(channel) == 0);
     if (now_ms / RELIST_MS != channel->unfit_at.ms / RELIST_MS) {
         struct stratum_refused_device device = describe_unfit(channel, work, true);
         record(channel, &device);
@@ -322,9 +323,9 @@ bool device_check(struct channel *channel, const struct request_id *id)
     const struct workbase *work = channel->feed->work;
     bool is_own = channel->feed == stratum->own;
     if (!channel->is_mining) {
-        watch_begin(channel);
+        screening_begin(channel);
     } else if (channel->is_diverted && review_diverted(channel)) {
-        channel->watch.has_worked = false;
+        channel->screening.has_worked = false;
         split_recall(channel);
         return false;
     }
@@ -433,7 +434,7 @@ bool device_is_still_refused(const struct channel *channel, const struct refused
 {
     const struct stratum *stratum = channel->session->engine;
     const struct stratum_refused_device *device = &refusal->device;
-    int64_t lasts_ms = device->is_guest ? stratum->config.ban_ms : WATCH_VERDICT_MS;
+    int64_t lasts_ms = device->is_guest ? stratum->config.ban_ms : SCREENING_VERDICT_MS;
     return !device_fits(channel) ||
            (device->symptom != STRATUM_SYMPTOM_NONE &&
             !suspects_is_ambiguous(channel, device->coinbase_size) &&

@@ -33,7 +33,7 @@ bool device_check(struct channel *channel, const struct request_id *id);
 // Refuses a device whose shares are all invalid, even on this short job.
 void device_refuse_broken(struct channel *channel, const struct job *control);
 // Lists a verdict that may concern another device with the same name, and leaves this one mining.
-void device_report_namesake(const struct channel *channel, const struct watch_verdict *verdict);
+void device_report_namesake(const struct channel *channel, const struct screening_verdict *verdict);
 // Takes the device off the list of refused miners. Call it for a valid share on a job of the pool.
 void device_note_working(const struct channel *channel);
 // Returns the size of the largest coinbase that the device accepts, or 0 if no limit is known.

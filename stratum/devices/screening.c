@@ -22,10 +22,10 @@
 
 // The first control costs a miner that wakes from a pause one share. The last one only shows that
 // it is still awake. Some miners take a minute to change jobs, so one long turn outlasts that.
-static const struct watch_round {
+static const struct screening_round {
     uint32_t long_min_ms;
     uint8_t control_shares;
-} rounds[WATCH_ROUNDS] = {{SILENCE_MS, 1}, {20000, 3}, {20000, 6}, {20000, 9}, {65000, 1}};
+} rounds[SCREENING_ROUNDS] = {{SILENCE_MS, 1}, {20000, 3}, {20000, 6}, {20000, 9}, {65000, 1}};
 
 static struct mono_time now_of(const struct channel *channel)
 {
@@ -46,39 +46,40 @@ static bool is_own(const struct channel *channel, const struct job *job)
 static bool is_long(const struct channel *channel, const struct job *job)
 {
     size_t size = job_coinbase_size(job);
-    return size > channel->watch.proven && !channel->is_standard && !job->commitment.is_solo &&
+    return size > channel->screening.proven && !channel->is_standard && !job->commitment.is_solo &&
            (size > COINBASE_SURE || channel->is_device_overridden);
 }
 
 static bool is_of_turn(const struct channel *channel, const struct sent_job *sent)
 {
-    return job_made(sent, now_of(channel)).ms >= channel->watch.turn_begun.ms;
+    return job_made(sent, now_of(channel)).ms >= channel->screening.turn_begun.ms;
 }
 
 static bool is_control(const struct channel *channel, const struct sent_job *sent)
 {
-    const struct watch *watch = &channel->watch;
-    return watch->test.is_control && sent->job->commitment.is_solo && is_of_turn(channel, sent) &&
-           job_coinbase_size(sent->job) < watch->test.size;
+    const struct screening *screening = &channel->screening;
+    return screening->test.is_control && sent->job->commitment.is_solo &&
+           is_of_turn(channel, sent) && job_coinbase_size(sent->job) < screening->test.size;
 }
 
-static void set_clock(struct watch *watch, bool is_running, struct mono_time now)
+static void set_clock(struct screening *screening, bool is_running, struct mono_time now)
 {
-    int64_t spent_ms = watch->spent_ms + (watch->is_running ? now.ms - watch->counted_at.ms : 0);
-    watch->spent_ms = spent_ms < UINT32_MAX ? (uint32_t)spent_ms : UINT32_MAX;
-    watch->counted_at = now;
-    watch->is_running = is_running;
+    int64_t spent_ms =
+        screening->spent_ms + (screening->is_running ? now.ms - screening->counted_at.ms : 0);
+    screening->spent_ms = spent_ms < UINT32_MAX ? (uint32_t)spent_ms : UINT32_MAX;
+    screening->counted_at = now;
+    screening->is_running = is_running;
 }
 
 // The clock starts with the next job.
 static void begin_turn(struct channel *channel, bool is_for_control)
 {
-    struct watch *watch = &channel->watch;
-    watch->test.is_control = is_for_control;
-    watch->turn_begun = now_of(channel);
-    watch->is_running = false;
-    watch->spent_ms = 0;
-    watch->shares = 0;
+    struct screening *screening = &channel->screening;
+    screening->test.is_control = is_for_control;
+    screening->turn_begun = now_of(channel);
+    screening->is_running = false;
+    screening->spent_ms = 0;
+    screening->shares = 0;
 }
 
 static void want_job(struct channel *channel)
@@ -90,41 +91,42 @@ static void want_job(struct channel *channel)
 
 static void end_test(struct channel *channel)
 {
-    struct watch *watch = &channel->watch;
-    if (watch->is_inherited)
+    struct screening *screening = &channel->screening;
+    if (screening->is_inherited)
         suspects_drop_test(channel);
-    watch->is_inherited = false;
-    watch->test.round = 0;
-    watch->test.symptom = STRATUM_SYMPTOM_NONE;
+    screening->is_inherited = false;
+    screening->test.round = 0;
+    screening->test.symptom = STRATUM_SYMPTOM_NONE;
     begin_turn(channel, false);
 }
 
 // Firmware may stop or hang up because its shares are rejected, so those tell the most.
 static void fail_long_turn(struct channel *channel, enum stratum_symptom symptom)
 {
-    struct watch *watch = &channel->watch;
-    watch->test.symptom = (uint8_t)(watch->shares > 0 ? STRATUM_SYMPTOM_SPOILS : symptom);
+    struct screening *screening = &channel->screening;
+    screening->test.symptom = (uint8_t)(screening->shares > 0 ? STRATUM_SYMPTOM_SPOILS : symptom);
     begin_turn(channel, true);
 }
 
-static void give_verdict(struct channel *channel, struct watch_verdict verdict)
+static void give_verdict(struct channel *channel, struct screening_verdict verdict)
 {
-    struct watch *watch = &channel->watch;
-    if (watch->is_inherited && suspects_is_ambiguous(channel, verdict.size)) {
+    struct screening *screening = &channel->screening;
+    if (screening->is_inherited && suspects_is_ambiguous(channel, verdict.size)) {
         device_report_namesake(channel, &verdict);
     } else {
         verdict.until = suspects_keep_verdict(channel, &verdict);
-        watch->verdict = verdict;
+        screening->verdict = verdict;
     }
-    watch->spoiled = 0;
+    screening->spoiled = 0;
     end_test(channel);
     split_choose(channel);
     want_job(channel);
 }
 
-void watch_begin(struct channel *channel)
+void screening_begin(struct channel *channel)
 {
-    channel->watch = (struct watch){.device = suspects_key(channel), .turn_begun = channel->opened};
+    channel->screening =
+        (struct screening){.device = suspects_key(channel), .turn_begun = channel->opened};
     if (!channel->is_standard)
         suspects_recall(channel);
 }
@@ -142,7 +144,7 @@ static bool may_have_too_hard_job(const struct channel *channel)
 static bool is_probably_slow(const struct channel *channel)
 {
     return may_have_too_hard_job(channel) &&
-           suspects_is_ambiguous(channel, channel->watch.test.size);
+           suspects_is_ambiguous(channel, channel->screening.test.size);
 }
 
 // A control has no grains that limit its difficulty, so a miner that leaves for this would pass it.
@@ -155,18 +157,19 @@ static bool has_too_easy_job(const struct channel *channel)
 // True if the connection has had only one turn, and for longer than a probe stays.
 static bool has_stayed_in_first_turn(const struct channel *channel)
 {
-    return channel->watch.turn_begun.ms == channel->opened.ms &&
+    return channel->screening.turn_begun.ms == channel->opened.ms &&
            now_of(channel).ms - channel->opened.ms > PROBE_MS;
 }
 
 // The hang-up of a device that has crashed may show only when the control is written to it. So one
 // before the control's first share belongs to the long turn, if the connection has had one.
-void watch_note_hang_up(struct channel *channel)
+void screening_note_hang_up(struct channel *channel)
 {
-    struct watch *watch = &channel->watch;
-    if (!channel->is_mining || !(watch->is_running || watch->test.is_control))
+    struct screening *screening = &channel->screening;
+    if (!channel->is_mining || !(screening->is_running || screening->test.is_control))
         return;
-    if (watch->test.is_control && (watch->shares > 0 || has_stayed_in_first_turn(channel))) {
+    if (screening->test.is_control &&
+        (screening->shares > 0 || has_stayed_in_first_turn(channel))) {
         end_test(channel);
         return;
     }
@@ -175,130 +178,133 @@ void watch_note_hang_up(struct channel *channel)
     // The node sends a miner away that keeps hashing a stale job.
     bool is_sent_away = channel->rejects_since.ms != MONO_NEVER.ms && channel->reject_tier > 0;
     // A single hang-up is too common to be worth a control, or to outweigh whole rounds.
-    bool is_first_after_rounds = watch->test.round > 0 && !watch->is_inherited;
+    bool is_first_after_rounds = screening->test.round > 0 && !screening->is_inherited;
     enum stratum_symptom symptom =
-        is_first_after_rounds ? watch->test.symptom : STRATUM_SYMPTOM_DISCONNECTS;
-    if (!watch->test.is_control && (watch->is_inherited || watch->test.round > 0))
+        is_first_after_rounds ? screening->test.symptom : STRATUM_SYMPTOM_DISCONNECTS;
+    if (!screening->test.is_control && (screening->is_inherited || screening->test.round > 0))
         fail_long_turn(channel, is_sent_away ? STRATUM_SYMPTOM_SILENT : symptom);
-    else if (watch->test.symptom == STRATUM_SYMPTOM_SILENT)
-        watch->test.symptom = (uint8_t)symptom;
-    suspects_keep_test(channel, &watch->test);
+    else if (screening->test.symptom == STRATUM_SYMPTOM_SILENT)
+        screening->test.symptom = (uint8_t)symptom;
+    suspects_keep_test(channel, &screening->test);
 }
 
-void watch_note_job(struct channel *channel, const struct sent_job *sent)
+void screening_note_job(struct channel *channel, const struct sent_job *sent)
 {
-    struct watch *watch = &channel->watch;
-    if (watch->test.is_control && is_own(channel, sent->job)) {
-        watch->lacks_control = !is_control(channel, sent);
-        if (watch->lacks_control)
+    struct screening *screening = &channel->screening;
+    if (screening->test.is_control && is_own(channel, sent->job)) {
+        screening->lacks_control = !is_control(channel, sent);
+        if (screening->lacks_control)
             end_test(channel);
     }
     bool is_tested = is_own(channel, sent->job) && is_long(channel, sent->job);
     if (is_tested)
-        watch->test.size = (uint32_t)job_coinbase_size(sent->job);
-    set_clock(watch, is_tested || is_control(channel, sent), now_of(channel));
+        screening->test.size = (uint32_t)job_coinbase_size(sent->job);
+    set_clock(screening, is_tested || is_control(channel, sent), now_of(channel));
 }
 
 // The newest job can be longer than the one that was proven.
 static void acquit(struct channel *channel)
 {
-    struct watch *watch = &channel->watch;
-    bool had_control = watch->test.is_control;
-    watch->spoiled = 0;
-    watch->unanswered = 0;
-    watch->test.lapses = 0;
-    if (watch->proven >= watch->verdict.size)
-        watch->verdict.size = 0;
+    struct screening *screening = &channel->screening;
+    bool had_control = screening->test.is_control;
+    screening->spoiled = 0;
+    screening->unanswered = 0;
+    screening->test.lapses = 0;
+    if (screening->proven >= screening->verdict.size)
+        screening->verdict.size = 0;
     end_test(channel);
     if (had_control)
         want_job(channel);
     else if (channel->jobs.count > 0)
-        watch_note_job(channel, &channel->jobs.items[0]);
+        screening_note_job(channel, &channel->jobs.items[0]);
     channel_reschedule(channel);
 }
 
 static void pass_control(struct channel *channel)
 {
-    struct watch *watch = &channel->watch;
-    if (watch->test.round == WATCH_ROUNDS - 1) {
-        give_verdict(channel, (struct watch_verdict){.size = watch->test.size,
-                                                     .symptom = watch->test.symptom});
+    struct screening *screening = &channel->screening;
+    if (screening->test.round == SCREENING_ROUNDS - 1) {
+        give_verdict(channel, (struct screening_verdict){.size = screening->test.size,
+                                                         .symptom = screening->test.symptom});
         return;
     }
-    set_clock(watch, false, now_of(channel));
-    watch->control_ms = watch->spent_ms;
-    watch->unanswered = 0;
-    watch->test.round++;
+    set_clock(screening, false, now_of(channel));
+    screening->control_ms = screening->spent_ms;
+    screening->unanswered = 0;
+    screening->test.round++;
     // After a crash, the device is back before its old connection ends. It then finds the next
     // control waiting.
-    if (watch->is_inherited && !suspects_is_ambiguous(channel, watch->test.size))
-        suspects_keep_test(channel, &watch->test);
+    if (screening->is_inherited && !suspects_is_ambiguous(channel, screening->test.size))
+        suspects_keep_test(channel, &screening->test);
     begin_turn(channel, false);
     want_job(channel);
 }
 
 static void note_valid(struct channel *channel, const struct sent_job *sent)
 {
-    struct watch *watch = &channel->watch;
+    struct screening *screening = &channel->screening;
     uint32_t size = (uint32_t)job_coinbase_size(sent->job);
     bool was_long = is_long(channel, sent->job);
-    watch->proven = size > watch->proven ? size : watch->proven;
+    screening->proven = size > screening->proven ? size : screening->proven;
     suspects_note_valid(channel, size);
-    if (!watch->has_worked && !channel->is_diverted && is_own(channel, sent->job) &&
+    if (!screening->has_worked && !channel->is_diverted && is_own(channel, sent->job) &&
         !sent->job->commitment.is_solo) {
-        watch->has_worked = true;
+        screening->has_worked = true;
         device_note_working(channel);
     }
     if (was_long)
         acquit(channel);
     else if (is_control(channel, sent) &&
-             ++watch->shares >= rounds[watch->test.round].control_shares)
+             ++screening->shares >= rounds[screening->test.round].control_shares)
         pass_control(channel);
 }
 
 static void note_invalid_long(struct channel *channel, const struct sent_job *sent, bool is_spoiled)
 {
-    struct watch *watch = &channel->watch;
+    struct screening *screening = &channel->screening;
     if (is_spoiled)
-        count_up(&watch->spoiled);
-    if (watch->spoiled >= SPOILED_SHARES && (watch->lacks_control || !is_own(channel, sent->job))) {
-        give_verdict(channel, (struct watch_verdict){.size = (uint32_t)job_coinbase_size(sent->job),
-                                                     .symptom = STRATUM_SYMPTOM_SPOILS,
-                                                     .lacks_control = true});
-    } else if (watch->is_running && !watch->test.is_control && is_of_turn(channel, sent) &&
-               ++watch->shares >= INVALID_SHARES) {
+        count_up(&screening->spoiled);
+    if (screening->spoiled >= SPOILED_SHARES &&
+        (screening->lacks_control || !is_own(channel, sent->job))) {
+        give_verdict(channel,
+                     (struct screening_verdict){.size = (uint32_t)job_coinbase_size(sent->job),
+                                                .symptom = STRATUM_SYMPTOM_SPOILS,
+                                                .lacks_control = true});
+    } else if (screening->is_running && !screening->test.is_control && is_of_turn(channel, sent) &&
+               ++screening->shares >= INVALID_SHARES) {
         fail_long_turn(channel, STRATUM_SYMPTOM_SPOILS);
         want_job(channel);
     }
 }
 
-void watch_note_share(struct channel *channel, const struct sent_job *sent, enum watch_share share)
+void screening_note_share(struct channel *channel, const struct sent_job *sent,
+                          enum screening_share share)
 {
-    const struct watch *watch = &channel->watch;
+    const struct screening *screening = &channel->screening;
     if (!channel->is_mining || channel->is_closed || channel->is_standard)
         return;
-    if (share == WATCH_VALID) {
+    if (share == SCREENING_VALID) {
         note_valid(channel, sent);
     } else if (is_long(channel, sent->job)) {
-        note_invalid_long(channel, sent, share == WATCH_SPOILED);
+        note_invalid_long(channel, sent, share == SCREENING_SPOILED);
     } else if (is_control(channel, sent)) {
         end_test(channel);
-        if (watch->proven == 0 && watch->spoiled >= SPOILED_SHARES)
+        if (screening->proven == 0 && screening->spoiled >= SPOILED_SHARES)
             device_refuse_broken(channel, sent->job);
         else
             want_job(channel);
     }
 }
 
-bool watch_excuses(const struct channel *channel, const struct job *job)
+bool screening_excuses(const struct channel *channel, const struct job *job)
 {
     return channel->is_mining && !channel->session->peer.is_guest && is_long(channel, job) &&
-           channel->watch.spoiled < EXCUSED_SHARES;
+           channel->screening.spoiled < EXCUSED_SHARES;
 }
 
-static bool is_maybe_idle(const struct watch *watch)
+static bool is_maybe_idle(const struct screening *screening)
 {
-    return watch->test.round == 0 && watch->test.symptom == STRATUM_SYMPTOM_SILENT;
+    return screening->test.round == 0 && screening->test.symptom == STRATUM_SYMPTOM_SILENT;
 }
 
 // The silence that is normal for a miner whose difficulty cannot fall.
@@ -314,57 +320,58 @@ static double slow_silence_ms(const struct channel *channel)
 
 static double turn_ms(const struct channel *channel)
 {
-    const struct watch *watch = &channel->watch;
-    const struct watch_test *test = &watch->test;
+    const struct screening *screening = &channel->screening;
+    const struct screening_test *test = &screening->test;
     double scale = fmax(1, USUAL_RATE / channel->vardiff.rate_wanted);
     uint32_t long_ms = rounds[test->round].long_min_ms;
     if (test->is_control) {
-        unsigned tries = is_maybe_idle(watch) ? 1 : test->lapses + 1u;
-        return scale * (watch->shares + 1) * (double)backoff_after(tries, SILENCE_MS, SLOW_MAX_MS);
+        unsigned tries = is_maybe_idle(screening) ? 1 : test->lapses + 1u;
+        return scale * (screening->shares + 1) *
+               (double)backoff_after(tries, SILENCE_MS, SLOW_MAX_MS);
     }
     if (test->round == 0)
-        return fmax(scale * (double)backoff_after(watch->unanswered + 1u, long_ms, IDLE_MAX_MS),
+        return fmax(scale * (double)backoff_after(screening->unanswered + 1u, long_ms, IDLE_MAX_MS),
                     slow_silence_ms(channel));
-    return fmax(scale * long_ms, LONG_FACTOR * (double)watch->control_ms);
+    return fmax(scale * long_ms, LONG_FACTOR * (double)screening->control_ms);
 }
 
-struct mono_time watch_deadline(const struct channel *channel)
+struct mono_time screening_deadline(const struct channel *channel)
 {
-    const struct watch *watch = &channel->watch;
-    if (!watch->is_running)
+    const struct screening *screening = &channel->screening;
+    if (!screening->is_running)
         return MONO_NEVER;
-    double left_ms = fmin(turn_ms(channel), UINT32_MAX) - watch->spent_ms;
-    return mono_after(watch->counted_at, (int64_t)fmax(left_ms, 0));
+    double left_ms = fmin(turn_ms(channel), UINT32_MAX) - screening->spent_ms;
+    return mono_after(screening->counted_at, (int64_t)fmax(left_ms, 0));
 }
 
 // Easier shares shorten the rest of the test. Vardiff undoes this afterwards.
 static void hurry(struct channel *channel)
 {
-    const struct watch *watch = &channel->watch;
+    const struct screening *screening = &channel->screening;
     struct vardiff *vardiff = &channel->vardiff;
-    if (!vardiff->is_fixed && watch->test.round > 0 && vardiff->rate_expected < BRISK_RATE)
+    if (!vardiff->is_fixed && screening->test.round > 0 && vardiff->rate_expected < BRISK_RATE)
         vardiff_sent(vardiff, vardiff->difficulty / HURRY_FACTOR, vardiff->ceiling,
                      now_of(channel));
 }
 
 // A test stands still while the coinbase is short, and must not keep the difficulty low then.
-bool watch_allows_difficulty(const struct channel *channel, double *wanted)
+bool screening_allows_difficulty(const struct channel *channel, double *wanted)
 {
-    if (channel->watch.test.round == 0 ||
-        now_of(channel).ms - channel->watch.turn_begun.ms > IDLE_MAX_MS ||
+    if (channel->screening.test.round == 0 ||
+        now_of(channel).ms - channel->screening.turn_begun.ms > IDLE_MAX_MS ||
         *wanted < channel->vardiff.difficulty)
         return true;
     *wanted /= HURRY_FACTOR;
     return *wanted >= 2 * channel->vardiff.difficulty;
 }
 
-void watch_tick(struct channel *channel)
+void screening_tick(struct channel *channel)
 {
-    struct watch *watch = &channel->watch;
-    if (now_of(channel).ms < watch_deadline(channel).ms)
+    struct screening *screening = &channel->screening;
+    if (now_of(channel).ms < screening_deadline(channel).ms)
         return;
-    if (watch->test.is_control) {
-        count_up(is_maybe_idle(watch) ? &watch->unanswered : &watch->test.lapses);
+    if (screening->test.is_control) {
+        count_up(is_maybe_idle(screening) ? &screening->unanswered : &screening->test.lapses);
         end_test(channel);
     } else {
         fail_long_turn(channel, STRATUM_SYMPTOM_SILENT);
@@ -373,16 +380,16 @@ void watch_tick(struct channel *channel)
     want_job(channel);
 }
 
-bool watch_wants_control(const struct channel *channel)
+bool screening_wants_control(const struct channel *channel)
 {
-    return channel->watch.test.is_control && channel->feed == channel->session->engine->own;
+    return channel->screening.test.is_control && channel->feed == channel->session->engine->own;
 }
 
-uint32_t watch_coinbase_max(const struct channel *channel)
+uint32_t screening_coinbase_max(const struct channel *channel)
 {
-    const struct watch *watch = &channel->watch;
-    if (watch->verdict.size == 0 || now_of(channel).ms >= watch->verdict.until.ms)
+    const struct screening *screening = &channel->screening;
+    if (screening->verdict.size == 0 || now_of(channel).ms >= screening->verdict.until.ms)
         return 0;
-    uint32_t shorter = watch->verdict.size - watch->verdict.size / SIMILAR_PART;
-    return shorter > watch->proven ? shorter : watch->proven;
+    uint32_t shorter = screening->verdict.size - screening->verdict.size / SIMILAR_PART;
+    return shorter > screening->proven ? shorter : screening->proven;
 }

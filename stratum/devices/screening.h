@@ -1,6 +1,6 @@
 // Finds devices that fail on long coinbases, by comparing them with short ones
-// (docs/development/jobs.md, "The watch"). device.c acts on the verdict, and suspects.h keeps the
-// evidence between connections.
+// (docs/development/jobs.md, "The screening"). device.c acts on the verdict, and suspects.h keeps
+// the evidence between connections.
 //
 // A job is *long* if its coinbase is longer than any that gave a valid share. A *control* is a solo
 // job. A test has five rounds, each with a turn of long jobs and a turn of controls:
@@ -21,11 +21,11 @@
 
 #include "stratum/jobs/job.h"
 
-#define WATCH_ROUNDS     5
-#define WATCH_VERDICT_MS 3600000 // duration of the first verdict on a device
+#define SCREENING_ROUNDS     5
+#define SCREENING_VERDICT_MS 3600000 // duration of the first verdict on a device
 
 // The progress of a test.
-struct watch_test {
+struct screening_test {
     uint32_t size; // coinbase size of the latest long job
     uint8_t round;
     uint8_t symptom; // enum stratum_symptom, of the latest long turn
@@ -33,7 +33,7 @@ struct watch_test {
     bool is_control;
 };
 
-struct watch_verdict {
+struct screening_verdict {
     struct mono_time until;
     uint32_t size; // coinbase size on which the device failed; 0: no verdict
     uint8_t symptom;
@@ -41,17 +41,17 @@ struct watch_verdict {
 };
 
 // Part of each channel; all zeros at first.
-struct watch {
+struct screening {
     uint64_t device; // its key among the suspects
-    struct watch_verdict verdict;
-    struct watch_test test;
+    struct screening_verdict verdict;
+    struct screening_test test;
     struct mono_time turn_begun;
     struct mono_time counted_at; // spent_ms is counted up to this time
     uint32_t spent_ms;           // time spent in this turn
     uint32_t control_ms;         // duration of the previous control turn
     uint32_t proven;             // bytes of the longest coinbase that gave a valid share
     uint8_t shares;     // in this turn: invalid shares of long jobs, or valid shares of controls
-    uint8_t spoiled;    // WATCH_SPOILED shares since the last valid share on a long job
+    uint8_t spoiled;    // SCREENING_SPOILED shares since the last valid share on a long job
     uint8_t unanswered; // first-round controls that got no share
     bool is_running;
     bool has_worked; // it mined for the pool since its login or its return from the fall-back pool
@@ -59,30 +59,31 @@ struct watch {
     bool lacks_control; // the node could not provide a control job at the last request
 };
 
-enum watch_share {
-    WATCH_VALID, // it meets its target, even if it is stale
-    WATCH_MISSED,
-    WATCH_SPOILED, // it misses by so much that the device has hashed another header
+enum screening_share {
+    SCREENING_VALID, // it meets its target, even if it is stale
+    SCREENING_MISSED,
+    SCREENING_SPOILED, // it misses by so much that the device has hashed another header
 };
 
 // Call it once user name and user agent are known: continues with the evidence on this device.
-void watch_begin(struct channel *channel);
+void screening_begin(struct channel *channel);
 // The miner has ended its connection or channel, or has lost it through rejected shares.
-void watch_note_hang_up(struct channel *channel);
+void screening_note_hang_up(struct channel *channel);
 // Records that this job is sent to the miner.
-void watch_note_job(struct channel *channel, const struct sent_job *sent);
+void screening_note_job(struct channel *channel, const struct sent_job *sent);
 // Call it after the answer. May refuse the miner.
-void watch_note_share(struct channel *channel, const struct sent_job *sent, enum watch_share share);
+void screening_note_share(struct channel *channel, const struct sent_job *sent,
+                          enum screening_share share);
 // True if a spoiled share of this job must not count towards a ban, which would end a site's tests.
-bool watch_excuses(const struct channel *channel, const struct job *job);
-struct mono_time watch_deadline(const struct channel *channel);
-void watch_tick(struct channel *channel);
+bool screening_excuses(const struct channel *channel, const struct job *job);
+struct mono_time screening_deadline(const struct channel *channel);
+void screening_tick(struct channel *channel);
 
 // A test needs frequent shares at a steady difficulty. Reduces an increase that vardiff wants, or
 // returns false to prevent it.
-bool watch_allows_difficulty(const struct channel *channel, double *wanted);
-bool watch_wants_control(const struct channel *channel);
+bool screening_allows_difficulty(const struct channel *channel, double *wanted);
+bool screening_wants_control(const struct channel *channel);
 // Bytes of the largest coinbase that the verdict allows; 0 without a verdict.
-uint32_t watch_coinbase_max(const struct channel *channel);
+uint32_t screening_coinbase_max(const struct channel *channel);
 
 #endif

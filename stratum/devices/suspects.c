@@ -7,7 +7,7 @@
 #include "stratum/admission/admission.h"
 
 #define TEST_MS        900000 // firmware at its backup pool tries again within this time
-#define VERDICT_MAX_MS (INT64_C(16) * WATCH_VERDICT_MS)
+#define VERDICT_MAX_MS (INT64_C(16) * SCREENING_VERDICT_MS)
 #define KEEP_MS        86400000
 
 static struct suspect_device *find_key(const struct suspects *suspects, uint64_t key)
@@ -17,7 +17,7 @@ static struct suspect_device *find_key(const struct suspects *suspects, uint64_t
 
 static struct suspect_device *find(const struct channel *channel)
 {
-    return find_key(&session_entrance(channel->session)->suspects, channel->watch.device);
+    return find_key(&session_entrance(channel->session)->suspects, channel->screening.device);
 }
 
 static void remove_oldest(struct suspects *suspects)
@@ -95,41 +95,41 @@ bool suspects_is_ambiguous(const struct channel *channel, uint32_t size)
 void suspects_recall(struct channel *channel)
 {
     const struct suspect_device *suspect = find(channel);
-    struct watch *watch = &channel->watch;
+    struct screening *screening = &channel->screening;
     struct now now = channel->session->engine->now;
     if (suspect == NULL)
         return;
     if (!mono_is_due(suspect->verdict.until, now) &&
         !suspects_is_ambiguous(channel, suspect->verdict.size)) {
-        watch->verdict = suspect->verdict;
-        watch->proven = suspect->proven;
+        screening->verdict = suspect->verdict;
+        screening->proven = suspect->proven;
     }
     if (!mono_is_due(suspect->test_until, now)) {
-        watch->test = suspect->test;
-        watch->proven = suspect->proven;
-        watch->is_inherited = true;
+        screening->test = suspect->test;
+        screening->proven = suspect->proven;
+        screening->is_inherited = true;
     }
 }
 
 static struct suspect_device *get(const struct channel *channel)
 {
     const struct session *session = channel->session;
-    return suspects_get(session->engine, session->peer.is_guest, channel->watch.device);
+    return suspects_get(session->engine, session->peer.is_guest, channel->screening.device);
 }
 
-static unsigned turns_of(const struct watch_test *test)
+static unsigned turns_of(const struct screening_test *test)
 {
     return 2u * test->round + (test->is_control ? 1 : 0);
 }
 
 // Namesakes that fail together must not set each other back, nor add up their rounds.
-void suspects_keep_test(const struct channel *channel, const struct watch_test *test)
+void suspects_keep_test(const struct channel *channel, const struct screening_test *test)
 {
     struct suspect_device *suspect = get(channel);
     struct now now = channel->session->engine->now;
     bool is_open = !mono_is_due(suspect->test_until, now);
-    if (!is_open || suspect->proven < channel->watch.proven)
-        suspect->proven = channel->watch.proven;
+    if (!is_open || suspect->proven < channel->screening.proven)
+        suspect->proven = channel->screening.proven;
     if (is_open && turns_of(&suspect->test) > turns_of(test))
         return;
     suspect->test = *test;
@@ -139,24 +139,24 @@ void suspects_keep_test(const struct channel *channel, const struct watch_test *
 void suspects_drop_test(const struct channel *channel)
 {
     struct suspect_device *suspect = find(channel);
-    if (suspect != NULL && suspect->test.round <= channel->watch.test.round)
+    if (suspect != NULL && suspect->test.round <= channel->screening.test.round)
         suspect->test_until = channel->session->engine->now.mono;
 }
 
 // A verdict ends, because new firmware may keep its user agent. That on a guest lasts no longer
 // than a ban, which any client at the same address can cause as well.
 struct mono_time suspects_keep_verdict(const struct channel *channel,
-                                       const struct watch_verdict *verdict)
+                                       const struct screening_verdict *verdict)
 {
     const struct stratum *stratum = channel->session->engine;
     struct suspect_device *suspect = get(channel);
     suspect->verdicts += mono_is_due(suspect->verdict.until, stratum->now) ? 1 : 0;
     int64_t ms = channel->session->peer.is_guest
                      ? stratum->config.ban_ms
-                     : backoff_after(suspect->verdicts, WATCH_VERDICT_MS, VERDICT_MAX_MS);
+                     : backoff_after(suspect->verdicts, SCREENING_VERDICT_MS, VERDICT_MAX_MS);
     suspect->verdict = *verdict;
     suspect->verdict.until = mono_after(stratum->now.mono, ms);
-    suspect->proven = channel->watch.proven;
+    suspect->proven = channel->screening.proven;
     return suspect->verdict.until;
 }
 

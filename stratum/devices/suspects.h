@@ -1,4 +1,4 @@
-// Keeps the evidence of the watch (screening.h) for a device's next connection: a test that a
+// Keeps the evidence of the screening (screening.h) for a device's next connection: a test that a
 // hang-up has interrupted, and the verdict. The owner's miners and the guests have a table each.
 //
 // A device is identified by its IP address, user agent and user name. *Namesakes* share all three.
@@ -15,8 +15,8 @@ struct suspect_device {
     TAILQ_ENTRY(suspect_device) order;
     uint64_t key;
     struct mono_time noted_at;
-    struct watch_verdict verdict;
-    struct watch_test test;
+    struct screening_verdict verdict;
+    struct screening_test test;
     struct mono_time test_until;
     struct mono_time working_until;
     uint32_t working; // bytes of the longest coinbase with a valid share of any namesake
@@ -36,14 +36,14 @@ struct suspect_device *suspects_get(struct stratum *stratum, bool is_guest, uint
 void suspects_expire(struct suspects *suspects, struct mono_time now);
 
 uint64_t suspects_key(const struct channel *channel);
-// Copies the evidence on its device to the watch of a new channel.
+// Copies the evidence on its device to the screening of a new channel.
 void suspects_recall(struct channel *channel);
-void suspects_keep_test(const struct channel *channel, const struct watch_test *test);
+void suspects_keep_test(const struct channel *channel, const struct screening_test *test);
 // Drops the device's stored test, unless another connection has taken it to a later round.
 void suspects_drop_test(const struct channel *channel);
 // Returns the time at which the verdict ends.
 struct mono_time suspects_keep_verdict(const struct channel *channel,
-                                       const struct watch_verdict *verdict);
+                                       const struct screening_verdict *verdict);
 // The channel has sent a valid share on a coinbase of this size.
 void suspects_note_valid(const struct channel *channel, uint32_t size);
 bool suspects_is_ambiguous(const struct channel *channel, uint32_t size);

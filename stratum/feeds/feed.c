@@ -139,7 +139,7 @@ static void return_or_refuse(struct channel *channel)
 
 static void disconnect_unserved(struct channel *channel)
 {
-    owners_note_rebuff(channel, REBUFF_NO_WORK);
+    turned_away_add(channel, REBUFF_NO_WORK);
     channel_end(channel, STRATUM_CLOSE_PAUSED);
 }
 

@@ -114,7 +114,7 @@ void spaces_free(struct spaces *spaces); // Accepts NULL.
 struct slice {
     bool is_apart;
     struct mono_time until;
-    struct mono_time rest; // This clock advances only in the slices for this pool.
+    struct mono_time pool_clock; // This clock advances only in the slices for this pool.
 };
 // Returns the slice at this time. The seed shifts the slices, so that miners do not all change at
 // once.

@@ -142,7 +142,7 @@ void needs_refuse(struct channel *channel, const struct stratum_mismatch *mismat
         device_report_foreign_coinbase(channel, mismatch->coinbase_size, error.text);
     else
         device_report(channel, error.text);
-    owners_note_rebuff(channel, REBUFF_NO_WORK);
+    turned_away_add(channel, REBUFF_NO_WORK);
     device_refuse(channel, NULL, error.text, lacks[lack].code);
 }
 

@@ -13,7 +13,7 @@ static struct slice slice_at(unsigned percent, uint64_t period_min, uint64_t see
                              struct mono_time now)
 {
     if (percent == 0 || percent >= 100)
-        return (struct slice){.is_apart = percent > 0, .until = MONO_NEVER, .rest = now};
+        return (struct slice){.is_apart = percent > 0, .until = MONO_NEVER, .pool_clock = now};
     unsigned least = percent <= 50 ? percent : 100 - percent;
     uint64_t period = SLICE_MS * 100 / least;
     period = period > period_min ? period : period_min;
@@ -22,10 +22,10 @@ static struct slice slice_at(unsigned percent, uint64_t period_min, uint64_t see
     uint64_t shifted = (uint64_t)now.ms + (seed * UINT64_C(0x9e3779b97f4a7c15) >> 32) % period;
     uint64_t at = shifted % period;
     bool is_apart = at < apart;
-    uint64_t rest = shifted / period * (period - apart) + (is_apart ? 0 : at - apart);
+    uint64_t pool_clock = shifted / period * (period - apart) + (is_apart ? 0 : at - apart);
     return (struct slice){.is_apart = is_apart,
                           .until = mono_after(now, (int64_t)((is_apart ? apart : period) - at)),
-                          .rest = {(int64_t)rest}};
+                          .pool_clock = {(int64_t)pool_clock}};
 }
 
 struct slice slice_solo_at(unsigned percent, uint64_t seed, struct mono_time now)
@@ -47,7 +47,7 @@ struct slice slice_solo_of(const struct channel *channel)
 {
     const struct stratum *stratum = channel->session->engine;
     unsigned percent = channel->feed == stratum->own ? channel->solo_percent : 0;
-    struct mono_time clock = slice_split_of(channel).rest;
+    struct mono_time clock = slice_split_of(channel).pool_clock;
     struct slice slice = slice_solo_at(percent, channel->session->id, clock);
     if (slice.until.ms != MONO_NEVER.ms)
         slice.until = mono_after(stratum->now.mono, slice.until.ms - clock.ms);

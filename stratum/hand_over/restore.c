@@ -126,7 +126,7 @@ static void complete_channel(struct stratum_restore *restoring, const struct cod
                              struct channel *channel)
 {
     struct codec job;
-    channel->watch.device = suspects_key(channel);
+    channel->screening.device = suspects_key(channel);
     for (size_t cursor = 0; codec_next(record, SAVED_JOB, &cursor, &job);)
         restore_job(restoring, &job, channel);
 }
@@ -224,7 +224,7 @@ static void restore_bans(struct stratum *stratum, const struct codec *codec)
     }
 }
 
-static void restore_banned(struct owners *owners, const struct codec *codec)
+static void restore_banned(struct turned_away *turned_away, const struct codec *codec)
 {
     struct codec record;
     size_t counts[2] = {0, 0};
@@ -232,8 +232,8 @@ static void restore_banned(struct owners *owners, const struct codec *codec)
         struct rebuffed miner = {.until = {0}};
         bool is_nearby = false;
         saved_banned_fields(&record, &miner, &is_nearby);
-        struct rebuffed_lists *lists = is_nearby ? &owners->nearby : &owners->remote;
-        if (codec_is_ok(&record) && counts[is_nearby] < OWNERS_REBUFFED_MAX)
+        struct rebuffed_lists *lists = is_nearby ? &turned_away->nearby : &turned_away->remote;
+        if (codec_is_ok(&record) && counts[is_nearby] < TURNED_AWAY_MAX)
             lists->of[REBUFF_BAN][counts[is_nearby]++] = miner;
     }
 }
@@ -290,7 +290,7 @@ bool stratum_restore(struct stratum *stratum, const struct stratum_restorer *res
     stratum->blocks_since = mono_after(now.mono, 1); // earlier releases saved no recent blocks
     saved_secret_field(codec, &stratum->secret);
     restore_bans(stratum, codec);
-    restore_banned(&stratum->owners, codec);
+    restore_banned(&stratum->turned_away, codec);
     restore_suspects(stratum, codec);
     bool is_whole = make_slots(stratum, outline.slots_count) && restore_records(&restoring, codec);
     settle_works(&restoring);

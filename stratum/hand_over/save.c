@@ -19,7 +19,7 @@ static struct bytes_view join_prefix(struct stratum_save *saving,
 {
     buffer_reset(&saving->prefix);
     write_bytes(&saving->prefix, prefix->head, prefix->head_size);
-    write_bytes(&saving->prefix, prefix->rest, prefix->rest_size);
+    write_bytes(&saving->prefix, prefix->remainder, prefix->remainder_size);
     return (struct bytes_view){saving->prefix.data, saving->prefix.size};
 }
 
@@ -164,8 +164,9 @@ static void save_bans(struct stratum *stratum, bool is_guest, struct codec *code
 
 static void save_banned(struct stratum *stratum, bool is_nearby, struct codec *codec)
 {
-    struct rebuffed_lists *lists = is_nearby ? &stratum->owners.nearby : &stratum->owners.remote;
-    for (size_t i = 0; i < OWNERS_REBUFFED_MAX; i++) {
+    struct rebuffed_lists *lists =
+        is_nearby ? &stratum->turned_away.nearby : &stratum->turned_away.remote;
+    for (size_t i = 0; i < TURNED_AWAY_MAX; i++) {
         struct rebuffed *miner = &lists->of[REBUFF_BAN][i];
         if (miner->user.size == 0)
             continue;

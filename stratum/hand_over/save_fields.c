@@ -204,11 +204,11 @@ static void floor_fields(struct codec *codec, struct channel *channel)
     codec_bool(codec, "floor.has_asic_rate", &channel->floor.has_asic_rate);
 }
 
-static void evidence_fields(struct codec *codec, struct watch_test *test,
-                            struct watch_verdict *verdict)
+static void evidence_fields(struct codec *codec, struct screening_test *test,
+                            struct screening_verdict *verdict)
 {
     codec_u32(codec, "test.size", &test->size);
-    test->round = (uint8_t)codec_enum(codec, "test.round", test->round, WATCH_ROUNDS);
+    test->round = (uint8_t)codec_enum(codec, "test.round", test->round, SCREENING_ROUNDS);
     test->symptom =
         (uint8_t)codec_enum(codec, "test.symptom", test->symptom, STRATUM_SYMPTOMS_COUNT);
     codec_u8(codec, "test.lapses", &test->lapses);
@@ -221,25 +221,25 @@ static void evidence_fields(struct codec *codec, struct watch_test *test,
 }
 
 // Nearly all miners have passed their test, and its fields would slow down a large hand-over.
-static void watch_fields(struct codec *codec, struct watch *watch)
+static void screening_fields(struct codec *codec, struct screening *screening)
 {
-    bool is_open = watch->is_running || watch->is_inherited || watch->test.is_control ||
-                   watch->test.round > 0 || watch->verdict.size > 0;
-    codec_u8(codec, "spoiled_shares", &watch->spoiled);
-    codec_u32(codec, "watch.proven", &watch->proven);
+    bool is_open = screening->is_running || screening->is_inherited || screening->test.is_control ||
+                   screening->test.round > 0 || screening->verdict.size > 0;
+    codec_u8(codec, "spoiled_shares", &screening->spoiled);
+    codec_u32(codec, "watch.proven", &screening->proven);
     codec_bool(codec, "watch.is_open", &is_open);
     if (!is_open)
         return;
-    evidence_fields(codec, &watch->test, &watch->verdict);
-    codec_mono(codec, "watch.turn_begun", &watch->turn_begun);
-    codec_mono(codec, "watch.counted_at", &watch->counted_at);
-    codec_u32(codec, "watch.spent_ms", &watch->spent_ms);
-    codec_u32(codec, "watch.control_ms", &watch->control_ms);
-    codec_u8(codec, "watch.shares", &watch->shares);
-    codec_u8(codec, "watch.unanswered", &watch->unanswered);
-    codec_bool(codec, "watch.is_running", &watch->is_running);
-    codec_bool(codec, "watch.is_inherited", &watch->is_inherited);
-    codec_bool(codec, "watch.lacks_control", &watch->lacks_control);
+    evidence_fields(codec, &screening->test, &screening->verdict);
+    codec_mono(codec, "watch.turn_begun", &screening->turn_begun);
+    codec_mono(codec, "watch.counted_at", &screening->counted_at);
+    codec_u32(codec, "watch.spent_ms", &screening->spent_ms);
+    codec_u32(codec, "watch.control_ms", &screening->control_ms);
+    codec_u8(codec, "watch.shares", &screening->shares);
+    codec_u8(codec, "watch.unanswered", &screening->unanswered);
+    codec_bool(codec, "watch.is_running", &screening->is_running);
+    codec_bool(codec, "watch.is_inherited", &screening->is_inherited);
+    codec_bool(codec, "watch.lacks_control", &screening->lacks_control);
 }
 
 void saved_suspect_fields(struct codec *codec, struct suspect_device *suspect, bool *is_guest)
@@ -281,7 +281,7 @@ static void channel_fields(struct codec *codec, struct channel *channel)
     codec_bool(codec, "is_too_easy", &channel->is_too_easy);
     owed_job_fields(codec, channel);
     codec_u8(codec, "reject_tier", &channel->reject_tier);
-    watch_fields(codec, &channel->watch);
+    screening_fields(codec, &channel->screening);
     codec_bytes(codec, "number", channel->number, sizeof(channel->number));
     extranonce_fields(codec, &channel->extranonce);
     codec_bool(codec, "is_early", &channel->is_early);

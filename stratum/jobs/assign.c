@@ -64,7 +64,7 @@ static struct job *hold_job(struct channel *channel)
                                           .hashrate = channel_hashrate(channel),
                                           .difficulty_min = assign_grain_minimum(channel)};
     request.needs_solo = request.is_solo && !device_fits_work(channel, work);
-    request.is_control = !request.is_solo && watch_wants_control(channel);
+    request.is_control = !request.is_solo && screening_wants_control(channel);
     request.is_solo |= request.is_control;
     if (channel->v2 != NULL)
         v2_group_raise(channel, &request);
@@ -122,7 +122,7 @@ static void adopt_job(struct channel *channel, struct sent_job *sent, double wan
     sent->extranonce = channel->extranonce;
     sent->job->refs++;
     if (channel->difficulty_sent <= 0)
-        owners_settle(channel, REBUFF_NO_WORK);
+        turned_away_settle(channel, REBUFF_NO_WORK);
     channel->offer = stratum->offers.count;
     channel->is_offered = false;
     channel->is_job_due = false;
@@ -136,7 +136,7 @@ static void adopt_job(struct channel *channel, struct sent_job *sent, double wan
     vardiff_sent(&channel->vardiff, sent->difficulty, ceiling, stratum->now.mono);
     if (sent->difficulty < channel->difficulty_min)
         device_report_too_easy(channel, sent->difficulty);
-    watch_note_job(channel, sent);
+    screening_note_job(channel, sent);
     stratum->totals.jobs_sent++;
     channel_reschedule(channel);
 }
@@ -152,7 +152,7 @@ static void send_job(struct channel *channel, double wanted)
     if (channel->is_closed || job == NULL) {
         engine_release_job(stratum, job);
         if (!channel->is_closed)
-            owners_note_rebuff(channel, REBUFF_NO_WORK);
+            turned_away_add(channel, REBUFF_NO_WORK);
         channel_end(channel, STRATUM_CLOSE_NO_JOB);
         return;
     }
@@ -234,7 +234,7 @@ void assign_adjust(struct channel *channel)
         return;
     }
     enum vardiff_change change = vardiff_check(&channel->vardiff, now, &wanted);
-    if (change != VARDIFF_KEEP && watch_allows_difficulty(channel, &wanted))
+    if (change != VARDIFF_KEEP && screening_allows_difficulty(channel, &wanted))
         assign_difficulty(channel, change == VARDIFF_CHANGE_CLEAN, wanted);
 }
 

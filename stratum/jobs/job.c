@@ -114,7 +114,7 @@ static struct own_prefix *own_prefix_new(const struct coinbase_prefix *shared,
     own->size = bytes.size;
     memcpy(own->bytes, bytes.data, bytes.size);
     coinbase_prefix_init(&own->prefix, own->bytes, bytes.size, shared->is_early);
-    if (own->prefix.rest_size == 0)
+    if (own->prefix.remainder_size == 0)
         coinbase_prefix_join(&own->prefix, own->bytes, shared);
     return own;
 }
@@ -297,7 +297,7 @@ void engine_release_job(struct stratum *stratum, struct job *job)
 
 static size_t size_with(const struct coinbase_prefix *prefix)
 {
-    return coinbase_size(prefix->head_size + prefix->rest_size) +
+    return coinbase_size(prefix->head_size + prefix->remainder_size) +
            (prefix->is_early ? COINBASE_EARLY_SIZE : 0);
 }
 
@@ -338,7 +338,7 @@ static bool is_same_received(const struct received_coinbase *a, const struct rec
 static bool is_same_prefix(const struct coinbase_prefix *a, const struct coinbase_prefix *b)
 {
     return a->is_early == b->is_early && are_equal(a->head, a->head_size, b->head, b->head_size) &&
-           are_equal(a->rest, a->rest_size, b->rest, b->rest_size);
+           are_equal(a->remainder, a->remainder_size, b->remainder, b->remainder_size);
 }
 
 // The version does not count, because miners roll it.
@@ -404,14 +404,15 @@ static void write_raw(struct buffer *out, const uint8_t *bytes, size_t size)
 }
 
 // The rest of the prefix, usually from the text that all miners share, and H(share_info).
-static void write_rest(const struct job *job, byte_writer *put, struct buffer *out)
+static void write_remainder(const struct job *job, byte_writer *put, struct buffer *out)
 {
     const struct workbase *work = job->work;
     const struct coinbase_prefix *prefix = job_prefix(job);
-    if (put == write_hex && prefix->rest == work->prefixes[0].rest)
-        write_bytes(out, work->prefix_hex + 2 * work->prefixes[0].head_size, 2 * prefix->rest_size);
+    if (put == write_hex && prefix->remainder == work->prefixes[0].remainder)
+        write_bytes(out, work->prefix_hex + 2 * work->prefixes[0].head_size,
+                    2 * prefix->remainder_size);
     else
-        put(out, prefix->rest, prefix->rest_size);
+        put(out, prefix->remainder, prefix->remainder_size);
     put(out, job->commitment.share_info_hash.bytes, 32);
 }
 
@@ -428,7 +429,7 @@ static void write_before(const struct job *job, byte_writer *put, struct buffer 
         put(out, head, coinbase_early_head(prefix, head));
     } else {
         put(out, prefix->head, prefix->head_size);
-        write_rest(job, put, out);
+        write_remainder(job, put, out);
     }
 }
 
@@ -447,7 +448,7 @@ static void write_after(const struct sent_job *sent, const uint8_t *number, byte
         return;
     }
     if (sent->job->is_early) {
-        write_rest(sent->job, put, out);
+        write_remainder(sent->job, put, out);
         put(out, zeros, sizeof(zeros));
     }
     const uint8_t bytes[] = {(uint8_t)locktime, (uint8_t)(locktime >> 8), (uint8_t)(locktime >> 16),
@@ -505,10 +506,10 @@ void job_header(const struct job *job, const struct job_solution *solution,
 void extranonce_write(struct extranonce_parts parts, const uint8_t number[EXTRANONCE_NUMBER_SIZE],
                       const uint8_t *rolled, uint8_t out[COINBASE_EXTRANONCE_SIZE])
 {
-    size_t rest = EXTRANONCE_NUMBER_SIZE - (size_t)parts.fixed;
+    size_t remainder = EXTRANONCE_NUMBER_SIZE - (size_t)parts.fixed;
     memset(out, 0, COINBASE_EXTRANONCE_SIZE);
-    memcpy(out, number + rest, parts.fixed);
+    memcpy(out, number + remainder, parts.fixed);
     if (rolled != NULL)
         memcpy(out + parts.fixed, rolled, parts.rolled);
-    memcpy(out + parts.fixed + parts.rolled, number, rest);
+    memcpy(out + parts.fixed + parts.rolled, number, remainder);
 }

@@ -150,10 +150,11 @@ static bool is_payout(const struct parser *parser, const struct address_typed *a
            script_equal(&payout, &other);
 }
 
-static void check_rest(struct parser *parser, struct text_span text,
-                       const struct address_typed *address)
+static void check_remainder(struct parser *parser, struct text_span text,
+                            const struct address_typed *address)
 {
-    check_unused(parser, (struct text_span){text.at + address->rest, text.size - address->rest});
+    check_unused(parser,
+                 (struct text_span){text.at + address->remainder, text.size - address->remainder});
 }
 
 // The readers of values return false if the value is invalid.
@@ -223,7 +224,7 @@ static bool read_aux(struct parser *parser, struct text_span value)
     char *aux = parser->out->aux;
     struct address_typed address;
     address_typed_read(&parser->aux->params, value.at, value.size, &address);
-    check_rest(parser, value, &address);
+    check_remainder(parser, value, &address);
     if (address.size == 0)
         return false;
     bool is_same = strcasecmp(aux, "none") == 0 ? strcasecmp(address.text, "none") == 0
@@ -243,7 +244,7 @@ static bool read_address(struct parser *parser, struct text_span text)
     if (!is_address(text, &address))
         return false;
     if (is_payout(parser, &address)) {
-        check_rest(parser, text, &address);
+        check_remainder(parser, text, &address);
         return true;
     }
     return parser->aux != NULL &&

@@ -60,7 +60,7 @@ static void record(struct channel *channel, const struct login *login, const cha
               LOG_TEXT("user", device.user), LOG_TEXT("why", why));
     if (session_has_miner(channel->session))
         return;
-    owners_note_rebuff(channel, REBUFF_LOGIN);
+    turned_away_add(channel, REBUFF_LOGIN);
     failover_begin(channel->session, name->text);
 }
 
@@ -247,7 +247,7 @@ bool login_accept(struct channel *channel, const struct login *login, const stru
     channel->user = login->fields.name;
     channel->payee = login->payee;
     set_options(channel, &login->fields);
-    owners_settle(channel, REBUFF_LOGIN);
+    turned_away_settle(channel, REBUFF_LOGIN);
     if (channel->session->is_subscribed && !device_check(channel, id))
         return false;
     channel_set_authorized(channel, true);
@@ -293,7 +293,7 @@ void login_begin(struct channel *channel)
 {
     struct stratum *stratum = channel->session->engine;
     struct stratum_session_view view;
-    report_channel(channel, stratum->now, &view);
+    views_fill_channel(channel, stratum->now, &view);
     stratum->events.session_authorized(stratum->events.context, &view);
     assign_begin(channel);
 }

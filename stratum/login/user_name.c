@@ -120,7 +120,7 @@ static void read_addresses(const char *raw, size_t size, struct login_chains cha
     if (is_swapped)
         address_typed_read(chains.own, comma + 1, size - first_size - 1, address);
     address->separator = second.separator;
-    address->rest = first_size + 1 + second.rest;
+    address->remainder = first_size + 1 + second.remainder;
 }
 
 struct text_span user_name_read(struct text_span typed, struct login_chains chains,
@@ -139,7 +139,7 @@ struct text_span user_name_read(struct text_span typed, struct login_chains chai
         write_u8(&out, (uint8_t)address.separator);
     name->worker_at = (uint8_t)out.size;
     size_t room = LIMIT_USER_NAME - out.size;
-    struct text_span worker = {typed.at + address.rest, typed.size - address.rest};
+    struct text_span worker = {typed.at + address.remainder, typed.size - address.remainder};
     user_name_write_safe(worker, room < LIMIT_WORKER_NAME ? room : LIMIT_WORKER_NAME, &out);
     name->size = (uint8_t)out.size;
     memcpy(name->text, text, out.size);

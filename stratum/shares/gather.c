@@ -7,9 +7,9 @@
 // Reading and answering a single share costs more than checking it. After a rest, one read and one
 // write serve several shares of a proxy. A share that is a block waits, too, so only sites that
 // need the processor time rest.
-#define REST_FROM_MINERS   10000
-#define REST_MINERS_PER_MS 5000
-#define REST_MS_MAX        8
+#define PAUSE_FROM_MINERS   10000
+#define PAUSE_MINERS_PER_MS 5000
+#define PAUSE_MS_MAX        8
 
 // A miner on the old block loses all of its work, while a share that waits keeps its credit. So
 // shares yield to the jobs of a new block, but only while they are far from becoming stale.
@@ -119,14 +119,14 @@ unsigned gather_end(struct stratum *stratum, struct now now)
     stratum->is_gathering = false;
     engine_leave(stratum);
     size_t miners = stratum->channels_authorized;
-    size_t ms = miners > REST_FROM_MINERS ? miners / REST_MINERS_PER_MS : 0;
-    return ms < REST_MS_MAX ? (unsigned)ms : REST_MS_MAX;
+    size_t ms = miners > PAUSE_FROM_MINERS ? miners / PAUSE_MINERS_PER_MS : 0;
+    return ms < PAUSE_MS_MAX ? (unsigned)ms : PAUSE_MS_MAX;
 }
 
 unsigned gather_yield_ms(const struct stratum *stratum)
 {
     const struct offers *offers = &stratum->offers;
-    if (stratum->channels_authorized <= REST_FROM_MINERS ||
+    if (stratum->channels_authorized <= PAUSE_FROM_MINERS ||
         offers->next >= offers->queue.first_count ||
         stratum->now.mono.ms - stratum->own->era_begun.ms >= YIELD_UNTIL_MS)
         return 0;

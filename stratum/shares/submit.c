@@ -216,7 +216,7 @@ static void count(struct stratum *stratum, struct channel *channel, const struct
         checked->payout = channel->is_authorized ? &channel->payee.payout : NULL;
         checked->channel = channel->id;
         checked->is_guest = channel->session->peer.is_guest;
-        checked->is_nearby = owners_is_nearby(&channel->session->peer);
+        checked->is_nearby = turned_away_is_nearby(&channel->session->peer);
         share_counts_add(&channel->shares, checked->verdict);
         channel->grains += checked->is_grain ? 1 : 0;
         channel->blocks += checked->is_block ? 1 : 0;
@@ -233,7 +233,7 @@ static void answer_rejected(struct channel *channel, const struct answer *answer
     channel->session->dialect->rejected(channel, &answer->id, verdict);
     report_answered(channel->session, answer->mark);
     if (row->is_offence && channel->work_accepted <= 0)
-        owners_note_rebuff(channel, REBUFF_INVALID_SHARE);
+        turned_away_add(channel, REBUFF_INVALID_SHARE);
     if (row->is_offence && !is_excused)
         session_offend(channel, row->offence, STRATUM_CLOSE_INVALID_SHARES);
     if (verdict != STRATUM_BUSY)
@@ -265,13 +265,13 @@ void submit_reject(struct channel *channel, const struct submit *submit,
 
 // A device that truncates the coinbase hashes another header, so that none of its shares comes
 // close to the target.
-static enum watch_share classify_miss(const struct stratum *stratum, const struct sent_job *sent,
-                                      const struct hash256 *hash)
+static enum screening_share classify_miss(const struct stratum *stratum,
+                                          const struct sent_job *sent, const struct hash256 *hash)
 {
     struct u256 target = job_target(sent, stratum->algorithm);
     struct u256 value = target_of_hash(hash);
     value = u256_shift_right(&value, SPOILED_SHIFT);
-    return u256_compare(&value, &target) > 0 ? WATCH_SPOILED : WATCH_MISSED;
+    return u256_compare(&value, &target) > 0 ? SCREENING_SPOILED : SCREENING_MISSED;
 }
 
 static void describe_share(const struct channel *channel, const struct submit *submit,
@@ -334,7 +334,7 @@ static void accept_work(struct stratum *stratum, struct channel *channel,
         return;
     rate_add(&channel->rate, hashes, stratum->now.mono);
     if (channel->work_accepted <= 0)
-        owners_note_first_share(channel);
+        turned_away_note_first_share(channel);
     channel->work_accepted += hashes;
     channel->share_at = stratum->now.wall;
     channel->rejects_since = MONO_NEVER;
@@ -456,19 +456,20 @@ static void finish(struct stratum *stratum, struct channel *channel, struct subm
     count(stratum, channel, submit, &checked);
     if (is_good)
         accept_work(stratum, channel, &submit->sent, &checked, share.is_grain);
-    enum watch_share seen =
-        difficulty > 0 ? WATCH_VALID : classify_miss(stratum, &submit->sent, hash);
+    enum screening_share seen =
+        difficulty > 0 ? SCREENING_VALID : classify_miss(stratum, &submit->sent, hash);
     if (channel != NULL && is_good) {
         submit->answer.difficulty = difficulty;
         answer_accepted(channel, submit, is_kept ? sequence : 0);
     } else if (channel != NULL) {
         answer_rejected(channel, &submit->answer, share.verdict,
-                        is_forbidden || (seen == WATCH_SPOILED && watch_excuses(channel, job)));
+                        is_forbidden ||
+                            (seen == SCREENING_SPOILED && screening_excuses(channel, job)));
         if (share.verdict == STRATUM_BUSY)
             replace_full_job(channel, submit->sent.id);
     }
     if (channel != NULL)
-        watch_note_share(channel, &submit->sent, seen);
+        screening_note_share(channel, &submit->sent, seen);
 }
 
 static bool request_hash(struct channel *channel, const struct submit *submit);

@@ -376,7 +376,7 @@ static bool check_needs(struct channel *channel, const struct request_id *id)
 {
     if (!needs_were_unmet(channel))
         return true;
-    owners_note_rebuff(channel, REBUFF_NO_WORK);
+    turned_away_add(channel, REBUFF_NO_WORK);
     device_refuse(channel, id,
                   "No work: no fall-back pool of this node suits the miner. Use its backup pool",
                   NULL);

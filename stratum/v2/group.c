@@ -70,8 +70,8 @@ void v2_group_leave(struct channel *channel)
 // and one with a verdict needs a check of its own before each job.
 static bool is_apart(const struct channel *member, const struct stratum_feed *feed)
 {
-    return member->feed != feed || member->is_diverted || watch_wants_control(member) ||
-           watch_coinbase_max(member) > 0;
+    return member->feed != feed || member->is_diverted || screening_wants_control(member) ||
+           screening_coinbase_max(member) > 0;
 }
 
 // While a member is apart, each of the others asks for its own job. The search begins where the

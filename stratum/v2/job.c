@@ -322,7 +322,7 @@ static const struct user_name *find_user(struct channel *channel, const struct v
     struct v2_bytes worker;
     char text[WORKER_IDENTITY_MAX];
     struct buffer identity;
-    if (channel->is_standard || !find_worker(&message->rest, &worker))
+    if (channel->is_standard || !find_worker(&message->remainder, &worker))
         return user;
     buffer_init_fixed(&identity, text, sizeof(text));
     write_bytes(&identity, user->text, user->address_size);

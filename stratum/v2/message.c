@@ -350,8 +350,8 @@ enum v2_message_result v2_message_decode(const struct v2_frame *frame, struct v2
     message->type = row->type;
     for (const struct message_field *field = row->fields; field->kind != NONE; field++)
         read_field(&reader, field->kind, (char *)message + field->offset);
-    message->rest.size = reader.left;
-    message->rest.data = read_view(&reader, reader.left);
+    message->remainder.size = reader.left;
+    message->remainder.data = read_view(&reader, reader.left);
     return reader.failed ? V2_MESSAGE_MALFORMED : V2_MESSAGE_OK;
 }
 
@@ -415,7 +415,7 @@ void v2_message_describe(const struct v2_message *message, struct buffer *out)
         describe_field(&writer, dot != NULL ? dot + 1 : "channel_id", field->kind,
                        (const char *)message + field->offset);
     }
-    if (message->rest.size > 0)
-        json_write_hex(&writer, "rest", message->rest.data, message->rest.size);
+    if (message->remainder.size > 0)
+        json_write_hex(&writer, "rest", message->remainder.data, message->remainder.size);
     json_end_object(&writer);
 }

@@ -187,7 +187,7 @@ struct v2_extensions {
 
 struct v2_message {
     enum v2_message_type type;
-    struct v2_bytes rest; // bytes after the last field, added by extensions
+    struct v2_bytes remainder; // bytes after the last field, added by extensions
     union {
         struct v2_setup_connection setup_connection;
         struct v2_setup_connection_success setup_connection_success;

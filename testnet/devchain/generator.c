@@ -134,10 +134,10 @@ static void write_outputs(struct generator *generator, const struct plan *plan, 
 {
     write_varint(out, plan->purses_count + plan->payments_count + (plan->padding > 0));
     for (size_t i = 0; i < plan->purses_count; i++) {
-        uint64_t rest = generator->purses[plan->purses[i]].amount;
+        uint64_t remainder = generator->purses[plan->purses[i]].amount;
         for (size_t j = 0; i == 0 && j < plan->payments_count; j++)
-            rest -= plan->payments[j];
-        write_u64(out, i == 0 ? rest - plan->fee : rest);
+            remainder -= plan->payments[j];
+        write_u64(out, i == 0 ? remainder - plan->fee : remainder);
         const struct script *script = &generator->scripts[plan->purses[i]];
         write_varint(out, script->size);
         write_bytes(out, script->bytes, script->size);
@@ -292,12 +292,12 @@ size_t generator_add(struct generator *generator, const struct chain *chain,
 size_t generator_fill(struct generator *generator, const struct chain *chain,
                       struct mempool *mempool, size_t count, size_t size)
 {
-    size_t rest = size - UNPADDED_SIZE; // for the padding and its length
-    struct plan plan = {.purses = {0},  // which has a bare script
+    size_t remainder = size - UNPADDED_SIZE; // for the padding and its length
+    struct plan plan = {.purses = {0},       // which has a bare script
                         .purses_count = 1,
-                        .padding = rest - (rest <= 0xfd      ? 1
-                                           : rest <= 0x10002 ? 3
-                                                             : 5),
+                        .padding = remainder - (remainder <= 0xfd      ? 1
+                                                : remainder <= 0x10002 ? 3
+                                                                       : 5),
                         .fee = size};
     struct buffer out;
     size_t added = 0;

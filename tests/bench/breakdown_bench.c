@@ -88,17 +88,17 @@ static void add_turn(struct cost *cost, double begin_ns)
 }
 
 // Returns the status.
-static int ask(struct bench_pool *pool, struct report_call *call, size_t block, struct cost *cost)
+static int ask(struct bench_pool *pool, struct document_call *call, size_t block, struct cost *cost)
 {
-    struct report_progress progress = {.state = NULL};
+    struct document_progress progress = {.state = NULL};
     struct buffer out;
     char id[65];
-    buffer_init(&out, REPORT_SIZE_MAX);
+    buffer_init(&out, DOCUMENT_SIZE_MAX);
     hash_to_display(&pool->blocks[block % BLOCKS], id);
-    report_set(call, "id", id, strlen(id));
+    document_set(call, "id", id, strlen(id));
     for (enum found found = FOUND_LATER; found == FOUND_LATER;) {
         double begin_ns = bench_cpu_ns();
-        found = report_attempt(&pool->node.sources, call, &progress, &out);
+        found = document_attempt(&pool->node.sources, call, &progress, &out);
         add_turn(cost, begin_ns);
     }
     buffer_clear(&out);
@@ -120,12 +120,13 @@ static void print_cost(struct bench *bench, const char *what, struct cost cost, 
 static struct cost ask_all_pages(struct bench_pool *pool, const char *document, size_t rounds)
 {
     struct cost cost = {0};
-    struct report_call call;
+    struct document_call call;
     for (size_t round = 0; round < rounds; round++) {
-        for (unsigned from = 0; from < ADDRESSES; from += (unsigned)report_number(&call, "limit")) {
+        for (unsigned from = 0; from < ADDRESSES;
+             from += (unsigned)document_number(&call, "limit")) {
             char text[16];
-            report_call_init(&call, report_find(document), API_ADMIN);
-            report_set(&call, "from", text, (size_t)snprintf(text, sizeof(text), "%u", from));
+            document_call_init(&call, document_find(document), API_ADMIN);
+            document_set(&call, "from", text, (size_t)snprintf(text, sizeof(text), "%u", from));
             require(ask(pool, &call, round, &cost) == 200, call.detail.text);
         }
     }
@@ -137,9 +138,9 @@ static struct cost flood(struct bench_pool *pool)
 {
     struct cost cost = {0};
     for (size_t i = 0; i < FLOOD_REQUESTS; i++) {
-        struct report_call call;
-        report_call_init(&call, report_find("breakdown"), API_PUBLIC);
-        report_set(&call, "limit", "1", 1);
+        struct document_call call;
+        document_call_init(&call, document_find("breakdown"), API_PUBLIC);
+        document_set(&call, "limit", "1", 1);
         int status = ask(pool, &call, i, &cost);
         require(status == 200 || status == 429, call.detail.text);
     }

@@ -207,7 +207,7 @@ static void scene_open(struct scene *scene, const char *folder)
     default_pool(&scene->pool);
     maker_env_init(&node->env, &scene->random, 5);
     scene->clock_s = scene->pool.genesis_time + 10;
-    buffer_init(&scene->out, REPORT_SIZE_MAX);
+    buffer_init(&scene->out, DOCUMENT_SIZE_MAX);
     node->config = &scene->config;
     node->pool = &scene->pool;
     node->store = store_lmdb_open(&options, &error);
@@ -266,11 +266,11 @@ static void add_about(struct questions *questions, const char *document, const c
 // Every document without a parameter, and those that have one with what costs most.
 static void choose_questions(const struct scene *scene, struct questions *questions)
 {
-    const struct report_document *document;
+    const struct document *document;
     char usual[ADDRESS_SIZE_MAX], rare[ADDRESS_SIZE_MAX], link_id[65], block_id[65];
     struct script script = maker_script(1);
     struct link_view link;
-    for (size_t i = 0; (document = report_get(i)) != NULL; i++) {
+    for (size_t i = 0; (document = document_get(i)) != NULL; i++) {
         if (document->route.path == NULL || strchr(document->route.path, '{') == NULL)
             add_question(questions, document->route.name);
     }
@@ -304,13 +304,13 @@ static void choose_questions(const struct scene *scene, struct questions *questi
 
 static double make_document(struct scene *scene, const struct question *question)
 {
-    struct report_call call;
+    struct document_call call;
     buffer_reset(&scene->out);
-    report_call_init(&call, report_find(question->document), API_ADMIN);
+    document_call_init(&call, document_find(question->document), API_ADMIN);
     if (question->parameter != NULL)
-        report_set(&call, question->parameter, question->value, strlen(question->value));
+        document_set(&call, question->parameter, question->value, strlen(question->value));
     if (question->since != NULL)
-        report_set(&call, "since", question->since, strlen(question->since));
+        document_set(&call, "since", question->since, strlen(question->since));
     double begin = bench_now_ns();
     bool is_made = report_write(idle_node_sources(&scene->node), &call, &scene->out) == FOUND_YES;
     double took = bench_now_ns() - begin;

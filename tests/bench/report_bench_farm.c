@@ -86,7 +86,7 @@ static struct farm *farm_new(size_t count)
     node->store = store_memory_new();
     node->sharechain = sharechain_new(&node->env, node->pool, node->store, NULL);
     idle_node_open(node);
-    buffer_init(&farm->out, METER_WORKERS_SIZE_MAX);
+    buffer_init(&farm->out, METRICS_WORKERS_SIZE_MAX);
     farm->payout = maker_script(1);
     address_encode(farm->pool.chain, &farm->payout, farm->address);
     farm->count = count;
@@ -150,11 +150,11 @@ static double connection_ns(struct farm *farm)
 
 static double document_ns(struct farm *farm, const char *name, const char *const parameters[][2])
 {
-    struct report_call call;
+    struct document_call call;
     buffer_reset(&farm->out);
-    report_call_init(&call, report_find(name), API_ADMIN);
+    document_call_init(&call, document_find(name), API_ADMIN);
     for (size_t i = 0; parameters[i][0] != NULL; i++)
-        report_set(&call, parameters[i][0], parameters[i][1], strlen(parameters[i][1]));
+        document_set(&call, parameters[i][0], parameters[i][1], strlen(parameters[i][1]));
     double begin = bench_cpu_ns();
     if (report_write(idle_node_sources(&farm->node), &call, &farm->out) != FOUND_YES)
         fail(call.detail.text);
@@ -197,9 +197,9 @@ static double statement_ns(struct farm *farm)
 static double metrics_ns(struct farm *farm)
 {
     double begin = bench_cpu_ns();
-    for (struct meter_place place = {.metric = 0}; !place.is_done;) {
+    for (struct metrics_place place = {.metric = 0}; !place.is_done;) {
         buffer_reset(&farm->out);
-        meter_write_workers(idle_node_sources(&farm->node), &place, &farm->out);
+        metrics_write_workers(idle_node_sources(&farm->node), &place, &farm->out);
     }
     return bench_cpu_ns() - begin;
 }

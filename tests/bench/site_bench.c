@@ -56,8 +56,8 @@ struct site {
     char day[CALENDAR_TEXT_SIZE]; // on which the node has started
     pid_t watchers[3];
     const volatile uint64_t *notified;
-    double turns[METRICS_BOUNDS_COUNT + 1]; // the histogram at the end of the last phase
-    double finder_ns;                       // when the next share of the first connection is due
+    double turns[PROMETHEUS_BOUNDS_COUNT + 1]; // the histogram at the end of the last phase
+    double finder_ns;                          // when the next share of the first connection is due
     // Results
     double turn_ms[PHASES_COUNT]; // the upper bound of the longest turn's bucket
     double long_turns;
@@ -108,12 +108,12 @@ static void end_phase(struct site *site, enum phase phase)
     char *text = web_load_get(site->scene->http_port, "/metrics");
     const char *at = text;
     double before = 0;
-    for (size_t i = 0; i <= METRICS_BOUNDS_COUNT; i++) {
+    for (size_t i = 0; i <= PROMETHEUS_BOUNDS_COUNT; i++) {
         at = strstr(at + 1, "\nshoal_loop_turn_seconds_bucket");
         if (at == NULL)
             process_fail("/metrics lacks the turns of the loop");
         double total = strtod(strchr(at, ' '), NULL), count = total - before - site->turns[i];
-        double bound_ms = i < METRICS_BOUNDS_COUNT ? 1000 * metrics_bounds[i] : INFINITY;
+        double bound_ms = i < PROMETHEUS_BOUNDS_COUNT ? 1000 * prometheus_bounds[i] : INFINITY;
         site->turns[i] = total - before;
         before = total;
         site->turn_ms[phase] = fmax(site->turn_ms[phase], count > 0 ? bound_ms : 0);

@@ -22,7 +22,7 @@ static void check_typed(const struct chain_params *params, const char *text, siz
     char copy[200] = "";
     struct error why;
     address_typed_read(params, text, size, &typed);
-    if (typed.size > ADDRESS_SIZE_MAX || typed.rest > size || typed.text[typed.size] != '\0')
+    if (typed.size > ADDRESS_SIZE_MAX || typed.remainder > size || typed.text[typed.size] != '\0')
         abort();
     memcpy(copy, text, size < sizeof(copy) ? size : sizeof(copy) - 1);
     address_typed_explain(params, copy, &why);

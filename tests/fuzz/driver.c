@@ -63,11 +63,11 @@ static size_t below(struct random *random, size_t bound)
 static void splice_bytes(struct input *input, size_t offset, size_t removed, const uint8_t *bytes,
                          size_t added)
 {
-    size_t rest = input->size - offset;
-    removed = removed < rest ? removed : rest;
+    size_t remainder = input->size - offset;
+    removed = removed < remainder ? removed : remainder;
     if (input->size - removed + added > INPUT_MAX)
         return;
-    memmove(input->bytes + offset + added, input->bytes + offset + removed, rest - removed);
+    memmove(input->bytes + offset + added, input->bytes + offset + removed, remainder - removed);
     memcpy(input->bytes + offset, bytes, added);
     input->size = input->size - removed + added;
 }

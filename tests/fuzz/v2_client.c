@@ -137,7 +137,7 @@ void v2_client_receive(struct v2_client *client, const uint8_t *bytes, size_t si
     client->hello_left -= hello;
     read_view(&input, hello);
     while (v2_frame_read(&client->reader, &input, &frame) == V2_FRAME_COMPLETE) {
-        assert(v2_message_decode(&frame, &message) == V2_MESSAGE_OK && message.rest.size == 0);
+        assert(v2_message_decode(&frame, &message) == V2_MESSAGE_OK && message.remainder.size == 0);
         receive(client, &message);
     }
     // The engine writes only whole frames.

@@ -12,8 +12,8 @@ uint32_t coin_model_bits(double hashes)
 {
     struct u256 all = u256_max();
     struct u256 work = u256_from_u128((u128)hashes);
-    struct u256 rest;
-    struct u256 target = u256_divide(&all, &work, &rest);
+    struct u256 remainder;
+    struct u256 target = u256_divide(&all, &work, &remainder);
     return target_compact(&target);
 }
 

@@ -200,7 +200,7 @@ static void on_share(void *context, const struct new_share *news)
 {
     struct full_node *node = context;
     const struct full_net *net = node->net;
-    if (net->watch_share != NULL && !net->watch_share(net->watch_context, node, news))
+    if (net->screening_share != NULL && !net->screening_share(net->watch_context, node, news))
         return;
     if (node->swarm_node->network != NULL)
         network_share_became_valid(node->swarm_node->network, news);

@@ -105,11 +105,11 @@ struct full_net {
     bool counts_income;
     uint8_t grain_shift; // of all miners; grains take most of the time of a long history
     // Sees each share that becomes valid in a node, and returns whether to relay it. May be NULL.
-    bool (*watch_share)(void *context, struct full_node *node, const struct new_share *share);
+    bool (*screening_share)(void *context, struct full_node *node, const struct new_share *share);
     // Passes a share to another node while time is skipped. NULL: each arrives at once.
     void (*deliver)(void *context, struct full_node *finder, struct full_node *receiver,
                     const struct made_share *made);
-    void *watch_context; // passed to watch_share and deliver
+    void *watch_context; // passed to screening_share and deliver
 };
 
 // Differences from a new pool on Bitcoin. 0: none.

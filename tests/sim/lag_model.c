@@ -29,24 +29,25 @@ const struct refused_branches *__wrap_backend_refused_branches(struct backend *b
 }
 // NOLINTEND(bugprone-reserved-identifier)
 
-struct chain_lag *lag_model_new(void)
+struct chain_behind *lag_model_new(void)
 {
-    return memory_new(1, sizeof(struct chain_lag));
+    return memory_new(1, sizeof(struct chain_behind));
 }
 
-enum daemon_offer lag_model_judge(struct chain_lag *lag, struct sharechain *chain,
+enum daemon_offer lag_model_judge(struct chain_behind *lag, struct sharechain *chain,
                                   const struct hash256 *tip, int64_t height, struct now now)
 {
     const struct node_core core = {
         .pool = chain->pool, .log = chain->env->log, .sharechain = chain};
     const struct block_template newest = {.prev = *tip, .height = height + 1};
-    chain_lag_judge(lag, &(struct lag_evidence){.core = &core, .block_template = &newest}, now);
-    if (lag->state == LAG_BEHIND)
+    chain_behind_judge(lag, &(struct behind_evidence){.core = &core, .block_template = &newest},
+                       now);
+    if (lag->state == BEHIND_PROVEN)
         return DAEMON_OFFER_BEHIND;
-    return lag->state == LAG_NONE ? DAEMON_OFFER_GOOD : DAEMON_OFFER_TRAILING;
+    return lag->state == BEHIND_NO ? DAEMON_OFFER_GOOD : DAEMON_OFFER_MAYBE_BEHIND;
 }
 
-bool lag_model_wants_headers(const struct chain_lag *lag, struct now now)
+bool lag_model_wants_headers(const struct chain_behind *lag, struct now now)
 {
     return mono_is_due(mono_after(lag->tip_at, STILL_MS), now);
 }

@@ -6,14 +6,14 @@
 #include "node/mining/plan.h"
 #include "sharechain/sharechain.h"
 
-struct chain_lag;
+struct chain_behind;
 
 // The caller frees it.
-struct chain_lag *lag_model_new(void);
+struct chain_behind *lag_model_new(void);
 // Judges a daemon whose best block is `tip`, at this height.
-enum daemon_offer lag_model_judge(struct chain_lag *lag, struct sharechain *chain,
+enum daemon_offer lag_model_judge(struct chain_behind *lag, struct sharechain *chain,
                                   const struct hash256 *tip, int64_t height, struct now now);
 // True if the node should ask its peers for headers, as in node/mining/mining.c.
-bool lag_model_wants_headers(const struct chain_lag *lag, struct now now);
+bool lag_model_wants_headers(const struct chain_behind *lag, struct now now);
 
 #endif

@@ -9,8 +9,8 @@
 #define POLL_MS MINUTE_MS // as in node/mining/swarm/loans.c
 
 struct stalled_daemon {
-    size_t count;          // of the coin's blocks that it has
-    struct chain_lag *lag; // NULL while the node is down, which forgets it
+    size_t count;             // of the coin's blocks that it has
+    struct chain_behind *lag; // NULL while the node is down, which forgets it
     enum daemon_offer offer;
     int64_t look_us;
     struct mono_time poll_at;
@@ -51,7 +51,7 @@ static void look(void *context)
     }
     free(daemon->lag);
     daemon->lag = NULL;
-    daemon->offer = DAEMON_OFFER_TRAILING;
+    daemon->offer = DAEMON_OFFER_MAYBE_BEHIND;
 }
 
 void node_daemon_free(struct full_node *node)

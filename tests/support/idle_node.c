@@ -9,8 +9,8 @@ static void publish(void *context, const struct event *event)
 {
     struct idle_node *node = context;
     books_apply(&node->books, event);
-    if (node->meter != NULL)
-        meter_apply(node->meter, event);
+    if (node->metrics != NULL)
+        metrics_apply(node->metrics, event);
 }
 
 void idle_node_open(struct idle_node *node)
@@ -44,7 +44,7 @@ void idle_node_open(struct idle_node *node)
                                          .loop = node->loop,
                                          .log = node->env.log,
                                          .miners = &node->mining.miners};
-    node->operate = (struct node_operate){.config = node->config,
+    node->actions = (struct node_actions){.config = node->config,
                                           .core = &node->core,
                                           .mining = &node->mining,
                                           .upgrade = &node->upgrade,
@@ -55,7 +55,7 @@ void idle_node_open(struct idle_node *node)
 
 void idle_node_close(struct idle_node *node)
 {
-    node->meter = NULL;
+    node->metrics = NULL;
     http_port_close(&node->http_port);
     view_free(node->view);
     mining_close(&node->mining);
@@ -66,29 +66,29 @@ void idle_node_close(struct idle_node *node)
     maker_env_clear(&node->env);
 }
 
-struct report_sources *idle_node_sources(struct idle_node *node)
+struct document_sources *idle_node_sources(struct idle_node *node)
 {
     node->core.store = node->store;
     node->core.sharechain = node->sharechain;
-    node->sources = (struct report_sources){.config = node->config,
-                                            .pool = node->pool,
-                                            .view = node->view,
-                                            .books = &node->books,
-                                            .sharechain = node->sharechain,
-                                            .store = node->store,
-                                            .access = node->access};
-    node->operate.access = node->access;
+    node->sources = (struct document_sources){.config = node->config,
+                                              .pool = node->pool,
+                                              .view = node->view,
+                                              .books = &node->books,
+                                              .sharechain = node->sharechain,
+                                              .store = node->store,
+                                              .access = node->access};
+    node->actions.access = node->access;
     return &node->sources;
 }
 
-enum found report_write(const struct report_sources *sources, struct report_call *call,
+enum found report_write(const struct document_sources *sources, struct document_call *call,
                         struct buffer *out)
 {
-    struct report_progress progress = {.state = NULL};
+    struct document_progress progress = {.state = NULL};
     enum found found;
     do
-        found = report_attempt(sources, call, &progress, out);
+        found = document_attempt(sources, call, &progress, out);
     while (progress.has_steps_left);
-    report_progress_clear(&progress);
+    document_progress_clear(&progress);
     return found;
 }

@@ -24,10 +24,10 @@ struct idle_node {
     struct mining mining;
     struct node_upgrade upgrade;
     struct view *view;
-    struct access *access; // NULL unless a test sets it
-    struct meter *meter;   // NULL unless a test sets it; receives the events
-    struct report_sources sources;
-    struct node_operate operate;
+    struct access *access;   // NULL unless a test sets it
+    struct metrics *metrics; // NULL unless a test sets it; receives the events
+    struct document_sources sources;
+    struct node_actions actions;
     struct http_port http_port;
 };
 
@@ -37,9 +37,9 @@ void idle_node_open(struct idle_node *node);
 void idle_node_close(struct idle_node *node);
 
 // The node's parts for documents, metrics and actions, including any that a test has replaced.
-struct report_sources *idle_node_sources(struct idle_node *node);
-// Repeats report_attempt while the document has steps left.
-MUST_USE enum found report_write(const struct report_sources *sources, struct report_call *call,
+struct document_sources *idle_node_sources(struct idle_node *node);
+// Repeats document_attempt while the document has steps left.
+MUST_USE enum found report_write(const struct document_sources *sources, struct document_call *call,
                                  struct buffer *out);
 
 #endif

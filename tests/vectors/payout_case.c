@@ -140,9 +140,9 @@ static const char *branch_text(enum payout_branch branch)
         return "all exact";
     case PAYOUT_SAMPLED:
         return "m>=1";
-    case PAYOUT_REST_HIT:
+    case PAYOUT_REMAINDER_HIT:
         return "m0 hit";
-    case PAYOUT_REST_MISS:
+    case PAYOUT_REMAINDER_MISS:
         return "m0 miss";
     case PAYOUT_ONE_WINNER:
         return "m0 d0";

@@ -22,7 +22,7 @@ static void check_parts(const struct vector_case *c, const struct skeleton *skel
     struct hash256 id;
     header_id(skeleton->header, &id);
     vector_check_u64(c, c->expect, "blocks", skeleton->blocks);
-    vector_check_hex(c, c->expect, "rest", skeleton->rest, skeleton->rest_size);
+    vector_check_hex(c, c->expect, "rest", skeleton->remainder, skeleton->remainder_size);
     vector_check_i64(c, c->expect, "height", skeleton_height(skeleton));
     vector_check_hash(c, c->expect, "id", &id);
 }

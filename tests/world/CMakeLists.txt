@@ -23,7 +23,7 @@ target_link_libraries(world_test PRIVATE world)
 target_link_options(world_test PRIVATE
   -Wl,--wrap=record_get -Wl,--wrap=record_each -Wl,--wrap=sharechain_link_shares
   -Wl,--wrap=stratum_next_lines -Wl,--wrap=json_patch_write
-  -Wl,--wrap=watch_node_look -Wl,--wrap=watch_node_report -Wl,--wrap=miner_book_new)
+  -Wl,--wrap=detector_node_look -Wl,--wrap=detector_node_report -Wl,--wrap=miner_book_new)
 add_executable(world_search ${search_sources})
 target_link_libraries(world_search PRIVATE world)
 set_target_properties(world_test world_search

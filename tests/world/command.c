@@ -44,12 +44,12 @@ static const char *restore(struct world *world, struct redirection redirection)
 static struct command_output run(struct shoal *shoal, const char *format, va_list arguments)
 {
     struct world *world = shoal_world(shoal);
-    char line[LINE_SIZE], *rest = line;
+    char line[LINE_SIZE], *remainder = line;
     const char *words[WORDS_MAX];
     int count = 0;
     assert_in_range(vsnprintf(line, sizeof(line), format, arguments), 1, sizeof(line) - 1);
-    while (rest != NULL && rest[0] != '<' && count < WORDS_MAX - 2)
-        words[count++] = strsep(&rest, " ");
+    while (remainder != NULL && remainder[0] != '<' && count < WORDS_MAX - 2)
+        words[count++] = strsep(&remainder, " ");
     if (strcmp(words[0], "pool") != 0) { // which has no data directory
         words[count++] = "--data";
         words[count++] = shoal_data(shoal);
@@ -58,7 +58,7 @@ static struct command_output run(struct shoal *shoal, const char *format, va_lis
     assert_non_null(command);
 
     struct redirection in =
-        redirect(STDIN_FILENO, rest == NULL ? "" : world_text(world, "%s\n", rest + 1));
+        redirect(STDIN_FILENO, remainder == NULL ? "" : world_text(world, "%s\n", remainder + 1));
     struct redirection out = redirect(STDOUT_FILENO, ""), error = redirect(STDERR_FILENO, "");
     struct command_output output = {
         .status = command_line_run(command_table, command, count - 1, words + 1)};

@@ -6,7 +6,7 @@
 #include "node/base/memory.h"
 #include "node/base/secret.h"
 
-#define DOCUMENT_SIZE_MAX (8u << 20)
+#define TASK_ANSWER_SIZE_MAX (8u << 20)
 
 void *access_task_new(size_t size, const struct api_identity *who, struct now now)
 {
@@ -15,7 +15,7 @@ void *access_task_new(size_t size, const struct api_identity *who, struct now no
     task->who = *who;
     task->change.who = &task->who;
     task->change.now = now;
-    buffer_init(&task->document, DOCUMENT_SIZE_MAX);
+    buffer_init(&task->document, TASK_ANSWER_SIZE_MAX);
     return task;
 }
 

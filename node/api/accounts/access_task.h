@@ -17,7 +17,7 @@
 #include "node/io/net/lane.h"
 
 #define ACCESS_TASKS_MAX 64    // waiting; at the limit the oldest is refused
-#define ACCESS_TASK_MS   60000 // less than REPORT_ANSWER_MS, for which clients wait
+#define ACCESS_TASK_MS   60000 // less than DOCUMENT_ANSWER_MS, for which clients wait
 
 struct access_task;
 

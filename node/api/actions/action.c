@@ -25,7 +25,7 @@ static void write_what(const struct operation *operation, char what[ACCESS_WHAT_
 static void log_result(const struct operation *operation, const char *what, const char *result)
 {
     const struct api_identity *who = &operation->task.who;
-    log_event(operation->operate->core->log, LOG_INFO, "operate", "operator action",
+    log_event(operation->actions->core->log, LOG_INFO, "operate", "operator action",
               LOG_TEXT("action", operation->action->route.name), LOG_TEXT("who", who->name),
               LOG_TEXT("from", who->address), LOG_TEXT("what", what), LOG_TEXT("result", result));
 }
@@ -35,7 +35,7 @@ static void apply(struct operation *operation)
     struct json_writer writer;
     json_writer_init(&writer, &operation->task.document);
     struct sink sink = api_answer_begin(
-        &operation->action->route, net_loop_now(operation->operate->core->loop), &writer, NULL);
+        &operation->action->route, net_loop_now(operation->actions->core->loop), &writer, NULL);
     operation->action->apply(operation, &sink);
     json_end_object(&writer);
 }
@@ -43,7 +43,7 @@ static void apply(struct operation *operation)
 static bool check(struct access_task *task)
 {
     struct operation *operation = (struct operation *)task;
-    const struct operate_action *action = operation->action;
+    const struct action *action = operation->action;
     char what[ACCESS_WHAT_SIZE];
     if (action->is_notice) {
         apply(operation);
@@ -56,7 +56,7 @@ static bool check(struct access_task *task)
     error_prefix(&result, "refused: ");
     struct audit_entry entry = {&task->who, action->route.name, what, result.text};
     // Nothing was changed, so the answer does not wait for this line.
-    audit_note(access_audit(operation->operate->access), &entry, task->change.now);
+    audit_note(access_audit(operation->actions->access), &entry, task->change.now);
     log_result(operation, what, result.text);
     return false;
 }
@@ -71,12 +71,12 @@ static void execute(struct access_task *task)
         apply(operation);
 }
 
-struct operation *operation_new(struct node_operate *operate, const struct operate_action *action,
+struct operation *operation_new(struct node_actions *actions, const struct action *action,
                                 const struct api_identity *who)
 {
     struct operation *operation =
-        access_task_new(sizeof(*operation), who, net_loop_now(operate->core->loop));
-    operation->operate = operate;
+        access_task_new(sizeof(*operation), who, net_loop_now(actions->core->loop));
+    operation->actions = actions;
     operation->action = action;
     operation->task.check = check;
     operation->task.saved = execute;
@@ -85,22 +85,22 @@ struct operation *operation_new(struct node_operate *operate, const struct opera
 
 void operation_run(struct operation *operation)
 {
-    const struct operate_action *action = operation->action;
+    const struct action *action = operation->action;
     // With a problem, the task is refused.
     if (action->prepare != NULL && operation->task.change.problem.status == 0)
         action->prepare(operation);
     if (action->begin != NULL && operation->task.change.problem.status == 0)
         action->begin(operation);
     else
-        access_task_run(operation->operate->access, &operation->task);
+        access_task_run(operation->actions->access, &operation->task);
 }
 
-static bool answer_operation(struct node_operate *operate, const char *name, struct json_value line,
+static bool answer_operation(struct node_actions *actions, const char *name, struct json_value line,
                              struct text_span text, const struct access_caller *caller)
 {
-    const struct operate_action *action = operate_find(name);
+    const struct action *action = action_find(name);
     struct api_identity owner = access_local();
-    struct operation *operation = action == NULL ? NULL : operation_new(operate, action, &owner);
+    struct operation *operation = action == NULL ? NULL : operation_new(actions, action, &owner);
     if (operation == NULL)
         return false;
     (void)api_route_read_line(&action->route, line, operation->values,
@@ -111,53 +111,53 @@ static bool answer_operation(struct node_operate *operate, const char *name, str
     return true;
 }
 
-static bool answer_call(const struct node_operate *operate, struct json_value line,
+static bool answer_call(const struct node_actions *actions, struct json_value line,
                         const struct access_caller *caller)
 {
-    struct access_call *call = access_call_read(line, net_loop_now(operate->core->loop));
+    struct access_call *call = access_call_read(line, net_loop_now(actions->core->loop));
     if (call == NULL)
         return false;
     call->task.caller = *caller;
-    access_call_run(operate->access, call);
+    access_call_run(actions->access, call);
     return true;
 }
 
-bool operate_answer(struct node_operate *operate, const char *line, size_t size,
-                    const struct access_caller *caller)
+bool action_answer(struct node_actions *actions, const char *line, size_t size,
+                   const struct access_caller *caller)
 {
     char name[64];
     bool is_ours = false;
     struct json *json = json_parse(line, size, LINE_TOKENS);
     struct json_value root = json == NULL ? (struct json_value){0} : json_root(json);
-    if (operate->access != NULL && json_to_text(json_get(root, "command"), name, sizeof(name)))
-        is_ours = answer_operation(operate, name, root, (struct text_span){line, size}, caller) ||
-                  answer_call(operate, root, caller) || backup_answer(operate, name, caller);
+    if (actions->access != NULL && json_to_text(json_get(root, "command"), name, sizeof(name)))
+        is_ours = answer_operation(actions, name, root, (struct text_span){line, size}, caller) ||
+                  answer_call(actions, root, caller) || backup_answer(actions, name, caller);
     json_free(json);
     return is_ours;
 }
 
-const char *operate_restart_refusal(const struct node_operate *operate)
+const char *action_restart_refusal(const struct node_actions *actions)
 {
-    if (operate->core->is_stopping)
+    if (actions->core->is_stopping)
         return "Nothing was changed: the node is stopping.";
-    if (operate->upgrade->attempt != NULL || operate->copy_ticket != 0)
+    if (actions->upgrade->attempt != NULL || actions->copy_ticket != 0)
         return "An upgrade or a backup is in progress. Try again when it has ended.";
     return NULL;
 }
 
 static void on_reloaded(struct access_task *task)
 {
-    const struct node_operate *operate = task->caller.context;
+    const struct node_actions *actions = task->caller.context;
     if (task->change.problem.status != 0)
-        log_event(operate->core->log, LOG_ERROR, "config", "reload failed",
+        log_event(actions->core->log, LOG_ERROR, "config", "reload failed",
                   LOG_TEXT("reason", task->change.problem.detail.text));
 }
 
-void operate_hangup(struct node_operate *operate)
+void action_hangup(struct node_actions *actions)
 {
     struct api_identity who = access_local();
     snprintf(who.address, sizeof(who.address), "SIGHUP");
-    struct operation *operation = operation_new(operate, operate_find("config/reload"), &who);
-    operation->task.caller = (struct access_caller){.answer = on_reloaded, .context = operate};
+    struct operation *operation = operation_new(actions, action_find("config/reload"), &who);
+    operation->task.caller = (struct access_caller){.answer = on_reloaded, .context = actions};
     operation_run(operation);
 }

@@ -17,10 +17,10 @@ struct http_port;
 struct node_upgrade;
 struct notify;
 struct operation;
-struct report_sources;
+struct document_sources;
 struct settings_card;
 
-struct node_operate {
+struct node_actions {
     // Borrowed
     struct config *config; // changed by a reload
     const struct node_core *core;
@@ -28,7 +28,7 @@ struct node_operate {
     struct node_upgrade *upgrade;
     struct access *access;
     struct notify *notify;
-    const struct report_sources *sources;
+    const struct document_sources *sources;
     struct http_port *http_port;
     void (*restart)(void *context); // stops the node, which its program then starts again
     void *context;
@@ -43,7 +43,7 @@ struct node_operate {
     struct operation *changing;     // the operation that is changing settings, or NULL
 };
 
-struct operate_action {
+struct action {
     struct api_route route; // its name is also that in the audit log
     bool has_secret;        // the parameters are not written to logs
     bool is_for_miners;     // a ban of miners, not of peers
@@ -63,20 +63,20 @@ struct operate_action {
 
 struct operation {
     struct access_task task; // the creator sets task.caller
-    struct node_operate *operate;
-    const struct operate_action *action;
+    struct node_actions *actions;
+    const struct action *action;
     struct api_value values[API_PARAMETERS_MAX]; // in the order of the route's parameters
     // Valid until operation_run returns.
     struct text_span body;              // the JSON object with the parameters
     const struct http_request *request; // NULL on the control socket
 };
 
-api_route_list operate_route;
+api_route_list action_route;
 // NULL if there is no action of this name.
-const struct operate_action *operate_find(const char *name);
+const struct action *action_find(const char *name);
 
 // An operation without values. Free it with access_task_free if it does not run.
-struct operation *operation_new(struct node_operate *operate, const struct operate_action *action,
+struct operation *operation_new(struct node_actions *actions, const struct action *action,
                                 const struct api_identity *who);
 // Executes the action as a task, which frees the operation. The answer is {"document": name, "now":
 // ..., ...}.
@@ -84,16 +84,16 @@ void operation_run(struct operation *operation);
 
 // Handles a line of the control socket: a command of this table, of access.h or of backup.h.
 // False if it is another one; then no answer follows.
-bool operate_answer(struct node_operate *operate, const char *line, size_t size,
-                    const struct access_caller *caller);
+bool action_answer(struct node_actions *actions, const char *line, size_t size,
+                   const struct access_caller *caller);
 
 // Gives up a test of settings that is in progress. Call it before access_close.
-void operate_end_tests(struct node_operate *operate);
+void action_end_tests(struct node_actions *actions);
 
 // Why the node cannot restart itself now, as a sentence; NULL if it can.
-const char *operate_restart_refusal(const struct node_operate *operate);
+const char *action_restart_refusal(const struct node_actions *actions);
 
 // Executes config/reload for SIGHUP and logs the result.
-void operate_hangup(struct node_operate *operate);
+void action_hangup(struct node_actions *actions);
 
 #endif

@@ -15,7 +15,7 @@
 
 struct backup_task {
     struct access_task task; // must be first
-    struct node_operate *operate;
+    struct node_actions *actions;
     bool is_first, is_download;
     size_t saved; // for upgrade_save
 };
@@ -72,17 +72,17 @@ static void free_part(void *files)
 
 // New damage fails one backup, so that the owner keeps the earlier ones. It must not fail the next,
 // because a full or failing disk prevents its repair.
-static bool check_damage(struct node_operate *operate, const struct store_copy *copy,
+static bool check_damage(struct node_actions *actions, const struct store_copy *copy,
                          struct api_problem *problem)
 {
-    uint64_t known = operate->copy_damaged;
+    uint64_t known = actions->copy_damaged;
     struct store_copy_loss loss = store_copy_loss(copy);
-    operate->copy_damaged = loss.records + loss.pages;
-    if (operate->copy_damaged > 0)
-        log_event(operate->core->log, LOG_WARN, "store", "backup lacks damaged records",
+    actions->copy_damaged = loss.records + loss.pages;
+    if (actions->copy_damaged > 0)
+        log_event(actions->core->log, LOG_WARN, "store", "backup lacks damaged records",
                   LOG_TEXT("lost", loss.text),
                   LOG_TEXT("what_to_do", "keep your earlier backups, and check the disk"));
-    return operate->copy_damaged <= known ||
+    return actions->copy_damaged <= known ||
            api_problem_set(problem, 503, NULL,
                            "The disk has damaged the store, so the backup would lack records (%s). "
                            "Keep your earlier backups, and check the disk. Repeat the backup to "
@@ -92,7 +92,7 @@ static bool check_damage(struct node_operate *operate, const struct store_copy *
 
 static bool check(struct access_task *task)
 {
-    struct node_operate *operate = ((struct backup_task *)task)->operate;
+    struct node_actions *actions = ((struct backup_task *)task)->actions;
     struct backup_part *part = task->files;
     struct api_problem *problem = &task->change.problem;
     if (part->state == STORE_COPY_SLOW)
@@ -106,14 +106,14 @@ static bool check(struct access_task *task)
     if (part->entries.failed || part->document.failed)
         return api_problem_set(problem, 503, NULL,
                                "The configuration or a record is too large for a backup.");
-    if (part->state == STORE_COPY_LAST && !check_damage(operate, part->copy, problem))
+    if (part->state == STORE_COPY_LAST && !check_damage(actions, part->copy, problem))
         return false;
     struct buffer empty = task->document;
     task->document = part->document;
     part->document = empty;
-    if (part->state == STORE_COPY_MORE && operate->copy_ticket == task->caller.ticket) {
-        operate->copy = part->copy;
-        operate->archive = part->archive;
+    if (part->state == STORE_COPY_MORE && actions->copy_ticket == task->caller.ticket) {
+        actions->copy = part->copy;
+        actions->archive = part->archive;
         part->copy = NULL;
         part->archive = NULL;
     }
@@ -130,29 +130,29 @@ static void write_secret_text(struct json_writer *writer, const char *name, stru
     secret_clear(text);
 }
 
-static void write_files(const struct node_operate *operate, struct json_writer *writer)
+static void write_files(const struct node_actions *actions, struct json_writer *writer)
 {
     struct buffer config, pool;
     buffer_init(&config, LIMIT_CONFIG_FILE_SIZE);
     buffer_init(&pool, LIMIT_POOL_FILE_SIZE);
-    config_write_setup(operate->config, &config);
-    pool_write_text(operate->core->pool, &pool);
+    config_write_setup(actions->config, &config);
+    pool_write_text(actions->core->pool, &pool);
     json_write_u64(writer, "schema", STORE_SCHEMA);
     write_secret_text(writer, "config", &config);
     write_secret_text(writer, "pool", &pool);
 }
 
-static struct backup_part *make_part(struct node_operate *operate, bool is_first)
+static struct backup_part *make_part(struct node_actions *actions, bool is_first)
 {
     struct backup_part *part = memory_new(1, sizeof(*part));
-    part->copy = operate->copy;
-    operate->copy = NULL;
-    part->archive = operate->archive;
-    operate->archive = NULL;
+    part->copy = actions->copy;
+    actions->copy = NULL;
+    part->archive = actions->archive;
+    actions->archive = NULL;
     // Memory that the thread allocated itself would stay in an arena of its own.
-    buffer_init(&part->entries, REPORT_SIZE_MAX);
+    buffer_init(&part->entries, DOCUMENT_SIZE_MAX);
     buffer_init(&part->document,
-                part->archive != NULL ? BACKUP_ARCHIVE_PIECE_MAX : REPORT_SIZE_MAX);
+                part->archive != NULL ? BACKUP_ARCHIVE_PIECE_MAX : DOCUMENT_SIZE_MAX);
     (void)buffer_reserve(&part->document, ENTRIES_BYTES * 3 / 2);
     if (part->archive != NULL)
         return part;
@@ -161,33 +161,33 @@ static struct backup_part *make_part(struct node_operate *operate, bool is_first
     json_begin_object(&part->writer, NULL);
     json_write_text(&part->writer, "document", is_first ? "backup/begin" : "backup/next");
     if (is_first)
-        write_files(operate, &part->writer);
+        write_files(actions, &part->writer);
     return part;
 }
 
-void backup_end(struct node_operate *operate, uint64_t ticket)
+void backup_end(struct node_actions *actions, uint64_t ticket)
 {
-    if (operate->copy_ticket != ticket)
+    if (actions->copy_ticket != ticket)
         return;
-    store_copy_end(operate->copy);
-    operate->copy = NULL;
-    backup_archive_free(operate->archive);
-    operate->archive = NULL;
-    operate->copy_ticket = 0;
+    store_copy_end(actions->copy);
+    actions->copy = NULL;
+    backup_archive_free(actions->archive);
+    actions->archive = NULL;
+    actions->copy_ticket = 0;
 }
 
 static void plan_part(struct backup_task *task)
 {
-    struct node_operate *operate = task->operate;
-    if (operate->copy == NULL || operate->copy_ticket != task->task.caller.ticket) {
+    struct node_actions *actions = task->actions;
+    if (actions->copy == NULL || actions->copy_ticket != task->task.caller.ticket) {
         api_problem_set(&task->task.change.problem, 409, NULL,
                         "%s is in progress. Try again when it has ended.",
-                        operate->upgrade->attempt != NULL ? "An upgrade" : "Another backup");
+                        actions->upgrade->attempt != NULL ? "An upgrade" : "Another backup");
         return;
     }
     task->task.read = read_part;
     task->task.free_files = free_part;
-    task->task.files = make_part(operate, task->is_first);
+    task->task.files = make_part(actions, task->is_first);
     task->task.check = check;
 }
 
@@ -195,58 +195,58 @@ static void plan_part(struct backup_task *task)
 static bool prepare_copy(struct access_task *base)
 {
     struct backup_task *task = (struct backup_task *)base;
-    struct node_operate *operate = task->operate;
-    if (operate->copy_ticket == base->caller.ticket && operate->upgrade->attempt == NULL) {
-        if (!upgrade_save(operate->mining, &task->saved))
+    struct node_actions *actions = task->actions;
+    if (actions->copy_ticket == base->caller.ticket && actions->upgrade->attempt == NULL) {
+        if (!upgrade_save(actions->mining, &task->saved))
             return false;
-        store_copy_end(operate->copy);
-        operate->copy = store_copy_begin(operate->core->store);
+        store_copy_end(actions->copy);
+        actions->copy = store_copy_begin(actions->core->store);
         if (task->is_download)
-            operate->archive =
-                backup_archive_new(operate->config, operate->core->pool, base->change.now.wall);
+            actions->archive =
+                backup_archive_new(actions->config, actions->core->pool, base->change.now.wall);
     }
     plan_part(task);
     return true;
 }
 
-static void run(struct node_operate *operate, const struct api_identity *who,
+static void run(struct node_actions *actions, const struct api_identity *who,
                 const struct access_caller *caller, bool is_first, bool is_download)
 {
-    struct now now = net_loop_now(operate->core->loop);
+    struct now now = net_loop_now(actions->core->loop);
     struct backup_task *task = access_task_new(sizeof(*task), who, now);
     task->task.caller = *caller;
-    task->operate = operate;
+    task->actions = actions;
     task->is_first = is_first;
     task->is_download = is_download;
     // An upgrade ends this process.
-    if (is_first && operate->upgrade->attempt == NULL &&
-        (operate->copy_ticket == 0 || operate->copy_ticket == caller->ticket)) {
-        operate->copy_ticket = caller->ticket;
+    if (is_first && actions->upgrade->attempt == NULL &&
+        (actions->copy_ticket == 0 || actions->copy_ticket == caller->ticket)) {
+        actions->copy_ticket = caller->ticket;
         task->task.prepare = prepare_copy;
     } else {
         plan_part(task);
     }
-    access_task_run(operate->access, &task->task);
+    access_task_run(actions->access, &task->task);
 }
 
-bool backup_answer(struct node_operate *operate, const char *command,
+bool backup_answer(struct node_actions *actions, const char *command,
                    const struct access_caller *caller)
 {
     bool is_first = strcmp(command, "backup/begin") == 0;
     struct api_identity owner = access_local();
     if (!is_first && strcmp(command, "backup/next") != 0)
         return false;
-    run(operate, &owner, caller, is_first, false);
+    run(actions, &owner, caller, is_first, false);
     return true;
 }
 
-void backup_download(struct node_operate *operate, const struct api_identity *who,
+void backup_download(struct node_actions *actions, const struct api_identity *who,
                      const struct access_caller *caller, bool is_first)
 {
-    run(operate, who, caller, is_first, true);
+    run(actions, who, caller, is_first, true);
 }
 
-bool backup_has_more(const struct node_operate *operate)
+bool backup_has_more(const struct node_actions *actions)
 {
-    return operate->copy != NULL;
+    return actions->copy != NULL;
 }

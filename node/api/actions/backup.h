@@ -12,17 +12,17 @@
 #include <stdbool.h>
 #include "node/api/accounts/access_task.h"
 
-struct node_operate;
+struct node_actions;
 
 // Answers a request in a later turn. False if the command is another one; then no answer follows.
-bool backup_answer(struct node_operate *operate, const char *command,
+bool backup_answer(struct node_actions *actions, const char *command,
                    const struct access_caller *caller);
 // Like backup_answer, for a download: the task's document is the next piece of the tar file.
-void backup_download(struct node_operate *operate, const struct api_identity *who,
+void backup_download(struct node_actions *actions, const struct api_identity *who,
                      const struct access_caller *caller, bool is_first);
 // Call it while answering a request: true if more pieces follow.
-bool backup_has_more(const struct node_operate *operate);
+bool backup_has_more(const struct node_actions *actions);
 // Call it when the client with this ticket has disconnected.
-void backup_end(struct node_operate *operate, uint64_t ticket);
+void backup_end(struct node_actions *actions, uint64_t ticket);
 
 #endif

@@ -33,7 +33,7 @@ static bool read_address(struct operation *operation, struct ip *address)
 static struct network *network_of(struct operation *operation)
 {
     struct swarm_view view = {.network = NULL};
-    swarm_view(operation->operate->mining->swarm, &view);
+    swarm_view(operation->actions->mining->swarm, &view);
     if (view.network == NULL)
         api_problem_set(&operation->task.change.problem, 503, NULL,
                         "The peer network has not started yet. Try again in a few seconds.");
@@ -73,23 +73,23 @@ static const struct schema miners_ban_schema = SCHEMA(ban_answer, miners_ban_col
 
 static void ban(struct operation *operation, struct sink *answer)
 {
-    struct node_operate *operate = operation->operate;
+    struct node_actions *actions = operation->actions;
     bool is_for_miners = operation->action->is_for_miners;
-    struct now now = net_loop_now(operate->core->loop);
+    struct now now = net_loop_now(actions->core->loop);
     int64_t ms = (int64_t)operation->values[BAN_SECONDS].number * 1000;
-    int64_t until_s = (book_clock_now(&operate->mining->books->clock, now).wall.ms + ms) / 1000;
+    int64_t until_s = (book_clock_now(&actions->mining->books->clock, now).wall.ms + ms) / 1000;
     struct ip address;
     read_address(operation, &address);
-    bans_keep(operate->core->store, is_for_miners ? BANS_MINERS : BANS_NODES, &address, until_s);
-    store_flush(operate->core->store);
+    bans_keep(actions->core->store, is_for_miners ? BANS_MINERS : BANS_NODES, &address, until_s);
+    store_flush(actions->core->store);
     struct ban_answer row = {.address = operation->values[BAN_ADDRESS].text, .until = until_s};
     row.closed_count = is_for_miners
-                           ? stratum_ban(operate->mining->miners.stratum, &address, ms, now)
+                           ? stratum_ban(actions->mining->miners.stratum, &address, ms, now)
                            : network_ban(network_of(operation), &address, ms, now);
     SINK_PUT(answer, &row);
 }
 
-const struct operate_action operate_peers_ban = {
+const struct action action_peers_ban = {
     .route = {.name = "peers/ban",
               .method = HTTP_POST,
               .path = "peers/ban",
@@ -103,7 +103,7 @@ const struct operate_action operate_peers_ban = {
     .apply = ban,
 };
 
-const struct operate_action operate_miners_ban = {
+const struct action action_miners_ban = {
     .route = {.name = "miners/ban",
               .method = HTTP_POST,
               .path = "miners/ban",
@@ -126,7 +126,7 @@ static const struct api_parameter unban_parameters[] = {
 
 static bool check_unban(struct operation *operation)
 {
-    const struct node_operate *operate = operation->operate;
+    const struct node_actions *actions = operation->actions;
     bool is_for_miners = operation->action->is_for_miners;
     struct network *network = is_for_miners ? NULL : network_of(operation);
     struct ip address, banned;
@@ -134,8 +134,8 @@ static bool check_unban(struct operation *operation)
     size_t cursor = 0;
     if ((!is_for_miners && network == NULL) || !read_address(operation, &address))
         return false;
-    bool is_banned = is_for_miners && stratum_is_banned(operate->mining->miners.stratum, &address,
-                                                        net_loop_now(operate->core->loop));
+    bool is_banned = is_for_miners && stratum_is_banned(actions->mining->miners.stratum, &address,
+                                                        net_loop_now(actions->core->loop));
     while (!is_for_miners && !is_banned &&
            peers_next_ban(network_peers(network), &cursor, &banned, &until))
         is_banned = ip_is_same_host(&banned, &address);
@@ -157,21 +157,21 @@ static const struct schema unban_schema = SCHEMA(unban_answer, unban_columns);
 
 static void unban(struct operation *operation, struct sink *answer)
 {
-    struct node_operate *operate = operation->operate;
+    struct node_actions *actions = operation->actions;
     bool is_for_miners = operation->action->is_for_miners;
     struct ip address;
     read_address(operation, &address);
-    bans_forget(operate->core->store, is_for_miners ? BANS_MINERS : BANS_NODES, &address);
-    store_flush(operate->core->store);
+    bans_forget(actions->core->store, is_for_miners ? BANS_MINERS : BANS_NODES, &address);
+    store_flush(actions->core->store);
     struct unban_answer row = {operation->values[BAN_ADDRESS].text,
                                is_for_miners
-                                   ? stratum_unban(operate->mining->miners.stratum, &address,
-                                                   net_loop_now(operate->core->loop))
+                                   ? stratum_unban(actions->mining->miners.stratum, &address,
+                                                   net_loop_now(actions->core->loop))
                                    : peers_unban(network_peers(network_of(operation)), &address)};
     SINK_PUT(answer, &row);
 }
 
-const struct operate_action operate_peers_unban = {
+const struct action action_peers_unban = {
     .route = {.name = "peers/unban",
               .method = HTTP_POST,
               .path = "peers/unban",
@@ -184,7 +184,7 @@ const struct operate_action operate_peers_unban = {
     .apply = unban,
 };
 
-const struct operate_action operate_miners_unban = {
+const struct action action_miners_unban = {
     .route = {.name = "miners/unban",
               .method = HTTP_POST,
               .path = "miners/unban",

@@ -12,11 +12,11 @@ static const struct api_parameter disconnect_parameters[] = {
 
 static bool check_disconnect(struct operation *operation)
 {
-    struct node_operate *operate = operation->operate;
+    struct node_actions *actions = operation->actions;
     struct stratum_session_view session;
     const struct channel_id channel = {operation->values[0].number};
-    return stratum_find_session(operate->mining->miners.stratum, channel,
-                                net_loop_now(operate->core->loop), &session) ||
+    return stratum_find_session(actions->mining->miners.stratum, channel,
+                                net_loop_now(actions->core->loop), &session) ||
            api_problem_set(&operation->task.change.problem, 404, "session",
                            "session: no connected miner has this number; \"shoal miners\" shows "
                            "them.");
@@ -35,15 +35,15 @@ static const struct schema disconnect_schema = SCHEMA(disconnect_row, disconnect
 
 static void disconnect_miner(struct operation *operation, struct sink *answer)
 {
-    struct node_operate *operate = operation->operate;
+    struct node_actions *actions = operation->actions;
     const struct channel_id channel = {operation->values[0].number};
     struct disconnect_row row = {channel.number,
-                                 stratum_disconnect(operate->mining->miners.stratum, channel,
-                                                    net_loop_now(operate->core->loop))};
+                                 stratum_disconnect(actions->mining->miners.stratum, channel,
+                                                    net_loop_now(actions->core->loop))};
     SINK_PUT(answer, &row);
 }
 
-const struct operate_action operate_miners_disconnect = {
+const struct action action_miners_disconnect = {
     .route = {.name = "miners/disconnect",
               .method = HTTP_POST,
               .path = "miners/{session}/disconnect",
@@ -65,13 +65,13 @@ static const struct schema record_schema = SCHEMA(recording, record_columns);
 
 static void record_miner(struct operation *operation, struct sink *answer)
 {
-    struct stratum *stratum = operation->operate->mining->miners.stratum;
+    struct stratum *stratum = operation->actions->mining->miners.stratum;
     stratum_record(stratum, operation->values[0].text,
-                   net_loop_now(operation->operate->core->loop));
+                   net_loop_now(operation->actions->core->loop));
     SINK_PUT(answer, stratum_recording(stratum));
 }
 
-const struct operate_action operate_miners_record = {
+const struct action action_miners_record = {
     .route = {.name = "miners/record",
               .method = HTTP_POST,
               .path = "miners/record",
@@ -95,7 +95,7 @@ static const struct api_parameter worker_parameters[] = {
 static bool read_payout(struct operation *operation, struct script *payout)
 {
     const char *text = operation->values[WORKER_ADDRESS].text;
-    const struct chain_params *chain = operation->operate->core->pool->chain;
+    const struct chain_params *chain = operation->actions->core->pool->chain;
     struct error why;
     if (address_typed_decode(chain, text, payout, &why))
         return true;
@@ -111,11 +111,11 @@ static const char *worker_name(const struct operation *operation)
 
 static bool check_remove_worker(struct operation *operation)
 {
-    const struct node_operate *operate = operation->operate;
+    const struct node_actions *actions = operation->actions;
     struct api_problem *problem = &operation->task.change.problem;
-    const struct miner_book *book = operate->mining->books->miner_book;
+    const struct miner_book *book = actions->mining->books->miner_book;
     const char *name = worker_name(operation);
-    struct now now = net_loop_now(operate->core->loop);
+    struct now now = net_loop_now(actions->core->loop);
     struct worker_view worker;
     struct script payout;
     if (!read_payout(operation, &payout))
@@ -148,17 +148,17 @@ static const struct schema removed_schema = SCHEMA(removed_row, removed_columns)
 
 static void remove_worker(struct operation *operation, struct sink *answer)
 {
-    struct node_operate *operate = operation->operate;
+    struct node_actions *actions = operation->actions;
     struct script payout;
     if (!read_payout(operation, &payout))
         return;
-    struct removed_row row = {miner_book_remove(operate->mining->books->miner_book, &payout,
+    struct removed_row row = {miner_book_remove(actions->mining->books->miner_book, &payout,
                                                 worker_name(operation),
-                                                net_loop_now(operate->core->loop))};
+                                                net_loop_now(actions->core->loop))};
     SINK_PUT(answer, &row);
 }
 
-const struct operate_action operate_workers_remove = {
+const struct action action_workers_remove = {
     .route = {.name = "workers/remove",
               .method = HTTP_POST,
               .path = "workers/remove",

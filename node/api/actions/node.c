@@ -18,17 +18,17 @@ static const struct schema level_schema = SCHEMA(api_value, level_columns);
 
 static void set_log_level(struct operation *operation, struct sink *answer)
 {
-    struct node_operate *operate = operation->operate;
+    struct node_actions *actions = operation->actions;
     const char *text = operation->values[0].text;
     enum log_level level;
     if (log_level_from_text(text, &level)) {
-        log_set_level(operate->core->log, level);
-        operate->config->log_level = level;
+        log_set_level(actions->core->log, level);
+        actions->config->log_level = level;
     }
     SINK_PUT(answer, &operation->values[0]);
 }
 
-const struct operate_action operate_log_level = {
+const struct action action_log_level = {
     .route = {.name = "log-level",
               .method = HTTP_POST,
               .path = "log-level",
@@ -50,9 +50,9 @@ static const struct schema empty_schema = {.columns_count = 0};
 // The hash does not tell the coin, so both daemons are asked.
 static void check_new_block(struct operation *operation, struct sink *answer)
 {
-    const struct node_operate *operate = operation->operate;
-    struct backend *const backends[] = {operate->mining->coins[COIN_OWN].daemons.backend,
-                                        operate->mining->coins[COIN_AUX].daemons.backend};
+    const struct node_actions *actions = operation->actions;
+    struct backend *const backends[] = {actions->mining->coins[COIN_OWN].daemons.backend,
+                                        actions->mining->coins[COIN_AUX].daemons.backend};
     struct hash256 hash;
     (void)answer;
     for (size_t i = 0; i < 2 && hash_from_display(&hash, operation->values[0].text); i++) {
@@ -61,7 +61,7 @@ static void check_new_block(struct operation *operation, struct sink *answer)
     }
 }
 
-const struct operate_action operate_new_block = {
+const struct action action_new_block = {
     .route = {.name = "new-block",
               .method = HTTP_POST,
               .path = "new-block/{hash}",
@@ -78,7 +78,7 @@ const struct operate_action operate_new_block = {
 
 static bool check_drain(struct operation *operation)
 {
-    return !operation->operate->mining->work.facts.is_drained ||
+    return !operation->actions->mining->work.facts.is_drained ||
            api_problem_set(&operation->task.change.problem, 409, NULL,
                            "The node is already drained.");
 }
@@ -101,16 +101,16 @@ static const struct schema drain_schema = SCHEMA(drain_row, drain_columns);
 
 static void drain(struct operation *operation, struct sink *answer)
 {
-    struct node_operate *operate = operation->operate;
-    struct now now = net_loop_now(operate->core->loop);
+    struct node_actions *actions = operation->actions;
+    struct now now = net_loop_now(actions->core->loop);
     struct stratum_totals totals;
-    stratum_totals(operate->mining->miners.stratum, now, &totals);
-    work_drain(&operate->mining->work);
+    stratum_totals(actions->mining->miners.stratum, now, &totals);
+    work_drain(&actions->mining->work);
     struct drain_row row = {true, totals.sessions};
     SINK_PUT(answer, &row);
 }
 
-const struct operate_action operate_drain = {
+const struct action action_drain = {
     .route = {.name = "drain",
               .method = HTTP_POST,
               .path = "drain",
@@ -125,18 +125,18 @@ const struct operate_action operate_drain = {
 
 static bool check_undrain(struct operation *operation)
 {
-    return operation->operate->mining->work.facts.is_drained ||
+    return operation->actions->mining->work.facts.is_drained ||
            api_problem_set(&operation->task.change.problem, 409, NULL, "The node is not drained.");
 }
 
 static void undrain(struct operation *operation, struct sink *answer)
 {
-    work_undrain(&operation->operate->mining->work);
+    work_undrain(&operation->actions->mining->work);
     struct drain_row row = {.is_drained = false};
     SINK_PUT(answer, &row);
 }
 
-const struct operate_action operate_undrain = {
+const struct action action_undrain = {
     .route = {.name = "undrain",
               .method = HTTP_POST,
               .path = "undrain",
@@ -155,12 +155,12 @@ static const struct schema rejoin_schema = SCHEMA(view_credit, rejoin_columns);
 
 static void rejoin(struct operation *operation, struct sink *answer)
 {
-    own_credit_rejoin(&operation->operate->mining->credit);
-    struct view_credit row = view_credit(operation->operate->sources->view);
+    own_credit_rejoin(&operation->actions->mining->credit);
+    struct view_credit row = view_credit(operation->actions->sources->view);
     SINK_PUT(answer, &row);
 }
 
-const struct operate_action operate_rejoin = {
+const struct action action_rejoin = {
     .route = {.name = "rejoin",
               .method = HTTP_POST,
               .path = "rejoin",
@@ -174,8 +174,8 @@ const struct operate_action operate_rejoin = {
 static bool check_upgrade(struct operation *operation)
 {
     struct error reason;
-    operate_note_proxy(operation);
-    return upgrade_can_begin(operation->operate->upgrade, &reason) ||
+    action_note_proxy(operation);
+    return upgrade_can_begin(operation->actions->upgrade, &reason) ||
            api_problem_set(&operation->task.change.problem, 409, NULL, "%s", reason.text);
 }
 
@@ -184,18 +184,18 @@ struct upgrade_answer {
 };
 
 static const struct column upgrade_columns[] = {
-    NESTED("upgrade", upgrade_answer, upgrade, report_upgrade_schema, NULL),
+    NESTED("upgrade", upgrade_answer, upgrade, document_upgrade_schema, NULL),
 };
 static const struct schema upgrade_schema = SCHEMA(upgrade_answer, upgrade_columns);
 
 static void begin_upgrade(struct operation *operation, struct sink *answer)
 {
-    upgrade_begin(operation->operate->upgrade);
-    struct upgrade_answer row = {view_upgrade(operation->operate->sources->view)};
+    upgrade_begin(operation->actions->upgrade);
+    struct upgrade_answer row = {view_upgrade(operation->actions->sources->view)};
     SINK_PUT(answer, &row);
 }
 
-const struct operate_action operate_upgrade = {
+const struct action action_upgrade = {
     .route = {.name = "upgrade",
               .method = HTTP_POST,
               .path = "upgrade",
@@ -206,7 +206,7 @@ const struct operate_action operate_upgrade = {
                      "has the result.",
               .schema = &upgrade_schema,
               .problems = {409}},
-    .prepare = operate_read_config,
+    .prepare = action_read_config,
     .check = check_upgrade,
     .apply = begin_upgrade,
 };

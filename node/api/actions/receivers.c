@@ -27,7 +27,7 @@ static void join(const struct operation *operation, char out[2 * API_TEXT_SIZE])
 
 static bool has_notify(struct operation *operation)
 {
-    return operation->operate->notify != NULL ||
+    return operation->actions->notify != NULL ||
            api_problem_set(&operation->task.change.problem, 503, NULL,
                            "The node is still starting. Try again in a few seconds.");
 }
@@ -39,7 +39,7 @@ static bool check_receiver(struct operation *operation)
     join(operation, text);
     if (!has_notify(operation))
         return false;
-    bool is_valid = notify_check(operation->operate->notify, text, &problem);
+    bool is_valid = notify_check(operation->actions->notify, text, &problem);
     explicit_bzero(text, sizeof(text));
     return is_valid ||
            api_problem_set(&operation->task.change.problem, 400, "url", "%s", problem.text);
@@ -59,13 +59,13 @@ static void add_receiver(struct operation *operation, struct sink *answer)
     char text[2 * API_TEXT_SIZE];
     struct receiver_answer row = {.id = ""};
     join(operation, text);
-    if (!notify_add(operation->operate->notify, text, row.id))
+    if (!notify_add(operation->actions->notify, text, row.id))
         row.id[0] = '\0';
     explicit_bzero(text, sizeof(text));
     SINK_PUT(answer, &row);
 }
 
-const struct operate_action operate_notifications_add = {
+const struct action action_notifications_add = {
     .route = {.name = "notifications/add",
               .method = HTTP_POST,
               .path = "notifications/add",
@@ -87,7 +87,7 @@ static const struct api_parameter receiver_id_parameters[] = {
 static bool check_remove_receiver(struct operation *operation)
 {
     return has_notify(operation) &&
-           (notify_can_remove(operation->operate->notify, operation->values[0].text) ||
+           (notify_can_remove(operation->actions->notify, operation->values[0].text) ||
             api_problem_set(&operation->task.change.problem, 404, "id",
                             "id: no receiver \"%.16s\" was added here. Receivers in the "
                             "configuration file are removed there.",
@@ -96,11 +96,11 @@ static bool check_remove_receiver(struct operation *operation)
 
 static void remove_receiver(struct operation *operation, struct sink *answer)
 {
-    notify_remove(operation->operate->notify, operation->values[0].text);
+    notify_remove(operation->actions->notify, operation->values[0].text);
     SINK_PUT(answer, &operation->values[0]);
 }
 
-const struct operate_action operate_notifications_remove = {
+const struct action action_notifications_remove = {
     .route = {.name = "notifications/remove",
               .method = HTTP_POST,
               .path = "notifications/{id}/remove",
@@ -116,7 +116,7 @@ const struct operate_action operate_notifications_remove = {
 static bool check_test_receiver(struct operation *operation)
 {
     return has_notify(operation) &&
-           (notify_has(operation->operate->notify, operation->values[0].text) ||
+           (notify_has(operation->actions->notify, operation->values[0].text) ||
             api_problem_set(&operation->task.change.problem, 404, "id",
                             "id: there is no receiver \"%.16s\".", operation->values[0].text));
 }
@@ -136,11 +136,11 @@ static const struct schema test_schema = SCHEMA(test_row, test_columns);
 static void test_receiver(struct operation *operation, struct sink *answer)
 {
     struct test_row row = {operation->values[0].text,
-                           notify_test(operation->operate->notify, operation->values[0].text)};
+                           notify_test(operation->actions->notify, operation->values[0].text)};
     SINK_PUT(answer, &row);
 }
 
-const struct operate_action operate_notifications_test = {
+const struct action action_notifications_test = {
     .route = {.name = "notifications/test",
               .method = HTTP_POST,
               .path = "notifications/{id}/test",

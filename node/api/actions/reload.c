@@ -90,39 +90,39 @@ static void free_files(void *data)
     free(files);
 }
 
-void operate_read_config(struct operation *operation)
+void action_read_config(struct operation *operation)
 {
-    const struct node_operate *operate = operation->operate;
+    const struct node_actions *actions = operation->actions;
     struct reload_files *files = memory_new(1, sizeof(*files));
-    files->argc = operate->argc;
-    files->argv = operate->argv;
-    files->running_pool = *operate->core->pool;
-    snprintf(files->config_file, sizeof(files->config_file), "%s", operate->config->config_file);
-    snprintf(files->keys.data, sizeof(files->keys.data), "%s", operate->config->data);
+    files->argc = actions->argc;
+    files->argv = actions->argv;
+    files->running_pool = *actions->core->pool;
+    snprintf(files->config_file, sizeof(files->config_file), "%s", actions->config->config_file);
+    snprintf(files->keys.data, sizeof(files->keys.data), "%s", actions->config->data);
     operation->task.files = files;
     operation->task.read = read_files;
     operation->task.free_files = free_files;
 }
 
 // A configuration with an error was read up to it, so it can show a proxy, but not the lack of one.
-void operate_note_proxy(const struct operation *operation)
+void action_note_proxy(const struct operation *operation)
 {
     const struct reload_files *files = operation->task.files;
     bool has_proxy = files->fresh.proxy[0] != '\0';
     if (has_proxy || files->problem.status == 0)
-        net_proxy_await(operation->operate->core->loop, has_proxy);
+        net_proxy_await(operation->actions->core->loop, has_proxy);
 }
 
 static bool check(struct operation *operation)
 {
     const struct reload_files *files = operation->task.files;
     struct api_problem *problem = &operation->task.change.problem;
-    operate_note_proxy(operation);
+    action_note_proxy(operation);
     *problem = files->problem;
     if (problem->status != 0)
         return false;
     // New seeds, pools and receivers would otherwise be contacted without the new proxy.
-    return strcmp(files->fresh.proxy, operation->operate->config->proxy) == 0 ||
+    return strcmp(files->fresh.proxy, operation->actions->config->proxy) == 0 ||
            api_problem_set(problem, 409, NULL,
                            "Nothing was changed: proxy has another value, and open connections "
                            "would keep their way. Restart the node.");
@@ -131,7 +131,7 @@ static bool check(struct operation *operation)
 #define PARTS_COUNT (CONFIG_DASHBOARD + 1)
 
 struct reload {
-    struct node_operate *operate;
+    struct node_actions *actions;
     const struct config *fresh;
     const struct certificate_files *certificate;
     const char *pool_problem;
@@ -146,31 +146,31 @@ struct reload {
 // Applies the configuration to the parts of the node; false with a sentence.
 static bool apply_part(const struct reload *reload, enum config_reload part, struct error *error)
 {
-    struct node_operate *operate = reload->operate;
+    struct node_actions *actions = reload->actions;
     switch (part) {
     case CONFIG_RESTART:
         break;
     case CONFIG_AT_ONCE:
-        log_set_level(operate->core->log, operate->config->log_level);
-        mining_configure(operate->mining);
-        if (memcmp(&reload->before->seed, &operate->config->seed, sizeof(struct config_list)) != 0)
-            swarm_configure(operate->mining->swarm);
-        if (operate->notify != NULL)
-            notify_configure(operate->notify, operate->config);
-        if (operate->sources->exporter != NULL)
-            exporter_configure(operate->sources->exporter, operate->config);
+        log_set_level(actions->core->log, actions->config->log_level);
+        mining_configure(actions->mining);
+        if (memcmp(&reload->before->seed, &actions->config->seed, sizeof(struct config_list)) != 0)
+            swarm_configure(actions->mining->swarm);
+        if (actions->notify != NULL)
+            notify_configure(actions->notify, actions->config);
+        if (actions->sources->exporter != NULL)
+            exporter_configure(actions->sources->exporter, actions->config);
         break;
     case CONFIG_DAEMONS:
-        return mining_open_daemons(operate->mining, COIN_OWN, error);
+        return mining_open_daemons(actions->mining, COIN_OWN, error);
     case CONFIG_AUX_DAEMONS:
-        miners_set_limits(&operate->mining->miners);
-        return mining_open_daemons(operate->mining, COIN_AUX, error);
+        miners_set_limits(&actions->mining->miners);
+        return mining_open_daemons(actions->mining, COIN_AUX, error);
     case CONFIG_LISTENERS:
-        miners_set_limits(&operate->mining->miners);
-        miners_close_listeners(&operate->mining->miners);
-        return miners_listen(&operate->mining->miners, error);
+        miners_set_limits(&actions->mining->miners);
+        miners_close_listeners(&actions->mining->miners);
+        return miners_listen(&actions->mining->miners, error);
     case CONFIG_DASHBOARD:
-        return http_port_begin_change(operate->http_port, reload->before, reload->certificate,
+        return http_port_begin_change(actions->http_port, reload->before, reload->certificate,
                                       error);
     }
     return true;
@@ -184,16 +184,16 @@ static void note_part(void *context, const char *key)
 
 static void change_part(struct reload *reload, enum config_reload part)
 {
-    struct node_operate *operate = reload->operate;
+    struct node_actions *actions = reload->actions;
     struct error error = {0};
-    config_copy_part(operate->config, reload->fresh, part);
+    config_copy_part(actions->config, reload->fresh, part);
     if (apply_part(reload, part, &error))
         return;
     reload->problems[part] = error;
-    config_copy_part(operate->config, reload->before, part);
+    config_copy_part(actions->config, reload->before, part);
     // Daemons and dashboard are unchanged; reopen the old Stratum ports.
     if (part == CONFIG_LISTENERS && !apply_part(reload, part, &error))
-        log_event(operate->core->log, LOG_ERROR, "config",
+        log_event(actions->core->log, LOG_ERROR, "config",
                   "Stratum ports closed, miners cannot connect", LOG_TEXT("reason", error.text));
 }
 
@@ -240,7 +240,7 @@ static void report_key(void *context, const char *key)
                                              : "changed";
     if (strcmp(key, "config") == 0)
         return;
-    log_event(reload->operate->core->log, strcmp(event, "changed") == 0 ? LOG_INFO : LOG_WARN,
+    log_event(reload->actions->core->log, strcmp(event, "changed") == 0 ? LOG_INFO : LOG_WARN,
               "config", event, LOG_TEXT("key", key), LOG_TEXT("reason", problem));
     put_key(report->sink, key, needs_restart, problem);
 }
@@ -248,7 +248,7 @@ static void report_key(void *context, const char *key)
 static void change(struct reload *reload)
 {
     // Also resets log-level, which can be changed at run time.
-    *reload->before = *reload->operate->config;
+    *reload->before = *reload->actions->config;
     config_compare(reload->before, reload->fresh, note_part, reload);
     for (size_t part = CONFIG_AT_ONCE; part < PARTS_COUNT; part++) {
         if (reload->has_news[part])
@@ -259,12 +259,12 @@ static void change(struct reload *reload)
 // The files may have changed under the same names.
 static void renew_certificate(struct reload *reload)
 {
-    struct node_operate *operate = reload->operate;
+    struct node_actions *actions = reload->actions;
     struct error error;
     if (reload->has_news[CONFIG_DASHBOARD] ||
-        http_port_set_certificate(operate->http_port, reload->certificate, &error))
+        http_port_set_certificate(actions->http_port, reload->certificate, &error))
         return;
-    log_event(operate->core->log, LOG_ERROR, "http", "certificate not reloaded, the old one stays",
+    log_event(actions->core->log, LOG_ERROR, "http", "certificate not reloaded, the old one stays",
               LOG_TEXT("reason", error.text));
     reload->certificate_problem = error;
 }
@@ -291,8 +291,8 @@ static bool check_v2_keys(const struct reload_keys *keys, const struct handshake
 
 static void renew_v2_keys(struct reload *reload, const struct reload_keys *keys)
 {
-    const struct node_core *core = reload->operate->core;
-    struct handshakes *handshakes = reload->operate->mining->miners.handshakes;
+    const struct node_core *core = reload->actions->core;
+    struct handshakes *handshakes = reload->actions->mining->miners.handshakes;
     const struct handshakes_view present = handshakes_view(handshakes);
     // A node that could not save its authority key has logged that at its start. After a refusal,
     // the status promises that a reload names the cause.
@@ -355,28 +355,28 @@ static const struct schema reload_schema = SCHEMA(reload, reload_columns);
 
 static void apply(struct operation *operation, struct sink *answer)
 {
-    struct node_operate *operate = operation->operate;
+    struct node_actions *actions = operation->actions;
     const struct reload_files *files = operation->task.files;
-    struct reload reload = {.operate = operate,
+    struct reload reload = {.actions = actions,
                             .fresh = &files->fresh,
                             .certificate = &files->certificate,
                             .pool_problem = files->pool_problem.text};
     reload.before = memory_new(1, sizeof(*reload.before));
     change(&reload);
-    config_copy_key(operate->config, &files->fresh, "proxy"); // only its source can differ
+    config_copy_key(actions->config, &files->fresh, "proxy"); // only its source can differ
     renew_certificate(&reload);
     renew_v2_keys(&reload, &files->keys);
     SINK_PUT(answer, &reload);
     sodium_memzero(reload.before, sizeof(*reload.before));
     free(reload.before);
-    upgrade_outdate(operate->upgrade);
-    log_plain(operate->core->log, LOG_INFO, "config", "configuration reloaded");
+    upgrade_outdate(actions->upgrade);
+    log_plain(actions->core->log, LOG_INFO, "config", "configuration reloaded");
 }
 
-void operate_apply_config(struct node_operate *operate, const struct config *fresh,
-                          const struct certificate_files *certificate, struct error *problem)
+void action_apply_config(struct node_actions *actions, const struct config *fresh,
+                         const struct certificate_files *certificate, struct error *problem)
 {
-    struct reload reload = {.operate = operate, .fresh = fresh, .certificate = certificate};
+    struct reload reload = {.actions = actions, .fresh = fresh, .certificate = certificate};
     reload.before = memory_new(1, sizeof(*reload.before));
     change(&reload);
     for (size_t part = 0; part < PARTS_COUNT; part++) {
@@ -385,10 +385,10 @@ void operate_apply_config(struct node_operate *operate, const struct config *fre
     }
     sodium_memzero(reload.before, sizeof(*reload.before));
     free(reload.before);
-    upgrade_outdate(operate->upgrade);
+    upgrade_outdate(actions->upgrade);
 }
 
-const struct operate_action operate_config_reload = {
+const struct action action_config_reload = {
     .route = {.name = "config/reload",
               .method = HTTP_POST,
               .path = "config/reload",
@@ -397,7 +397,7 @@ const struct operate_action operate_config_reload = {
               .doc = "A wrong configuration changes nothing and is answered with 409.",
               .schema = &reload_schema,
               .problems = {409}},
-    .prepare = operate_read_config,
+    .prepare = action_read_config,
     .check = check,
     .apply = apply,
 };

@@ -11,18 +11,18 @@
 #include "node/mining/mining.h"
 #include "node/mining/upgrade/upgrade.h"
 
-#define TEST_MS 14000 // with ACCESS_TASK_MS less than REPORT_ANSWER_MS, for which clients wait
+#define TEST_MS 14000 // with ACCESS_TASK_MS less than DOCUMENT_ANSWER_MS, for which clients wait
 
 // Only one change at a time: each begins with the file that the one before has saved.
 struct settings_turn {
-    struct node_operate *operate;
+    struct node_actions *actions;
     struct settings_change *change; // NULL while the lane has it, or if the lane has given it up
 };
 
 static void free_turn(void *files)
 {
     struct settings_turn *turn = files;
-    turn->operate->changing = NULL;
+    turn->actions->changing = NULL;
     if (turn->change != NULL)
         settings_change_free(turn->change);
     free(turn);
@@ -44,23 +44,23 @@ static void on_tested(void *context, void *data)
     struct operation *operation = context;
     struct settings_turn *turn = operation->task.files;
     turn->change = data;
-    access_task_run(operation->operate->access, &operation->task);
+    access_task_run(operation->actions->access, &operation->task);
 }
 
 static struct settings_change *make_change(const struct operation *operation)
 {
-    const struct node_operate *operate = operation->operate;
+    const struct node_actions *actions = operation->actions;
     const struct http_request *request = operation->request;
     struct swarm_view swarm;
     struct settings_change *change =
         settings_change_new(&operation->action->card, 1, operation->body);
-    swarm_view(operate->mining->swarm, &swarm);
+    swarm_view(actions->mining->swarm, &swarm);
     change->has_had_peers = swarm.has_had_peers;
     change->is_test = strcmp(operation->values[0].text, "test") == 0;
-    change->argc = operate->argc;
-    change->argv = operate->argv;
-    change->running = *operate->config;
-    change->pool = *operate->core->pool;
+    change->argc = actions->argc;
+    change->argv = actions->argv;
+    change->running = *actions->config;
+    change->pool = *actions->core->pool;
     if (request != NULL) {
         snprintf(change->host, sizeof(change->host), "%s", request->fields[HTTP_HOST]);
         snprintf(change->origin, sizeof(change->origin), "%s", request->fields[HTTP_ORIGIN]);
@@ -75,17 +75,17 @@ static struct settings_change *make_change(const struct operation *operation)
 
 static bool submit(struct operation *operation)
 {
-    struct node_operate *operate = operation->operate;
+    struct node_actions *actions = operation->actions;
     const struct net_task task = {.run = run_change,
                                   .done = on_tested,
                                   .free_data = free_change,
                                   .context = operation,
                                   .data = make_change(operation),
                                   .limit_ms = TEST_MS};
-    if (operate->tests == NULL)
-        operate->tests =
-            net_lane_new(&(struct net_lane_options){.loop = operate->core->loop, .load_max = 1});
-    if (net_lane_submit(operate->tests, &task))
+    if (actions->tests == NULL)
+        actions->tests =
+            net_lane_new(&(struct net_lane_options){.loop = actions->core->loop, .load_max = 1});
+    if (net_lane_submit(actions->tests, &task))
         return true;
     free_change(task.data);
     return false;
@@ -93,26 +93,26 @@ static bool submit(struct operation *operation)
 
 static void begin(struct operation *operation)
 {
-    struct node_operate *operate = operation->operate;
-    if (operate->changing != NULL || !submit(operation)) {
+    struct node_actions *actions = operation->actions;
+    if (actions->changing != NULL || !submit(operation)) {
         api_problem_set(&operation->task.change.problem, 409, NULL,
                         "Another test is in progress. Try again in a few seconds.");
-        access_task_run(operate->access, &operation->task);
+        access_task_run(actions->access, &operation->task);
         return;
     }
     struct settings_turn *turn = memory_new(1, sizeof(*turn));
-    turn->operate = operate;
+    turn->actions = actions;
     operation->task.files = turn;
     operation->task.free_files = free_turn;
-    operate->changing = operation;
+    actions->changing = operation;
 }
 
-void operate_end_tests(struct node_operate *operate)
+void action_end_tests(struct node_actions *actions)
 {
-    if (operate->tests != NULL)
-        net_lane_settle(operate->tests);
-    (void)net_lane_free(operate->tests, 0); // a test uses only its own data
-    operate->tests = NULL;
+    if (actions->tests != NULL)
+        net_lane_settle(actions->tests);
+    (void)net_lane_free(actions->tests, 0); // a test uses only its own data
+    actions->tests = NULL;
 }
 
 struct what_writer {
@@ -143,7 +143,7 @@ static void describe(const struct operation *operation, char what[ACCESS_WHAT_SI
 
 static bool check(struct operation *operation)
 {
-    const struct node_operate *operate = operation->operate;
+    const struct node_actions *actions = operation->actions;
     const struct settings_change *change = ((struct settings_turn *)operation->task.files)->change;
     struct api_problem *problem = &operation->task.change.problem;
     if (change == NULL)
@@ -153,9 +153,9 @@ static bool check(struct operation *operation)
     *problem = change->problems[0].problem;
     if (problem->status != 0 || change->is_test)
         return problem->status == 0;
-    if (operate->core->is_stopping)
+    if (actions->core->is_stopping)
         return api_problem_set(problem, 503, NULL, "Nothing was changed: the node is stopping.");
-    if (change->needs_restart && (operate->upgrade->attempt != NULL || operate->copy_ticket != 0))
+    if (change->needs_restart && (actions->upgrade->attempt != NULL || actions->copy_ticket != 0))
         return api_problem_set(problem, 409, NULL,
                                "An upgrade or a backup is in progress. Try again when it has "
                                "ended.");
@@ -188,7 +188,7 @@ static void copy_key(void *context, const char *key)
 
 static void apply(struct operation *operation, struct sink *answer)
 {
-    struct node_operate *operate = operation->operate;
+    struct node_actions *actions = operation->actions;
     struct settings_change *change = ((struct settings_turn *)operation->task.files)->change;
     struct settings_answer row = {.result = change->result,
                                   .is_saved = !change->is_test,
@@ -196,13 +196,13 @@ static void apply(struct operation *operation, struct sink *answer)
     if (row.is_saved)
         settings_change_finish(change);
     if (row.restarts) {
-        operate->restart(operate->context);
+        actions->restart(actions->context);
     } else if (row.is_saved) {
-        config_copy_key(operate->config, &change->fresh, "proxy"); // only its source can differ
+        config_copy_key(actions->config, &change->fresh, "proxy"); // only its source can differ
         // Other edits of the configuration file wait for a reload.
-        change->running = *operate->config;
+        change->running = *actions->config;
         config_compare(&change->before, &change->fresh, copy_key, change);
-        operate_apply_config(operate, &change->running, &change->certificate, &row.problem);
+        action_apply_config(actions, &change->running, &change->certificate, &row.problem);
     }
     SINK_PUT(answer, &row);
 }
@@ -292,35 +292,35 @@ static const struct api_parameter tried_devices_parameters[] = {
     MODE, TEXT("agents", "Values of stratum-device-override, separated by commas or line breaks."),
     TEXT("add", "A user agent. Its part before the version is added to these values.")};
 
-const struct operate_action operate_settings_daemon =
+const struct action action_settings_daemon =
     CARD("daemon", settings_daemon, daemon_parameters, "Test or change the full node.");
-const struct operate_action operate_settings_aux_daemon =
+const struct action action_settings_aux_daemon =
     CARD("aux-daemon", settings_aux_daemon, daemon_parameters,
          "Test or change the full node of the second coin; an empty URL removes it.");
-const struct operate_action operate_settings_templates =
+const struct action action_settings_templates =
     CARD("templates", settings_templates, templates_parameters,
          "Change whether the node borrows and lends templates.");
-const struct operate_action operate_settings_pool =
+const struct action action_settings_pool =
     CARD("pool", settings_pool, pool_parameters,
          "Test, change or create the pool. For another pool, the node restarts.");
-const struct operate_action operate_settings_seeds =
+const struct action action_settings_seeds =
     CARD("seeds", settings_seeds, seeds_parameters,
          "Test or change how the node finds others. Except for seeds, the node restarts.");
-const struct operate_action operate_settings_ports =
+const struct action action_settings_ports =
     CARD("ports", settings_ports, ports_parameters,
          "Test or change the ports. For those of peers, the node restarts.");
-const struct operate_action operate_settings_public =
+const struct action action_settings_public =
     CARD("public", settings_public, public_parameters,
          "Test or change whether the node serves the miners of others. The node restarts.");
-const struct operate_action operate_settings_proxy =
+const struct action action_settings_proxy =
     CARD("proxy", settings_proxy, proxy_parameters,
          "Test, change or remove the SOCKS5 proxy. The node restarts.");
-const struct operate_action operate_settings_fall_back = CARD(
+const struct action action_settings_fall_back = CARD(
     "fall-back", settings_fall_back, fall_back_parameters, "Test or change the fall-back pools.");
-const struct operate_action operate_settings_prices =
+const struct action action_settings_prices =
     CARD("prices", settings_prices, prices_parameters, "Test or change prices and `devices`.");
-const struct operate_action operate_settings_hosts =
+const struct action action_settings_hosts =
     CARD("hosts", settings_hosts, hosts_parameters, "Test or change the node's host names.");
-const struct operate_action operate_settings_tried_devices =
+const struct action action_settings_tried_devices =
     CARD("tried-devices", settings_tried_devices, tried_devices_parameters,
          "Change the devices that are admitted despite the coinbase limit of their kind.");

@@ -200,8 +200,8 @@ static void read_files(void *data, struct net_call *call)
 static void prepare(struct operation *operation)
 {
     struct settings_files *files = memory_new(1, sizeof(*files));
-    memcpy(files->data, operation->operate->config->data, sizeof(files->data));
-    const struct pool *pool = operation->operate->core->pool;
+    memcpy(files->data, operation->actions->config->data, sizeof(files->data));
+    const struct pool *pool = operation->actions->core->pool;
     files->needs_login =
         pool->chain->daemon_rpc_option != NULL ||
         (pool->aux_chain != NULL && pool->aux_chain->params.daemon_rpc_option != NULL);
@@ -213,11 +213,11 @@ static void prepare(struct operation *operation)
 static void apply(struct operation *operation, struct sink *answer)
 {
     const struct settings_files *files = operation->task.files;
-    struct settings_view view = {operation->operate->config, operation->operate->core->pool, files};
+    struct settings_view view = {operation->actions->config, operation->actions->core->pool, files};
     SINK_PUT(answer, &view);
 }
 
-const struct operate_action operate_settings = {
+const struct action action_settings = {
     .route = {.name = "settings",
               .path = "settings",
               .role = API_ADMIN,

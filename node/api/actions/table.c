@@ -2,45 +2,45 @@
 
 #include <string.h>
 
-static const struct operate_action *const actions[] = {
-    &operate_config_reload,
-    &operate_peers_ban,
-    &operate_peers_unban,
-    &operate_miners_ban,
-    &operate_miners_unban,
-    &operate_miners_disconnect,
-    &operate_miners_record,
-    &operate_workers_remove,
-    &operate_log_level,
-    &operate_notifications_add,
-    &operate_notifications_remove,
-    &operate_notifications_test,
-    &operate_new_block,
-    &operate_drain,
-    &operate_undrain,
-    &operate_rejoin,
-    &operate_upgrade,
-    &operate_settings,
-    &operate_settings_daemon,
-    &operate_settings_aux_daemon,
-    &operate_settings_templates,
-    &operate_settings_pool,
-    &operate_settings_seeds,
-    &operate_settings_ports,
-    &operate_settings_fall_back,
-    &operate_settings_prices,
-    &operate_settings_hosts,
-    &operate_settings_public,
-    &operate_settings_tried_devices,
-    &operate_settings_proxy,
+static const struct action *const actions[] = {
+    &action_config_reload,
+    &action_peers_ban,
+    &action_peers_unban,
+    &action_miners_ban,
+    &action_miners_unban,
+    &action_miners_disconnect,
+    &action_miners_record,
+    &action_workers_remove,
+    &action_log_level,
+    &action_notifications_add,
+    &action_notifications_remove,
+    &action_notifications_test,
+    &action_new_block,
+    &action_drain,
+    &action_undrain,
+    &action_rejoin,
+    &action_upgrade,
+    &action_settings,
+    &action_settings_daemon,
+    &action_settings_aux_daemon,
+    &action_settings_templates,
+    &action_settings_pool,
+    &action_settings_seeds,
+    &action_settings_ports,
+    &action_settings_fall_back,
+    &action_settings_prices,
+    &action_settings_hosts,
+    &action_settings_public,
+    &action_settings_tried_devices,
+    &action_settings_proxy,
 };
 
-const struct api_route *operate_route(size_t i)
+const struct api_route *action_route(size_t i)
 {
     return i < sizeof(actions) / sizeof(actions[0]) ? &actions[i]->route : NULL;
 }
 
-const struct operate_action *operate_find(const char *name)
+const struct action *action_find(const char *name)
 {
     for (size_t i = 0; i < sizeof(actions) / sizeof(actions[0]); i++) {
         if (strcmp(actions[i]->route.name, name) == 0)

@@ -6,25 +6,24 @@
 #include "node/api/actions/action.h"
 #include "node/base/error.h"
 
-extern const struct operate_action operate_config_reload, operate_peers_ban, operate_peers_unban,
-    operate_miners_ban, operate_miners_unban, operate_miners_disconnect, operate_workers_remove,
-    operate_log_level, operate_notifications_add, operate_notifications_remove,
-    operate_notifications_test, operate_new_block, operate_drain, operate_undrain, operate_rejoin,
-    operate_upgrade, operate_miners_record;
-extern const struct operate_action operate_settings, operate_settings_daemon,
-    operate_settings_aux_daemon, operate_settings_templates, operate_settings_pool,
-    operate_settings_seeds, operate_settings_ports, operate_settings_fall_back,
-    operate_settings_prices, operate_settings_hosts, operate_settings_public,
-    operate_settings_tried_devices, operate_settings_proxy;
+extern const struct action action_config_reload, action_peers_ban, action_peers_unban,
+    action_miners_ban, action_miners_unban, action_miners_disconnect, action_workers_remove,
+    action_log_level, action_notifications_add, action_notifications_remove,
+    action_notifications_test, action_new_block, action_drain, action_undrain, action_rejoin,
+    action_upgrade, action_miners_record;
+extern const struct action action_settings, action_settings_daemon, action_settings_aux_daemon,
+    action_settings_templates, action_settings_pool, action_settings_seeds, action_settings_ports,
+    action_settings_fall_back, action_settings_prices, action_settings_hosts,
+    action_settings_public, action_settings_tried_devices, action_settings_proxy;
 
 // Applies the keys that differ from the running configuration, as a reload does. `certificate` is
 // needed if a key of the dashboard differs. Sets `problem` if a part keeps its old values.
-void operate_apply_config(struct node_operate *operate, const struct config *fresh,
-                          const struct certificate_files *certificate, struct error *problem);
+void action_apply_config(struct node_actions *actions, const struct config *fresh,
+                         const struct certificate_files *certificate, struct error *problem);
 // For `prepare` of an action: reads the configuration beside the loop, as a reload does.
-void operate_read_config(struct operation *operation);
+void action_read_config(struct operation *operation);
 // For `check` of such an action: notes whether that configuration has a proxy that the node lacks.
 // Otherwise, after a failed action, the owner would assume that the IP address is hidden.
-void operate_note_proxy(const struct operation *operation);
+void action_note_proxy(const struct operation *operation);
 
 #endif

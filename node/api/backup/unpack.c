@@ -149,21 +149,21 @@ static bool begin_entry(struct backup_unpack *unpack, struct error *error)
 static size_t take(struct backup_unpack *unpack, const uint8_t *bytes, size_t size,
                    struct error *error)
 {
-    uint64_t *rest = unpack->left > 0 ? &unpack->left : &unpack->padding;
-    size_t wanted = *rest == 0 ? TAR_BLOCK_SIZE - unpack->header_size : SIZE_MAX;
+    uint64_t *remainder = unpack->left > 0 ? &unpack->left : &unpack->padding;
+    size_t wanted = *remainder == 0 ? TAR_BLOCK_SIZE - unpack->header_size : SIZE_MAX;
     size = size < wanted ? size : wanted;
-    if (*rest == 0) {
+    if (*remainder == 0) {
         memcpy((uint8_t *)&unpack->header + unpack->header_size, bytes, size);
         unpack->header_size = (unpack->header_size + size) % TAR_BLOCK_SIZE;
         return unpack->header_size > 0 || begin_entry(unpack, error) ? size : 0;
     }
-    size = size < *rest ? size : (size_t)*rest;
+    size = size < *remainder ? size : (size_t)*remainder;
     ssize_t taken =
         unpack->left > 0 && unpack->file >= 0 ? write(unpack->file, bytes, size) : (ssize_t)size;
     if (taken <= 0)
         return error_set(error, "cannot write to \"%.400s\": %s; free some space on its disk",
                          unpack->folder, strerror(errno));
-    *rest -= (uint64_t)taken;
+    *remainder -= (uint64_t)taken;
     return (size_t)taken;
 }
 

@@ -5,12 +5,12 @@
 
 struct activity_page {
     struct view_activity view;
-    struct report_history history;
+    struct document_history history;
     bool hides_temperatures;
 };
 
 static const struct column worker_columns[] = {
-    NESTED("worker", view_active_worker, worker, report_worker_schema, NULL),
+    NESTED("worker", view_active_worker, worker, document_worker_schema, NULL),
     COLUMN("temperature_c", view_active_worker, temperature_c, ESTIMATE,
            "Temperature of its device in degrees Celsius; null: unknown or hidden.",
            .null = IF_UNSET),
@@ -39,11 +39,11 @@ static void put_best_shares(struct sink *sink, const void *parent)
 }
 
 static const struct column activity_columns[] = {
-    INLINE(activity_page, view.figures, report_figures_schema),
+    INLINE(activity_page, view.figures, document_figures_schema),
     COLUMN("hashrate_here", activity_page, view.hashrate.here, ESTIMATE,
            "The part of `hashrate_10m` that works for this pool or solo, and not for another pool.",
            .unit = UNIT_HASHRATE),
-    NESTED("history", activity_page, history, report_fine_history_schema,
+    NESTED("history", activity_page, history, document_fine_history_schema,
            "Hashrate and shares over time, the oldest entry first."),
     LIST("best_shares", put_best_shares, best_schema, "The ten best shares ever, the best first.",
          .max = BEST_SHARES_MAX),
@@ -61,17 +61,17 @@ static const struct column activity_columns[] = {
 static const struct schema activity_schema =
     SCHEMA(activity_page, activity_columns, .name = "Activity");
 
-static void put_activity(const struct report_sources *sources, struct report_call *call,
+static void put_activity(const struct document_sources *sources, struct document_call *call,
                          struct sink *sink)
 {
     struct script payout;
-    bool has_address = report_value(call, "address")->is_given;
-    if (has_address && !report_script(sources, call, "address", &payout))
+    bool has_address = document_value(call, "address")->is_given;
+    if (has_address && !document_script(sources, call, "address", &payout))
         return;
     struct activity_page page = {.history.payout = has_address ? &payout : NULL,
-                                 .hides_temperatures = !report_shows_power(sources, call)};
-    struct view_workers *list = report_workers_state(call);
-    if (!report_stepped(call, view_activity_step(list, sources->view, page.history.payout)))
+                                 .hides_temperatures = !document_shows_power(sources, call)};
+    struct view_workers *list = document_workers_state(call);
+    if (!document_stepped(call, view_activity_step(list, sources->view, page.history.payout)))
         return;
     view_activity(sources->view, page.history.payout, list, !page.hides_temperatures, &page.view);
     SINK_PUT(sink, &page);
@@ -81,7 +81,7 @@ static const struct api_parameter activity_parameters[] = {
     {PARAMETER_ADDRESS("Only the miners of this address.")},
 };
 
-const struct report_document report_activity_document = {
+const struct document activity_document = {
     .route = {.name = "activity",
               .path = "activity",
               .summary = "Hashrate over time, workers and best shares of this node's miners.",

@@ -7,24 +7,24 @@
 #include "node/view/miners/workers.h"
 
 static const struct column address_row_columns[] = {
-    INLINE(view_miner, book.payout, report_payee_schema),
+    INLINE(view_miner, book.payout, document_payee_schema),
     COLUMN("workers_count", view_miner, book.workers_count, COUNT,
            "Workers of this address that the node remembers, connected or not.", .head = "workers"),
     COLUMNS_IDLE(view_miner, workers, ""),
     COLUMN("connections", view_miner, book.connections, COUNT, "Open connections of its workers.",
            .head = "connections"),
-    INLINE(view_miner, book.figures, report_figures_schema),
+    INLINE(view_miner, book.figures, document_figures_schema),
 };
 static const struct schema address_row_schema = SCHEMA(view_miner, address_row_columns);
 
 struct addresses_page {
     struct view_miners list;
-    struct report_page page;
+    struct document_page page;
 };
 
 static void put_page_addresses(struct sink *sink, const void *parent)
 {
-    const struct report_sources *sources = sink->context;
+    const struct document_sources *sources = sink->context;
     const struct addresses_page *page = parent;
     for (size_t i = page->page.begin; i < page->page.end; i++) {
         struct view_miner row = view_miner(sources->view, &page->list.items[i].payout);
@@ -42,11 +42,11 @@ static const struct column addresses_columns[] = {
 static const struct schema addresses_schema =
     SCHEMA(addresses_page, addresses_columns, .name = "Addresses");
 
-static void put_addresses(const struct report_sources *sources, struct report_call *call,
+static void put_addresses(const struct document_sources *sources, struct document_call *call,
                           struct sink *sink)
 {
-    struct addresses_page page = {.list = view_miners(sources->view, report_range(call))};
-    page.page = report_page(call, page.list.count);
+    struct addresses_page page = {.list = view_miners(sources->view, document_range(call))};
+    page.page = document_page(call, page.list.count);
     SINK_PUT(sink, &page);
     free(page.list.items);
 }
@@ -54,7 +54,7 @@ static void put_addresses(const struct report_sources *sources, struct report_ca
 static const struct api_parameter addresses_parameters[] = {{PARAMETER_LIMIT(500, 50)},
                                                             {PARAMETER_SKIPPED}};
 
-const struct report_document report_addresses_document = {
+const struct document addresses_document = {
     .route = {.name = "addresses",
               .path = "addresses",
               .summary = "Miners of this node by payout address, the highest hashrate first.",
@@ -74,7 +74,7 @@ struct address_state {
 struct address_page {
     struct view_miner miner;
     const struct address_state *state;
-    struct report_history history;
+    struct document_history history;
     struct view_outlook outlook;
     struct view_earnings earnings;
     char notifications_url[600];
@@ -124,7 +124,7 @@ static void put_worker(void *sink, const struct view_worker *worker)
 
 static void put_workers(struct sink *sink, const void *parent)
 {
-    const struct report_sources *sources = sink->context;
+    const struct document_sources *sources = sink->context;
     const struct address_page *page = parent;
     view_workers_each(&page->state->workers, sources->view, put_worker, sink);
 }
@@ -132,17 +132,17 @@ static void put_workers(struct sink *sink, const void *parent)
 static void put_aux_earnings(struct sink *sink, const void *parent)
 {
     const struct address_page *page = parent;
-    report_put_aux_earnings(sink, &page->miner.book, &page->state->aux_miners);
+    document_put_aux_earnings(sink, &page->miner.book, &page->state->aux_miners);
 }
 
 static void put_paid(struct sink *sink, const void *parent)
 {
     const struct address_page *page = parent;
-    report_put_paid(sink, &page->miner.book.payout);
+    document_put_paid(sink, &page->miner.book.payout);
 }
 
 static const struct column address_columns[] = {
-    INLINE(address_page, miner.book.payout, report_payee_schema),
+    INLINE(address_page, miner.book.payout, document_payee_schema),
     COLUMN("is_known_here", address_page, miner.is_known, BOOL,
            "False if the address never mined here; the pool may still credit it."),
     COLUMN("workers_count", address_page, miner.book.workers_count, COUNT,
@@ -152,10 +152,10 @@ static const struct column address_columns[] = {
     COLUMNS_IDLE(address_page, miner.workers, ""),
     COLUMN("connections", address_page, miner.book.connections, COUNT,
            "Open connections of its workers."),
-    INLINE(address_page, miner.book.figures, report_figures_schema),
-    NESTED("history", address_page, history, report_history_schema,
+    INLINE(address_page, miner.book.figures, document_figures_schema),
+    NESTED("history", address_page, history, document_history_schema,
            "Hashrate and shares over time, the oldest entry first."),
-    LIST("workers", put_workers, report_worker_schema, NULL),
+    LIST("workers", put_workers, document_worker_schema, NULL),
     NESTED("credited", address_page, earnings.credited, credited_schema,
            "Its recent work in the share-chain, at all nodes together."),
     NESTED("pending", address_page, outlook.weights, pending_schema,
@@ -170,13 +170,13 @@ static const struct column address_columns[] = {
            .null = UNLESS(address_page, outlook.is_decided)),
     COLUMN("explanation", address_page, outlook.explanation, TEXT,
            "The same for people, in one or two sentences."),
-    NESTED("earnings", address_page, earnings, report_earnings_schema,
+    NESTED("earnings", address_page, earnings, document_earnings_schema,
            "What it earns on average at its hashrate and the current difficulty. Luck decides "
            "about each block."),
-    NESTED_BY("aux", put_aux_earnings, report_aux_earnings_schema,
+    NESTED_BY("aux", put_aux_earnings, document_aux_earnings_schema,
               "What it earns on the auxiliary chain; only in pools that have one.",
               .omit = IF_UNSET),
-    LIST("paid", put_paid, report_payment_schema,
+    LIST("paid", put_paid, document_payment_schema,
          "Payouts of past blocks, the newest first, 100 at most."),
     COLUMN("notifications_url", address_page, notifications_url, TEXT,
            "Topic of ntfy with the notifications of this address; null: the operator offers none.",
@@ -190,19 +190,20 @@ static void clear_address(void *state)
     view_workers_clear(&((struct address_state *)state)->workers);
 }
 
-static void put_address(const struct report_sources *sources, struct report_call *call,
+static void put_address(const struct document_sources *sources, struct document_call *call,
                         struct sink *sink)
 {
     struct script payout;
-    struct address_state *state = report_state(call, sizeof(*state), clear_address);
+    struct address_state *state = document_state(call, sizeof(*state), clear_address);
     const struct worker_choice choice = {.states = {true, true, true, true, true},
                                          .prefix = "",
                                          .text = "",
                                          .order = "state",
-                                         .page.end = report_number(call, "limit")};
-    if (!report_script(sources, call, "address", &payout) ||
-        !report_stepped(call, view_aux_miners_step(&state->aux_miners, sources->view, &payout)) ||
-        !report_stepped(call, view_workers_step(&state->workers, sources->view, &payout, &choice)))
+                                         .page.end = document_number(call, "limit")};
+    if (!document_script(sources, call, "address", &payout) ||
+        !document_stepped(call, view_aux_miners_step(&state->aux_miners, sources->view, &payout)) ||
+        !document_stepped(call,
+                          view_workers_step(&state->workers, sources->view, &payout, &choice)))
         return;
     struct address_page page = {
         .miner = view_miner(sources->view, &payout),
@@ -223,7 +224,7 @@ static const struct api_parameter address_parameters[] = {
      .meaning = "Maximum number of workers."},
 };
 
-const struct report_document report_address_document = {
+const struct document address_document = {
     .route = {.name = "address",
               .path = "addresses/{address}",
               .summary = "One miner: its workers, pending work and payouts.",

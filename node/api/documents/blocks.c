@@ -42,7 +42,7 @@ static const struct column found_columns[] = {
     COLUMN("found_at", found_row, block.find.found_at, TIME, NULL, .head = "found"),
     COLUMN("user", found_row, block.find.user, TEXT, "User name of the miner that found it.",
            .head = "by"),
-    INLINE(found_row, block.payout_script, report_payee_schema, .doc = REPORT_FINDER_DOC),
+    INLINE(found_row, block.payout_script, document_payee_schema, .doc = DOCUMENT_FINDER_DOC),
     COLUMN("is_link", found_row, block.is_link, BOOL, IS_LINK_DOC),
     COLUMN("is_solo", found_row, block.is_solo, BOOL,
            "True if the block pays this miner alone, because it mines solo by choice."),
@@ -51,7 +51,7 @@ static const struct column found_columns[] = {
            .null = IF_UNSET),
     COLUMN("reason", found_row, block.find.reason, TEXT,
            "Reason of the daemon for a rejected block; null: none.", .null = IF_ZERO),
-    INLINE(found_row, maturity, report_maturity_schema),
+    INLINE(found_row, maturity, document_maturity_schema),
     COLUMN("luck", found_row, luck, ESTIMATE, LUCK_DOC, .null = IF_UNSET, .head = "luck"),
     NESTED("epoch", found_row, window, epoch_schema,
            "Credits that the block pays; null: its share is no longer stored.",
@@ -63,7 +63,7 @@ static const struct schema found_schema = SCHEMA(found_row, found_columns, .name
 
 static void put_found_block(struct sink *sink, const struct ledger_block *block)
 {
-    const struct report_sources *sources = sink->context;
+    const struct document_sources *sources = sink->context;
     struct found_row row = {
         .block = *block,
         .fate = block->find.has_fate ? block_fate_text(block->find.fate) : NULL,
@@ -89,13 +89,13 @@ static const struct column pool_block_columns[] = {
     COLUMN("share", block_row, share, ID, SHARE_DOC, .omit = IF_ZERO),
     COLUMN("height", block_row, paid.height, COUNT, NULL),
     COLUMN("found_at", block_row, found_at, TIME, FOUND_AT_DOC),
-    INLINE(block_row, paid.payout_script, report_payee_schema, .doc = REPORT_FINDER_DOC),
+    INLINE(block_row, paid.payout_script, document_payee_schema, .doc = DOCUMENT_FINDER_DOC),
     COLUMN("link_height", block_row, paid.link_height, COUNT,
            "Height that its share has, or would have, as a link."),
     COLUMN("is_link", block_row, paid.is_link, BOOL, IS_LINK_DOC),
     COLUMN("is_found_here", block_row, is_found_here, BOOL,
            "True if a miner of this node found it."),
-    INLINE(block_row, maturity, report_maturity_schema),
+    INLINE(block_row, maturity, document_maturity_schema),
     COLUMN("luck", block_row, luck, ESTIMATE, LUCK_DOC, .null = IF_UNSET),
     COLUMN("value_sats", block_row, paid.value_sats, SATS,
            "Value of the coinbase: subsidy and fees. Null: unknown.",
@@ -105,7 +105,7 @@ static const struct schema pool_block_schema =
     SCHEMA(block_row, pool_block_columns, .name = "PoolBlock",
            .doc = "A block of the pool, whichever node found it.");
 
-static struct block_row make_pool_block(const struct report_sources *sources,
+static struct block_row make_pool_block(const struct document_sources *sources,
                                         const struct ledger_block *paid)
 {
     return (struct block_row){
@@ -155,11 +155,11 @@ static void put_page_outputs(struct sink *sink, const void *parent)
     const struct block_page *page = parent;
     const struct ledger_block *block = page->block;
     if (block == NULL)
-        report_put_share_outputs(sink, COIN_OWN, &page->id);
+        document_put_share_outputs(sink, COIN_OWN, &page->id);
     else if (block->outputs == NULL)
-        report_put_share_outputs(sink, block->coin, &block->share);
+        document_put_share_outputs(sink, block->coin, &block->share);
     else
-        report_put_outputs(sink, block->coin, block->outputs, block->outputs_count);
+        document_put_outputs(sink, block->coin, block->outputs, block->outputs_count);
 }
 
 static const struct column block_columns[] = {
@@ -174,17 +174,17 @@ static const struct column block_columns[] = {
     NESTED_BY("pool", put_page_pool, pool_block_schema,
               "The block as the whole pool knows it; null: its header or its share is not here.",
               .null = IF_UNSET),
-    LIST("outputs", put_page_outputs, report_output_schema, "Payouts of the block; null: unknown.",
-         .null = IF_UNSET),
+    LIST("outputs", put_page_outputs, document_output_schema,
+         "Payouts of the block; null: unknown.", .null = IF_UNSET),
 };
 static const struct schema block_schema = SCHEMA(block_page, block_columns, .name = "Block");
 
-static void put_block(const struct report_sources *sources, struct report_call *call,
+static void put_block(const struct document_sources *sources, struct document_call *call,
                       struct sink *sink)
 {
     struct block_page page = {.block = NULL};
     struct share_view share;
-    report_hash(call, "id", true, &page.id);
+    document_hash(call, "id", true, &page.id);
     page.block = ledger_find(sources->books->ledger, COIN_AUX, &page.id);
     page.is_aux = page.block != NULL;
     if (!page.is_aux)
@@ -194,16 +194,17 @@ static void put_block(const struct report_sources *sources, struct report_call *
     if (page.block != NULL || sharechain_share(sources->sharechain, &page.id, &share))
         SINK_PUT(sink, &page);
     else
-        report_fail(call, 404, "id",
-                    "no block of this pool has this hash: \"blocks\" and \"payouts/history\" list "
-                    "the known ones");
+        document_fail(
+            call, 404, "id",
+            "no block of this pool has this hash: \"blocks\" and \"payouts/history\" list "
+            "the known ones");
 }
 
 static const struct api_parameter block_parameters[] = {
     {"id", API_HASH, .meaning = "Hash of the block, as explorers show it."},
 };
 
-const struct report_document report_block_document = {
+const struct document block_document = {
     .route = {.name = "block",
               .path = "blocks/{id}",
               .summary = "One block that shoal has made, and its payouts.",
@@ -260,13 +261,13 @@ struct unseen_row {
 };
 
 static const struct column unseen_columns[] = {
-    INLINE(unseen_row, payout, report_payee_schema),
+    INLINE(unseen_row, payout, document_payee_schema),
     COLUMN("blocks", unseen_row, count, COUNT, "Number of such blocks.", .min = 1),
 };
 static const struct schema unseen_schema = SCHEMA(unseen_row, unseen_columns);
 
 // The blocks of a coin that meet a condition, the lowest first. The caller frees them.
-static const struct ledger_block **select_blocks(const struct report_sources *sources,
+static const struct ledger_block **select_blocks(const struct document_sources *sources,
                                                  enum coin coin,
                                                  bool (*is_wanted)(const struct ledger_block *),
                                                  size_t *count)
@@ -316,7 +317,7 @@ static const struct column lost_columns[] = {
     COLUMN("value_sats", lost_row, block.value_sats, SATS,
            "Value that its coinbase claims; null: unknown.", .null = UNLESS(lost_row, has_value),
            .head = "COIN"),
-    NESTED("finder", lost_row, block.payout_script, report_payee_schema,
+    NESTED("finder", lost_row, block.payout_script, document_payee_schema,
            "The miner that found it; null: the block has no share.",
            .null = UNLESS(lost_row, has_finder)),
     COLUMN("is_found_here", lost_row, is_found_here, BOOL,
@@ -325,7 +326,7 @@ static const struct column lost_columns[] = {
            "race: another block came at about the same time; unknown: this node did not watch the "
            "chain then; rejected: by the daemon of this node; undelivered: it had no rival, and "
            "still did not reach the chain; stale: it was mined on an outdated block.",
-           .words = REPORT_LOSSES),
+           .words = DOCUMENT_LOSSES),
     COLUMN("is_fault", lost_row, is_fault, BOOL, "True unless `loss` is race or unknown."),
     COLUMN("reason", lost_row, reason.text, TEXT,
            "Why the daemon or lender has not taken it; null: unknown.", .null = IF_ZERO),
@@ -426,14 +427,14 @@ static const struct column blocks_columns[] = {
 };
 static const struct schema blocks_schema = SCHEMA(blocks_row, blocks_columns, .name = "Blocks");
 
-static void put_blocks(const struct report_sources *sources, struct report_call *call,
+static void put_blocks(const struct document_sources *sources, struct document_call *call,
                        struct sink *sink)
 {
-    uint64_t limit = report_number(call, "limit");
+    uint64_t limit = document_number(call, "limit");
     struct blocks_row row = {
         .own =
-            make_found_page(sources->books->ledger, COIN_OWN, report_number(call, "from"), limit),
-        .aux = make_found_page(sources->books->ledger, COIN_AUX, report_number(call, "aux_from"),
+            make_found_page(sources->books->ledger, COIN_OWN, document_number(call, "from"), limit),
+        .aux = make_found_page(sources->books->ledger, COIN_AUX, document_number(call, "aux_from"),
                                limit),
         .has_aux = sources->pool->aux_chain != NULL,
     };
@@ -446,7 +447,7 @@ static const struct api_parameter blocks_parameters[] = {
     {"aux_from", API_NUMBER, .max = API_NUMBER_MAX, .meaning = "The same for the auxiliary chain."},
 };
 
-const struct report_document report_blocks_document = {
+const struct document blocks_document = {
     .route = {.name = "blocks",
               .path = "blocks",
               .summary = "Blocks found by miners of this node and of other nodes, and lost blocks.",
@@ -459,13 +460,13 @@ const struct report_document report_blocks_document = {
 static void put_paid_outputs(struct sink *sink, const void *parent)
 {
     const struct block_row *block = parent;
-    report_put_outputs(sink, block->paid.coin, block->paid.outputs, block->paid.outputs_count);
+    document_put_outputs(sink, block->paid.coin, block->paid.outputs, block->paid.outputs_count);
 }
 
 static const struct column paid_columns[] = {
     INLINE_SELF(block_row, pool_block_schema),
-    LIST("outputs", put_paid_outputs, report_output_schema, "Payouts of the block; null: unknown.",
-         .null = IF_UNSET),
+    LIST("outputs", put_paid_outputs, document_output_schema,
+         "Payouts of the block; null: unknown.", .null = IF_UNSET),
 };
 static const struct schema paid_schema = SCHEMA(block_row, paid_columns);
 
@@ -477,7 +478,7 @@ struct history_page {
 
 static void put_paid_blocks(struct sink *sink, const void *parent)
 {
-    const struct report_sources *sources = sink->context;
+    const struct document_sources *sources = sink->context;
     const struct history_page *page = parent;
     for (size_t i = page->end; i > page->begin; i--) {
         struct block_row row = make_pool_block(sources, page->blocks[i - 1]);
@@ -495,15 +496,15 @@ static const struct column history_columns[] = {
 static const struct schema history_schema =
     SCHEMA(history_page, history_columns, .name = "PayoutsHistory");
 
-static void put_history(const struct report_sources *sources, struct report_call *call,
+static void put_history(const struct document_sources *sources, struct document_call *call,
                         struct sink *sink)
 {
     size_t total;
     enum coin coin;
-    if (!report_coin(sources, call, &coin))
+    if (!document_coin(sources, call, &coin))
         return;
     const struct ledger_block **blocks = select_blocks(sources, coin, ledger_is_pool_block, &total);
-    uint64_t from = report_number(call, "from"), limit = report_number(call, "limit");
+    uint64_t from = document_number(call, "from"), limit = document_number(call, "limit");
     size_t end = total;
     while (from != 0 && end > 0 && blocks[end - 1]->height > (int64_t)from)
         end--;
@@ -523,7 +524,7 @@ static const struct api_parameter history_parameters[] = {
     {PARAMETER_CHAIN},
 };
 
-const struct report_document report_payouts_history_document = {
+const struct document payouts_history_document = {
     .route = {.name = "payouts_history",
               .path = "payouts/history",
               .summary =

@@ -60,10 +60,10 @@
 
 static const struct column own_columns[] = {BORROWING_COLUMNS("shoal_")};
 static const struct column aux_columns[] = {BORROWING_COLUMNS("shoal_aux_")};
-const struct schema report_borrowing_schema =
+const struct schema document_borrowing_schema =
     SCHEMA(view_borrowing, own_columns, .name = "Borrowing",
            .doc = "Templates that the node borrows from peers while it has no working daemon.");
-const struct schema report_aux_borrowing_schema =
+const struct schema document_aux_borrowing_schema =
     SCHEMA(view_borrowing, aux_columns, .name = "Borrowing");
 
 static const struct column lending_columns[] = {
@@ -85,4 +85,4 @@ static const struct column lending_columns[] = {
            .metric = METRIC("shoal_aux_blocks_completed_total",
                             "Auxiliary blocks of borrowers that the node has submitted.")),
 };
-const struct schema report_lending_schema = SCHEMA(view_lending, lending_columns);
+const struct schema document_lending_schema = SCHEMA(view_lending, lending_columns);

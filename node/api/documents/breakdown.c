@@ -19,7 +19,7 @@ static void clear_request(void *state)
     breakdown_clear(&request->saved);
 }
 
-static const struct ledger_block *find_block(const struct report_sources *sources,
+static const struct ledger_block *find_block(const struct document_sources *sources,
                                              const struct hash256 *id)
 {
     const struct ledger_block *block = ledger_find(sources->books->ledger, COIN_AUX, id);
@@ -27,25 +27,25 @@ static const struct ledger_block *find_block(const struct report_sources *source
 }
 
 // NULL if the store has none, or the call is late.
-static const struct breakdown *read_saved(const struct report_sources *sources,
-                                          struct report_call *call,
+static const struct breakdown *read_saved(const struct document_sources *sources,
+                                          struct document_call *call,
                                           struct breakdown_request *request)
 {
     breakdown_clear(&request->saved);
     enum found found = breakdowns_read(sources->store, COIN_OWN, &request->id, &request->saved);
     if (found == FOUND_NO && sources->pool->aux_chain != NULL)
         found = breakdowns_read(sources->store, COIN_AUX, &request->id, &request->saved);
-    return report_found(call, found) ? &request->saved : NULL;
+    return document_found(call, found) ? &request->saved : NULL;
 }
 
 // The ledger of a large pool can drop a block before its links are pruned.
-static struct breakdown_request *begin_request(const struct report_sources *sources,
-                                               struct report_call *call)
+static struct breakdown_request *begin_request(const struct document_sources *sources,
+                                               struct document_call *call)
 {
-    struct breakdown_request *request = report_state(call, sizeof(*request), clear_request);
+    struct breakdown_request *request = document_state(call, sizeof(*request), clear_request);
     if (!hash_is_zero(&request->tally.share))
         return request;
-    report_hash(call, "id", true, &request->id);
+    document_hash(call, "id", true, &request->id);
     const struct ledger_block *block = find_block(sources, &request->id);
     const struct breakdown *saved = block == NULL ? read_saved(sources, call, request) : NULL;
     if (block != NULL)
@@ -56,8 +56,8 @@ static struct breakdown_request *begin_request(const struct report_sources *sour
 }
 
 // NULL without the links, or if the call is late or has failed.
-static const struct breakdown *make_whole(const struct report_sources *sources,
-                                          struct report_call *call,
+static const struct breakdown *make_whole(const struct document_sources *sources,
+                                          struct document_call *call,
                                           struct breakdown_request *request)
 {
     struct breakdowns *recent = sources->books->breakdowns;
@@ -68,43 +68,43 @@ static const struct breakdown *make_whole(const struct report_sources *sources,
     const struct breakdown *known = breakdowns_find(recent, tally->coin, &tally->share);
     if (known != NULL)
         return known;
-    request->is_admitted = request->is_admitted || report_is_private(call) ||
+    request->is_admitted = request->is_admitted || document_is_private(call) ||
                            breakdowns_admit_visitor(recent, view_now(sources->view).mono);
     if (!request->is_admitted) {
-        report_fail(call, 429, NULL,
-                    "visitors have requested the work behind too many blocks: sign in, or try "
-                    "again");
+        document_fail(call, 429, NULL,
+                      "visitors have requested the work behind too many blocks: sign in, or try "
+                      "again");
         return NULL;
     }
     enum tally_result result =
         breakdown_tally_step(tally, sources->sharechain, TALLY_STEP_CREDITS, &made);
-    if (result != TALLY_LATE && !report_is_private(call))
+    if (result != TALLY_LATE && !document_is_private(call))
         breakdowns_charge_visitor(recent, made.lines_count);
     if (result == TALLY_LATE)
-        report_found(call, FOUND_LATER);
+        document_found(call, FOUND_LATER);
     else
-        report_stepped(call, result != TALLY_STEPPED);
+        document_stepped(call, result != TALLY_STEPPED);
     return result == TALLY_DONE ? breakdowns_add(recent, &made) : NULL;
 }
 
-static void refuse(const struct report_sources *sources, struct report_call *call,
+static void refuse(const struct document_sources *sources, struct document_call *call,
                    const struct breakdown_request *request)
 {
     const struct ledger_block *block = find_block(sources, &request->id);
     if (call->status != 200)
         return;
     if (block == NULL && hash_is_zero(&request->tally.share))
-        report_fail(call, 404, "id", "no block of this pool has this hash");
+        document_fail(call, 404, "id", "no block of this pool has this hash");
     else if (block != NULL && block->is_solo)
-        report_fail(call, 404, NULL, "this is a solo block: it pays only its finder");
+        document_fail(call, 404, NULL, "this is a solo block: it pays only its finder");
     else if (hash_is_zero(&request->tally.share))
-        report_fail(call, 404, NULL,
-                    "this node has not received the share of this block, so it does not know "
-                    "which work the block pays");
+        document_fail(call, 404, NULL,
+                      "this node has not received the share of this block, so it does not know "
+                      "which work the block pays");
     else
-        report_fail(call, 404, NULL,
-                    "the links that this block pays have been pruned from this node's "
-                    "share-chain, or are from before it joined the pool");
+        document_fail(call, 404, NULL,
+                      "the links that this block pays have been pruned from this node's "
+                      "share-chain, or are from before it joined the pool");
 }
 
 struct breakdown_line_row {
@@ -115,7 +115,7 @@ struct breakdown_line_row {
 };
 
 static const struct column credit_columns[] = {
-    INLINE(breakdown_line_row, payee, report_coin_payee_schema),
+    INLINE(breakdown_line_row, payee, document_coin_payee_schema),
     COLUMN("work", breakdown_line_row, line.work, DECIMAL,
            "Sum of its credits in the window, in hashes."),
 };
@@ -141,7 +141,7 @@ static const struct schema line_schema =
 struct breakdown_page {
     struct hash256 id;
     struct breakdown of;
-    struct report_page page;
+    struct document_page page;
     bool is_aux, is_whole, has_window;
     // Of the evidence
     const char *pool_file;
@@ -149,13 +149,13 @@ struct breakdown_page {
     int64_t last_slow_height;
 };
 
-static struct breakdown_page make_page(const struct report_call *call,
+static struct breakdown_page make_page(const struct document_call *call,
                                        const struct breakdown_request *request,
                                        const struct breakdown *breakdown)
 {
     return (struct breakdown_page){.id = request->id,
                                    .of = *breakdown,
-                                   .page = report_page(call, breakdown->lines_count),
+                                   .page = document_page(call, breakdown->lines_count),
                                    .is_aux = breakdown->coin == COIN_AUX,
                                    .is_whole = breakdown != &request->saved,
                                    .has_window = breakdown->scripts_count > 0};
@@ -208,7 +208,7 @@ static const struct column breakdown_columns[] = {
     INLINE_SELF(breakdown_page, head_schema),
     COLUMN("value_sats", breakdown_page, of.value_sats, SATS,
            "Value of the coinbase: subsidy and fees."),
-    NESTED("finder", breakdown_page, of.finder, report_payee_schema, "The miner that found it."),
+    NESTED("finder", breakdown_page, of.finder, document_payee_schema, "The miner that found it."),
     COLUMN("is_whole", breakdown_page, is_whole, BOOL,
            "False if the list has only this node's own addresses, as after the links are pruned."),
     LIST("payees", put_lines, line_schema, "The most work first."),
@@ -216,11 +216,11 @@ static const struct column breakdown_columns[] = {
 static const struct schema breakdown_schema =
     SCHEMA(breakdown_page, breakdown_columns, .name = "Breakdown");
 
-static void put_breakdown(const struct report_sources *sources, struct report_call *call,
+static void put_breakdown(const struct document_sources *sources, struct document_call *call,
                           struct sink *sink)
 {
     struct breakdown_request *request = begin_request(sources, call);
-    bool wants_own = strcmp(report_value(call, "payees")->text, "own") == 0;
+    bool wants_own = strcmp(document_value(call, "payees")->text, "own") == 0;
     const struct breakdown *breakdown = wants_own ? NULL : make_whole(sources, call, request);
     if (breakdown == NULL && call->status == 200)
         breakdown = read_saved(sources, call, request);
@@ -228,7 +228,7 @@ static void put_breakdown(const struct report_sources *sources, struct report_ca
         struct breakdown_page page = make_page(call, request, breakdown);
         SINK_PUT(sink, &page);
     } else if (wants_own) {
-        report_fail(call, 404, NULL, "this node has saved no figures of its own for this block");
+        document_fail(call, 404, NULL, "this node has saved no figures of its own for this block");
     } else {
         refuse(sources, call, request);
     }
@@ -242,7 +242,7 @@ static const struct api_parameter breakdown_parameters[] = {
      .meaning = "own: only this node's addresses, which it saves soon after the block."},
 };
 
-const struct report_document report_breakdown_document = {
+const struct document breakdown_document = {
     .route = {.name = "breakdown",
               .path = "blocks/{id}/breakdown",
               .summary = "The work, due amount and payout of each address in a block's window.",
@@ -266,7 +266,7 @@ static const struct column evidence_columns[] = {
 static const struct schema evidence_schema =
     SCHEMA(breakdown_page, evidence_columns, .name = "Evidence");
 
-static void put_evidence(const struct report_sources *sources, struct report_call *call,
+static void put_evidence(const struct document_sources *sources, struct document_call *call,
                          struct sink *sink)
 {
     struct breakdown_request *request = begin_request(sources, call);
@@ -276,7 +276,7 @@ static void put_evidence(const struct report_sources *sources, struct report_cal
     struct share_view view;
     buffer_init_fixed(&share, bytes, sizeof(bytes));
     if (whole == NULL || !sharechain_share(sources->sharechain, &whole->share, &view) ||
-        !report_found(call, sharechain_share_bytes(sources->sharechain, &whole->share, &share))) {
+        !document_found(call, sharechain_share_bytes(sources->sharechain, &whole->share, &share))) {
         refuse(sources, call, request);
         return;
     }
@@ -297,7 +297,7 @@ static const struct api_parameter evidence_parameters[] = {
     {PARAMETER_SKIPPED},
 };
 
-const struct report_document report_evidence_document = {
+const struct document evidence_document = {
     .route = {.name = "evidence",
               .path = "blocks/{id}/evidence",
               .role = API_VIEWER,

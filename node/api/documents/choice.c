@@ -32,4 +32,4 @@ static const struct column choice_columns[] = {
            .metric = METRIC("shoal_aux_daemon_behind",
                             "1 if the auxiliary daemon does not get new blocks.")),
 };
-const struct schema report_choice_schema = SCHEMA(view_choice, choice_columns);
+const struct schema document_choice_schema = SCHEMA(view_choice, choice_columns);

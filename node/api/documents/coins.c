@@ -3,51 +3,52 @@
 #include <strings.h>
 #include "node/coin/address_typed.h"
 
-bool report_coins_has(const struct report_sources *sources, enum coin coin)
+bool document_coins_has(const struct document_sources *sources, enum coin coin)
 {
     return ledger_earlier(sources->books->ledger)->has_coin[coin];
 }
 
-bool report_coins_is_aux(const struct report_sources *sources, enum coin coin)
+bool document_coins_is_aux(const struct document_sources *sources, enum coin coin)
 {
-    return chain_params_is_aux(report_chain_params(sources, coin));
+    return chain_params_is_aux(document_chain_params(sources, coin));
 }
 
-bool report_coins_read(const struct report_sources *sources, struct report_call *call,
-                       enum coin *coin)
+bool document_coins_read(const struct document_sources *sources, struct document_call *call,
+                         enum coin *coin)
 {
-    const struct api_value *chain = report_value(call, "chain");
+    const struct api_value *chain = document_value(call, "chain");
     if (!chain->is_given)
-        return report_coin(sources, call, coin);
+        return document_coin(sources, call, coin);
     for (*coin = COIN_OWN; *coin < COINS_RECORDED_MAX; ++*coin) {
-        if (report_coins_has(sources, *coin) &&
-            strcasecmp(chain->text, report_chain_params(sources, *coin)->name) == 0)
+        if (document_coins_has(sources, *coin) &&
+            strcasecmp(chain->text, document_chain_params(sources, *coin)->name) == 0)
             return true;
     }
-    report_fail(call, 400, "chain", "the node has no payments of the chain \"%.40s\"", chain->text);
+    document_fail(call, 400, "chain", "the node has no payments of the chain \"%.40s\"",
+                  chain->text);
     return false;
 }
 
 // Some addresses are valid on several chains. The first coin that has paid the address counts, or
 // else the first on whose chain it is valid.
-static bool choose_coin(const struct report_sources *sources, struct report_call *call,
+static bool choose_coin(const struct document_sources *sources, struct document_call *call,
                         const bool allowed[COINS_RECORDED_MAX], enum coin *coin,
                         struct script *script)
 {
-    const char *text = report_value(call, "address")->text;
+    const char *text = document_value(call, "address")->text;
     struct script scripts[COINS_RECORDED_MAX];
     enum coin valid[COINS_RECORDED_MAX];
     size_t count = 0, chosen = 0;
     struct error ignored;
     for (enum coin each = COIN_OWN; each < COINS_RECORDED_MAX; each++) {
-        if (allowed[each] && address_typed_decode(report_chain_params(sources, each), text,
+        if (allowed[each] && address_typed_decode(document_chain_params(sources, each), text,
                                                   &scripts[count], &ignored))
             valid[count++] = each;
     }
     if (count == 0)
         return false;
     for (size_t i = count; count > 1 && i > 0; i--) {
-        if (report_found(call, payments_find_any(sources->store, valid[i - 1], &scripts[i - 1])))
+        if (document_found(call, payments_find_any(sources->store, valid[i - 1], &scripts[i - 1])))
             chosen = i - 1;
     }
     *coin = valid[chosen];
@@ -55,54 +56,55 @@ static bool choose_coin(const struct report_sources *sources, struct report_call
     return true;
 }
 
-static void refuse(struct report_call *call, const char *role, const struct chain_params *chain)
+static void refuse(struct document_call *call, const char *role, const struct chain_params *chain)
 {
     struct error why;
-    address_typed_explain(chain, report_value(call, "address")->text, &why);
-    report_fail(call, 400, "address", "this is not an address of %s: %s", role, why.text);
+    address_typed_explain(chain, document_value(call, "address")->text, &why);
+    document_fail(call, 400, "address", "this is not an address of %s: %s", role, why.text);
 }
 
-bool report_coins_read_address(const struct report_sources *sources, struct report_call *call,
-                               enum coin *coin, struct script *script)
+bool document_coins_read_address(const struct document_sources *sources, struct document_call *call,
+                                 enum coin *coin, struct script *script)
 {
-    const struct api_value *role = report_value(call, "coin");
-    bool has_chain = report_value(call, "chain")->is_given;
+    const struct api_value *role = document_value(call, "coin");
+    bool has_chain = document_value(call, "chain")->is_given;
     bool wants_aux = strcmp(role->text, "aux") == 0, allowed[COINS_RECORDED_MAX];
-    if (has_chain && !report_coins_read(sources, call, coin))
+    if (has_chain && !document_coins_read(sources, call, coin))
         return false;
     for (enum coin each = COIN_OWN; each < COINS_RECORDED_MAX; each++)
         allowed[each] =
             has_chain ? each == *coin
-                      : report_coins_has(sources, each) &&
-                            (!role->is_given || report_coins_is_aux(sources, each) == wants_aux);
+                      : document_coins_has(sources, each) &&
+                            (!role->is_given || document_coins_is_aux(sources, each) == wants_aux);
     if (choose_coin(sources, call, allowed, coin, script))
         return call->status == 200;
     // Also with "own", an address that only the auxiliary chain has stands for that coin.
-    allowed[COIN_AUX] = report_coins_has(sources, COIN_AUX);
+    allowed[COIN_AUX] = document_coins_has(sources, COIN_AUX);
     if (!has_chain && choose_coin(sources, call, allowed, coin, script))
         return call->status == 200;
     if (has_chain)
-        refuse(call, "that chain", report_chain_params(sources, *coin));
+        refuse(call, "that chain", document_chain_params(sources, *coin));
     else if (wants_aux && allowed[COIN_AUX])
-        refuse(call, "the auxiliary chain", report_chain_params(sources, COIN_AUX));
+        refuse(call, "the auxiliary chain", document_chain_params(sources, COIN_AUX));
     else if (wants_aux)
-        report_fail(call, 400, "address", "this pool has no auxiliary chain");
+        document_fail(call, 400, "address", "this pool has no auxiliary chain");
     else
-        return report_script(sources, call, "address", script); // fails with the reason
+        return document_script(sources, call, "address", script); // fails with the reason
     return false;
 }
 
 // Real coins and test coins are never mined together. Coins of earlier pools come first.
-bool report_coins_find_other(const struct report_sources *sources, enum coin coin, enum coin *other)
+bool document_coins_find_other(const struct document_sources *sources, enum coin coin,
+                               enum coin *other)
 {
-    const struct chain_params *chain = report_chain_params(sources, coin);
+    const struct chain_params *chain = document_chain_params(sources, coin);
     *other = coin == COIN_OWN ? COIN_AUX : COIN_OWN;
-    if (coin < COINS_COUNT && report_coins_has(sources, *other))
+    if (coin < COINS_COUNT && document_coins_has(sources, *other))
         return true;
     for (unsigned i = COINS_RECORDED_MAX; i > 0; i--) {
         *other = (enum coin)(i - 1);
-        const struct chain_params *candidate = report_chain_params(sources, *other);
-        if (report_coins_has(sources, *other) &&
+        const struct chain_params *candidate = document_chain_params(sources, *other);
+        if (document_coins_has(sources, *other) &&
             chain_params_is_aux(candidate) != chain_params_is_aux(chain) &&
             candidate->pow == chain->pow && (candidate->coin == NULL) == (chain->coin == NULL))
             return true;

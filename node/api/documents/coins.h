@@ -12,17 +12,17 @@
 // clang-format on
 
 // Reads PARAMETER_RECORDED_CHAIN, or else PARAMETER_CHAIN. False if the call has failed.
-bool report_coins_read(const struct report_sources *sources, struct report_call *call,
-                       enum coin *coin);
+bool document_coins_read(const struct document_sources *sources, struct document_call *call,
+                         enum coin *coin);
 // Reads "address", and finds its coin with the help of "chain" and "coin". False if the call has
 // failed.
-bool report_coins_read_address(const struct report_sources *sources, struct report_call *call,
-                               enum coin *coin, struct script *script);
+bool document_coins_read_address(const struct document_sources *sources, struct document_call *call,
+                                 enum coin *coin, struct script *script);
 // True if the pool pays the coin, or the records have payments or gaps of it.
-bool report_coins_has(const struct report_sources *sources, enum coin coin);
-bool report_coins_is_aux(const struct report_sources *sources, enum coin coin);
+bool document_coins_has(const struct document_sources *sources, enum coin coin);
+bool document_coins_is_aux(const struct document_sources *sources, enum coin coin);
 // Finds the coin that was mined together with this one.
-bool report_coins_find_other(const struct report_sources *sources, enum coin coin,
-                             enum coin *other);
+bool document_coins_find_other(const struct document_sources *sources, enum coin coin,
+                               enum coin *other);
 
 #endif

@@ -28,7 +28,7 @@ static void put_values(struct sink *sink, const void *parent)
                                          [CONFIG_LAYER_FILE] = "file",
                                          [CONFIG_LAYER_ENVIRONMENT] = "environment",
                                          [CONFIG_LAYER_FLAG] = "flag"};
-    const struct report_sources *sources = sink->context;
+    const struct document_sources *sources = sink->context;
     const struct config_row *row;
     (void)parent;
     for (size_t i = 0; (row = config_row(i)) != NULL; i++) {
@@ -53,9 +53,9 @@ static void put_values(struct sink *sink, const void *parent)
 static const struct column config_columns[] = {
     LIST("values", put_values, value_schema, "All keys, with the values in force."),
 };
-static const struct schema config_schema = SCHEMA(report_call, config_columns, .name = "Config");
+static const struct schema config_schema = SCHEMA(document_call, config_columns, .name = "Config");
 
-const struct report_document report_config_document = {
+const struct document config_document = {
     .route = {.name = "config",
               .path = "config",
               .role = API_VIEWER,

@@ -88,22 +88,22 @@ static const struct column connect_columns[] = {
 static const struct schema connect_schema =
     SCHEMA(view_connect, connect_columns, .name = "Connect");
 
-static const char *given_text(const struct report_call *call, const char *name)
+static const char *given_text(const struct document_call *call, const char *name)
 {
-    const struct api_value *value = report_value(call, name);
+    const struct api_value *value = document_value(call, name);
     return value->is_given ? value->text : NULL;
 }
 
-static void put_connect(const struct report_sources *sources, struct report_call *call,
+static void put_connect(const struct document_sources *sources, struct document_call *call,
                         struct sink *sink)
 {
-    struct view_connect *page = report_state(call, sizeof(*page), NULL);
+    struct view_connect *page = document_state(call, sizeof(*page), NULL);
     const struct connect_question question = {.address = given_text(call, "address"),
                                               .aux_address = given_text(call, "aux_address"),
                                               .worker = given_text(call, "worker"),
                                               .client = call->client,
-                                              .is_private = report_is_private(call)};
-    if (report_stepped(call, view_connect_step(page, sources->view, &question)))
+                                              .is_private = document_is_private(call)};
+    if (document_stepped(call, view_connect_step(page, sources->view, &question)))
         SINK_PUT(sink, page);
 }
 
@@ -116,7 +116,7 @@ static const struct api_parameter parameters[] = {
      .meaning = "Count only connections of the worker with this name."},
 };
 
-const struct report_document report_connect_document = {
+const struct document connect_document = {
     .route = {.name = "connect",
               .path = "connect",
               API_PARAMETERS(parameters),

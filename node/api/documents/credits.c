@@ -21,7 +21,7 @@ static const struct schema key_schema = SCHEMA(pool_key, key_columns, .shape = S
 
 static void put_pool_keys(struct sink *sink, const void *parent)
 {
-    const struct report_sources *sources = sink->context;
+    const struct document_sources *sources = sink->context;
     struct pool_key_info key;
     struct pool_key row;
     (void)parent;
@@ -89,7 +89,7 @@ struct credited_link {
 
 static void put_included(struct sink *sink, const void *parent)
 {
-    const struct report_sources *sources = sink->context;
+    const struct document_sources *sources = sink->context;
     const struct credited_link *link = parent;
     struct counting_sink list = {sink, link->credits_count};
     sink_found(sink,
@@ -98,7 +98,7 @@ static void put_included(struct sink *sink, const void *parent)
 
 static void put_link_credits(struct sink *sink, const void *parent)
 {
-    const struct report_sources *sources = sink->context;
+    const struct document_sources *sources = sink->context;
     const struct credited_link *link = parent;
     struct counting_sink list = {sink, link->credits_count};
     sharechain_link_credits(sources->sharechain, &link->view.id, COIN_OWN, put_credit, &list);
@@ -128,12 +128,12 @@ static const struct schema link_schema = SCHEMA(credited_link, link_columns);
 struct credits_page {
     struct link_view tip;
     uint64_t from;
-    struct report_next *next; // set by the list
+    struct document_next *next; // set by the list
 };
 
 static void put_links(struct sink *sink, const void *parent)
 {
-    const struct report_sources *sources = sink->context;
+    const struct document_sources *sources = sink->context;
     const struct credits_page *page = parent;
     struct header_chain *headers = sharechain_headers(sources->sharechain);
     size_t credits_count = 0;
@@ -164,24 +164,24 @@ static const struct column credits_columns[] = {
     LIST("pool", put_pool_keys, key_schema, "The keys of the pool file, and pool_id."),
     NESTED("tip", credits_page, tip, tip_schema, "The last link of the last page."),
     LIST("links", put_links, link_schema, "The oldest first."),
-    INLINE_AT(credits_page, next, report_next_schema),
+    INLINE_AT(credits_page, next, document_next_schema),
 };
 static const struct schema credits_schema = SCHEMA(credits_page, credits_columns);
 
-static void put_credits(const struct report_sources *sources, struct report_call *call,
+static void put_credits(const struct document_sources *sources, struct document_call *call,
                         struct sink *sink)
 {
-    uint64_t from = report_number(call, "from");
-    struct credits_page page = {.from = from == 0 ? 1 : from, .next = &(struct report_next){0}};
+    uint64_t from = document_number(call, "from");
+    struct credits_page page = {.from = from == 0 ? 1 : from, .next = &(struct document_next){0}};
     struct link_view link;
     struct hash256 wanted;
     sharechain_tip(sources->sharechain, &page.tip);
-    if (report_hash(call, "tip", false, &wanted) &&
+    if (document_hash(call, "tip", false, &wanted) &&
         (!sharechain_link(sources->sharechain, &wanted, &link) ||
          !sharechain_link_at(sources->sharechain, link.height, &page.tip) ||
          !hash_equal(&page.tip.id, &wanted))) {
-        report_fail(call, 409, "tip",
-                    "\"tip\" is not on the best chain: start again from the current tip");
+        document_fail(call, 409, "tip",
+                      "\"tip\" is not on the best chain: start again from the current tip");
         return;
     }
     SINK_PUT(sink, &page);
@@ -192,7 +192,7 @@ static const struct api_parameter credits_parameters[] = {
     {"tip", API_HASH, .meaning = "Id of the last link; it must be on the best chain."},
 };
 
-const struct report_document report_credits_document = {
+const struct document credits_document = {
     .route = {.name = "credits",
               .summary =
                   "All links of the best chain with their credits, from which payouts can be "
@@ -211,7 +211,7 @@ static void put_loose_share(void *context, const struct share_view *share)
 
 static void put_loose_shares(struct sink *sink, const void *parent)
 {
-    const struct report_sources *sources = sink->context;
+    const struct document_sources *sources = sink->context;
     size_t count = 0;
     (void)parent;
     sharechain_each_loose(sources->sharechain, put_loose_share,
@@ -236,7 +236,7 @@ static void count_share(void *count, const struct share_view *share)
     (*(size_t *)count)++;
 }
 
-static void put_loose(const struct report_sources *sources, struct report_call *call,
+static void put_loose(const struct document_sources *sources, struct document_call *call,
                       struct sink *sink)
 {
     struct loose_row row = {.count = 0};
@@ -246,7 +246,7 @@ static void put_loose(const struct report_sources *sources, struct report_call *
     SINK_PUT(sink, &row);
 }
 
-const struct report_document report_loose_document = {
+const struct document loose_document = {
     .route = {.name = "loose",
               .summary = "Shares that no link has credited yet.",
               .schema = &loose_schema},

@@ -30,7 +30,7 @@ static const struct column summary_columns[] = {
     COLUMN("submissions_open", view_daemons, backend.submissions_count, COUNT,
            "Submitted blocks without an answer, counted per daemon."),
 };
-const struct schema report_daemons_summary_schema = SCHEMA(view_daemons, summary_columns);
+const struct schema document_daemons_summary_schema = SCHEMA(view_daemons, summary_columns);
 
 static const struct column self_check_columns[] = {
     COLUMN(
@@ -58,7 +58,7 @@ static const struct column self_check_columns[] = {
            "Outputs of its coinbase that pay a miner."),
     COLUMN("is_solo", view_self_check, is_solo, BOOL, "True for the block of a solo job."),
 };
-const struct schema report_self_check_schema =
+const struct schema document_self_check_schema =
     SCHEMA(view_self_check, self_check_columns, .name = "SelfCheck",
            .doc = "The last test block that a coin daemon has checked for this node.");
 
@@ -155,7 +155,7 @@ static const struct column daemons_columns[] = {
 static const struct schema daemons_schema =
     SCHEMA(daemons_page, daemons_columns, .name = "Daemons");
 
-static void put_daemons(const struct report_sources *sources, struct report_call *call,
+static void put_daemons(const struct document_sources *sources, struct document_call *call,
                         struct sink *sink)
 {
     (void)call;
@@ -165,7 +165,7 @@ static void put_daemons(const struct report_sources *sources, struct report_call
     SINK_PUT(sink, &page);
 }
 
-const struct report_document report_daemons_document = {
+const struct document daemons_document = {
     .route = {.name = "daemons",
               .path = "daemons",
               .summary = "Coin daemons and their problems.",

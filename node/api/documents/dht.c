@@ -138,20 +138,21 @@ static const struct schema dht_schema = SCHEMA(view_discovery, dht_columns, .nam
 // Visitors see the payout addresses of this node's miners. Visitors that reach it by a name may
 // come through a proxy that keeps its IP address from them. The configuration decides, because a
 // visitor can choose the headers of a request.
-bool report_may_see_address(const struct report_sources *sources, const struct report_call *call)
+bool document_may_see_address(const struct document_sources *sources,
+                              const struct document_call *call)
 {
-    return report_is_private(call) || sources->config->http_host.count == 0;
+    return document_is_private(call) || sources->config->http_host.count == 0;
 }
 
-static void put_dht(const struct report_sources *sources, struct report_call *call,
+static void put_dht(const struct document_sources *sources, struct document_call *call,
                     struct sink *sink)
 {
     struct view_discovery page;
-    view_discovery(sources->view, report_may_see_address(sources, call), &page);
+    view_discovery(sources->view, document_may_see_address(sources, call), &page);
     SINK_PUT(sink, &page);
 }
 
-const struct report_document report_dht_document = {
+const struct document dht_document = {
     .route = {.name = "dht",
               .path = "dht",
               .summary = "State of the DHT, through which nodes find each other.",

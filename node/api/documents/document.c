@@ -11,8 +11,8 @@
 #include "node/coin/address_typed.h"
 #include "node/io/pool/coins.h"
 
-void report_call_init(struct report_call *call, const struct report_document *document,
-                      enum api_role role)
+void document_call_init(struct document_call *call, const struct document *document,
+                        enum api_role role)
 {
     call->document = document;
     call->role = role;
@@ -24,39 +24,39 @@ void report_call_init(struct report_call *call, const struct report_document *do
         api_parameter_default(&document->route.parameters[i], &call->values[i]);
 }
 
-bool report_found(struct report_call *call, enum found found)
+bool document_found(struct document_call *call, enum found found)
 {
     if (found == FOUND_LATER)
-        call->status = REPORT_LATE;
+        call->status = DOCUMENT_LATE;
     return found == FOUND_YES;
 }
 
-void report_progress_clear(struct report_progress *progress)
+void document_progress_clear(struct document_progress *progress)
 {
     if (progress->clear != NULL)
         progress->clear(progress->state);
     free(progress->state);
-    *progress = (struct report_progress){.state = NULL};
+    *progress = (struct document_progress){.state = NULL};
 }
 
-void *report_state(struct report_call *call, size_t size, void (*clear)(void *state))
+void *document_state(struct document_call *call, size_t size, void (*clear)(void *state))
 {
     if (call->progress->state == NULL)
-        *call->progress = (struct report_progress){.state = memory_new(1, size), .clear = clear};
+        *call->progress = (struct document_progress){.state = memory_new(1, size), .clear = clear};
     return call->progress->state;
 }
 
-bool report_stepped(struct report_call *call, bool is_done)
+bool document_stepped(struct document_call *call, bool is_done)
 {
     call->progress->has_steps_left = !is_done;
-    return report_found(call, is_done ? FOUND_YES : FOUND_LATER);
+    return document_found(call, is_done ? FOUND_YES : FOUND_LATER);
 }
 
-void report_fail(struct report_call *call, int status, const char *parameter, const char *format,
-                 ...)
+void document_fail(struct document_call *call, int status, const char *parameter,
+                   const char *format, ...)
 {
     va_list arguments;
-    if (call->status == REPORT_LATE)
+    if (call->status == DOCUMENT_LATE)
         return;
     call->status = status;
     call->parameter = parameter;
@@ -66,7 +66,7 @@ void report_fail(struct report_call *call, int status, const char *parameter, co
 }
 
 // The names of the parameters for an error message: "from, limit".
-static void list_parameters(const struct report_document *document, char *out, size_t capacity)
+static void list_parameters(const struct document *document, char *out, size_t capacity)
 {
     size_t used = 0;
     snprintf(out, capacity, "none");
@@ -77,16 +77,16 @@ static void list_parameters(const struct report_document *document, char *out, s
     }
 }
 
-bool report_set(struct report_call *call, const char *name, const char *text, size_t size)
+bool document_set(struct document_call *call, const char *name, const char *text, size_t size)
 {
-    const struct report_document *document = call->document;
+    const struct document *document = call->document;
     const struct api_parameter *parameter =
         api_parameter_find(document->route.parameters, document->route.parameters_count, name);
     if (parameter == NULL) {
         char known[128];
         list_parameters(document, known, sizeof(known));
-        report_fail(call, 400, NULL, "unknown parameter \"%.40s\": \"%s\" accepts %s", name,
-                    document->route.name, known);
+        document_fail(call, 400, NULL, "unknown parameter \"%.40s\": \"%s\" accepts %s", name,
+                      document->route.name, known);
         return false;
     }
     size_t i = (size_t)(parameter - document->route.parameters);
@@ -97,97 +97,100 @@ bool report_set(struct report_call *call, const char *name, const char *text, si
     return false;
 }
 
-const struct api_value *report_value(const struct report_call *call, const char *name)
+const struct api_value *document_value(const struct document_call *call, const char *name)
 {
-    const struct report_document *document = call->document;
+    const struct document *document = call->document;
     const struct api_parameter *parameter =
         api_parameter_find(document->route.parameters, document->route.parameters_count, name);
     assert(parameter != NULL);
     return &call->values[parameter - document->route.parameters];
 }
 
-uint64_t report_number(const struct report_call *call, const char *name)
+uint64_t document_number(const struct document_call *call, const char *name)
 {
-    return report_value(call, name)->number;
+    return document_value(call, name)->number;
 }
 
-bool report_hash(struct report_call *call, const char *name, bool is_display, struct hash256 *hash)
+bool document_hash(struct document_call *call, const char *name, bool is_display,
+                   struct hash256 *hash)
 {
-    const struct api_value *value = report_value(call, name);
+    const struct api_value *value = document_value(call, name);
     return value->is_given &&
            (is_display ? hash_from_display(hash, value->text) : hash_from_hex(hash, value->text));
 }
 
-bool report_script(const struct report_sources *sources, struct report_call *call, const char *name,
-                   struct script *script)
+bool document_script(const struct document_sources *sources, struct document_call *call,
+                     const char *name, struct script *script)
 {
-    const struct api_value *value = report_value(call, name);
+    const struct api_value *value = document_value(call, name);
     struct error why;
     if (address_typed_decode(sources->pool->chain, value->text, script, &why))
         return true;
-    report_fail(call, 400, name, "\"%s\" is \"%.90s\": %s", name, value->text, why.text);
+    document_fail(call, 400, name, "\"%s\" is \"%.90s\": %s", name, value->text, why.text);
     return false;
 }
 
-bool report_coin(const struct report_sources *sources, struct report_call *call, enum coin *coin)
+bool document_coin(const struct document_sources *sources, struct document_call *call,
+                   enum coin *coin)
 {
-    *coin = strcmp(report_value(call, "coin")->text, "aux") == 0 ? COIN_AUX : COIN_OWN;
+    *coin = strcmp(document_value(call, "coin")->text, "aux") == 0 ? COIN_AUX : COIN_OWN;
     if (*coin == COIN_OWN || sources->pool->aux_chain != NULL)
         return true;
-    report_fail(call, 400, "coin", "this pool has no auxiliary chain");
+    document_fail(call, 400, "coin", "this pool has no auxiliary chain");
     return false;
 }
 
-bool report_is_private(const struct report_call *call)
+bool document_is_private(const struct document_call *call)
 {
     return call->role >= API_VIEWER;
 }
 
-void report_this_node(const struct report_sources *sources, const struct report_call *call,
-                      char out[REPORT_THIS_NODE_SIZE])
+void document_this_node(const struct document_sources *sources, const struct document_call *call,
+                        char out[DOCUMENT_THIS_NODE_SIZE])
 {
     char name[CONFIG_NODE_NAME_SIZE];
-    view_node_name(sources->view, report_is_private(call), name);
+    view_node_name(sources->view, document_is_private(call), name);
     if (name[0] == '\0')
-        snprintf(out, REPORT_THIS_NODE_SIZE, "this node");
+        snprintf(out, DOCUMENT_THIS_NODE_SIZE, "this node");
     else
-        snprintf(out, REPORT_THIS_NODE_SIZE, "this node (%s)", name);
+        snprintf(out, DOCUMENT_THIS_NODE_SIZE, "this node (%s)", name);
 }
 
-const struct chain_params *report_chain_params(const struct report_sources *sources, enum coin coin)
+const struct chain_params *document_chain_params(const struct document_sources *sources,
+                                                 enum coin coin)
 {
     return pool_coins_chain(sources->pool, coin);
 }
 
-static const struct column next_columns[] = {COLUMN_NEXT(report_next, from)};
-const struct schema report_next_schema = SCHEMA(report_next, next_columns);
+static const struct column next_columns[] = {COLUMN_NEXT(document_next, from)};
+const struct schema document_next_schema = SCHEMA(document_next, next_columns);
 
-struct sorted_range report_range(const struct report_call *call)
+struct sorted_range document_range(const struct document_call *call)
 {
-    struct report_page page = report_page(call, SIZE_MAX);
+    struct document_page page = document_page(call, SIZE_MAX);
     return (struct sorted_range){page.begin, page.end};
 }
 
-struct report_page report_page(const struct report_call *call, size_t count)
+struct document_page document_page(const struct document_call *call, size_t count)
 {
-    uint64_t from = report_number(call, "from"), limit = report_number(call, "limit");
+    uint64_t from = document_number(call, "from"), limit = document_number(call, "limit");
     size_t begin = from < count ? (size_t)from : count;
     size_t end = limit < count - begin ? begin + (size_t)limit : count;
-    return (struct report_page){begin, end, end < count ? end : 0};
+    return (struct document_page){begin, end, end < count ? end : 0};
 }
 
-static bool has_path_parameter(struct report_call *call)
+static bool has_path_parameter(struct document_call *call)
 {
     const struct api_route *route = &call->document->route;
     if (api_route_path_count(route) == 0 || call->values[0].is_given)
         return true;
     const struct api_parameter *parameter = &route->parameters[0];
-    report_fail(call, 400, parameter->name, "\"%s\" needs \"%s\": %s", route->name, parameter->name,
-                parameter->meaning);
+    document_fail(call, 400, parameter->name, "\"%s\" needs \"%s\": %s", route->name,
+                  parameter->name, parameter->meaning);
     return false;
 }
 
-static void write_json(const struct report_sources *sources, struct report_call *call,
+static void write_json(const struct document_sources *sources, struct document_call *call,
                        struct buffer *out)
 {
     struct json_writer writer;
@@ -200,13 +203,13 @@ static void write_json(const struct report_sources *sources, struct report_call 
         SINK_PUT(&sink, call);
     json_end_object(&writer);
     if (sink.is_late)
-        call->status = REPORT_LATE;
+        call->status = DOCUMENT_LATE;
 }
 
-enum found report_attempt(const struct report_sources *sources, struct report_call *call,
-                          struct report_progress *progress, struct buffer *out)
+enum found document_attempt(const struct document_sources *sources, struct document_call *call,
+                            struct document_progress *progress, struct buffer *out)
 {
-    if (call->status == REPORT_LATE)
+    if (call->status == DOCUMENT_LATE)
         call->status = 200;
     if (call->status != 200 || !has_path_parameter(call))
         return FOUND_NO;
@@ -217,12 +220,12 @@ enum found report_attempt(const struct report_sources *sources, struct report_ca
     else
         write_json(sources, call, out);
     call->progress = NULL;
-    if (call->status != REPORT_LATE)
-        report_progress_clear(progress);
+    if (call->status != DOCUMENT_LATE)
+        document_progress_clear(progress);
     if (call->status == 200 && out->failed)
-        report_fail(call, 500, NULL, "the document is too large");
+        document_fail(call, 500, NULL, "the document is too large");
     if (call->status == 200)
         return FOUND_YES;
     buffer_reset(out);
-    return call->status == REPORT_LATE ? FOUND_LATER : FOUND_NO;
+    return call->status == DOCUMENT_LATE ? FOUND_LATER : FOUND_NO;
 }

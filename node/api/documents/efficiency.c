@@ -33,11 +33,11 @@
 
 static const struct column own_columns[] = {EFFICIENCY_COLUMNS("shoal_")};
 static const struct column aux_columns[] = {EFFICIENCY_COLUMNS("shoal_aux_")};
-const struct schema report_efficiency_schema =
+const struct schema document_efficiency_schema =
     SCHEMA(view_efficiency, own_columns, .name = "Efficiency",
            .doc = "What became of the work of the owner's miners in the last 24 hours. Parts are "
                   "from 0 to 1, and null without work. The first four add up to 1.");
-const struct schema report_aux_efficiency_schema =
+const struct schema document_aux_efficiency_schema =
     SCHEMA(view_efficiency, aux_columns, .name = "Efficiency");
 
 static const struct column credit_columns[] = {
@@ -65,6 +65,6 @@ static const struct column credit_columns[] = {
     COLUMN("can_rejoin", view_credit, can_rejoin, BOOL,
            "True if `rejoin` has a rest, a strike or a warning to end."),
 };
-const struct schema report_credit_watch_schema =
+const struct schema document_credit_watch_schema =
     SCHEMA(view_credit, credit_columns, .name = "CreditWatch",
            .doc = "Whether the pool credits this node's shares. Parts are from 0 to 1.");

@@ -6,39 +6,39 @@
 #include "node/view/miners/faults.h"
 #include "sharechain/pool/built_in.h"
 
-static const struct report_document *const parts[] = {
-    &report_workers_document, &report_miners_document,  &report_peers_document,
-    &report_dht_document,     &report_daemons_document, &report_status_document};
+static const struct document *const parts[] = {&workers_document, &miners_document,
+                                               &peers_document,   &dht_document,
+                                               &daemons_document, &status_document};
 
 struct fault_facts {
     struct view_kinds kinds;
     size_t parts_done;
-    struct report_progress progress; // of the next part
+    struct document_progress progress; // of the next part
     struct buffer facts;
 };
 
 static void clear_collection(void *state)
 {
     struct fault_facts *collection = state;
-    report_progress_clear(&collection->progress);
+    document_progress_clear(&collection->progress);
     buffer_clear(&collection->facts);
 }
 
 // A part that waits for the disk is left out, because the disk may be the fault.
-static void collect_part(const struct report_sources *sources, struct fault_facts *collection)
+static void collect_part(const struct document_sources *sources, struct fault_facts *collection)
 {
-    struct report_call call = {0};
+    struct document_call call = {0};
     struct buffer text;
-    report_call_init(&call, parts[collection->parts_done], API_VIEWER);
-    if (call.document == &report_workers_document)
-        (void)report_set(&call, "limit", "20", 2);
-    buffer_init(&text, REPORT_SIZE_MAX);
-    if (report_attempt(sources, &call, &collection->progress, &text) == FOUND_YES)
+    document_call_init(&call, parts[collection->parts_done], API_VIEWER);
+    if (call.document == &workers_document)
+        (void)document_set(&call, "limit", "20", 2);
+    buffer_init(&text, DOCUMENT_SIZE_MAX);
+    if (document_attempt(sources, &call, &collection->progress, &text) == FOUND_YES)
         write_format(&collection->facts, "\"%s\":%.*s,", call.document->route.name, (int)text.size,
                      (const char *)text.data);
     buffer_clear(&text);
     if (!collection->progress.has_steps_left) {
-        report_progress_clear(&collection->progress);
+        document_progress_clear(&collection->progress);
         collection->parts_done++;
     }
 }
@@ -55,7 +55,7 @@ static const struct column kind_columns[] = {
     COLUMN("protocol", view_kind, protocol, TEXT, NULL),
     COLUMN("user_agent", view_kind, user_agent, TEXT, NULL),
     COLUMN("connections", view_kind, connections, COUNT, NULL),
-    NESTED("shares", view_kind, shares, report_shares_schema, NULL),
+    NESTED("shares", view_kind, shares, document_shares_schema, NULL),
 };
 static const struct schema kind_schema = SCHEMA(view_kind, kind_columns);
 static const struct column kinds_columns[] = {LIST("kinds", put_kinds, kind_schema, NULL)};
@@ -75,17 +75,17 @@ static void put_and_clear(struct sink *sink, struct buffer *text)
     buffer_clear(text);
 }
 
-static void put_report(const struct report_sources *sources, struct report_call *call,
+static void put_report(const struct document_sources *sources, struct document_call *call,
                        struct sink *sink)
 {
-    struct fault_facts *collection = report_state(call, sizeof(*collection), clear_collection);
+    struct fault_facts *collection = document_state(call, sizeof(*collection), clear_collection);
     struct buffer *facts = &collection->facts, text;
     struct json_writer writer;
     if (facts->size == 0) {
-        buffer_init(facts, REPORT_SIZE_MAX);
+        buffer_init(facts, DOCUMENT_SIZE_MAX);
         write_text(facts, "{");
     }
-    if (!report_stepped(call, collection->parts_done == sizeof(parts) / sizeof(parts[0]))) {
+    if (!document_stepped(call, collection->parts_done == sizeof(parts) / sizeof(parts[0]))) {
         if (view_kinds_step(&collection->kinds, sources->view))
             collect_part(sources, collection);
         return;
@@ -98,13 +98,13 @@ static void put_report(const struct report_sources *sources, struct report_call 
                  (unsigned)sources->pool->version);
     view_write_warnings(sources->view, facts);
     write_text(facts, "}");
-    buffer_init(&text, REPORT_SIZE_MAX);
+    buffer_init(&text, DOCUMENT_SIZE_MAX);
     fault_report_write(sources->config, facts, view_recording(sources->view),
                        view_now(sources->view), &text);
     put_and_clear(sink, &text);
 }
 
-const struct report_document report_fault_document = {
+const struct document fault_document = {
     .route = {.name = "report",
               .path = "report",
               .role = API_ADMIN,
@@ -113,12 +113,12 @@ const struct report_document report_fault_document = {
     .put = put_report,
 };
 
-static void put_recording(const struct report_sources *sources, struct report_call *call,
+static void put_recording(const struct document_sources *sources, struct document_call *call,
                           struct sink *sink)
 {
     struct buffer text;
     (void)call;
-    buffer_init(&text, REPORT_SIZE_MAX);
+    buffer_init(&text, DOCUMENT_SIZE_MAX);
     write_text(&text,
                "PRIVATE: do not publish this file. It links your payout address and shares "
                "to your devices.\nThe fault report has a version that is safe to publish.\n\n");
@@ -126,7 +126,7 @@ static void put_recording(const struct report_sources *sources, struct report_ca
     put_and_clear(sink, &text);
 }
 
-const struct report_document report_recording_document = {
+const struct document recording_document = {
     .route = {.name = "recording",
               .path = "recording",
               .role = API_OPERATOR,

@@ -38,7 +38,7 @@ static const struct column shares_columns[] = {
 };
 _Static_assert(sizeof(shares_columns) / sizeof(*shares_columns) == STRATUM_VERDICTS_COUNT,
                "each verdict has a column");
-const struct schema report_shares_schema =
+const struct schema document_shares_schema =
     SCHEMA(verdict_counts, shares_columns, .name = "Shares", .doc = SHARES_DOC);
 
 static const struct column node_shares_columns[] = {
@@ -47,7 +47,7 @@ static const struct column node_shares_columns[] = {
                                    "Shares of this node's miners by verdict.")),
     REJECTIONS(ALWAYS),
 };
-const struct schema report_node_shares_schema =
+const struct schema document_node_shares_schema =
     SCHEMA(verdict_counts, node_shares_columns, .name = "Shares", .doc = SHARES_DOC);
 
 // The metrics are those of each worker.
@@ -62,7 +62,7 @@ static const struct column figures_columns[] = {
            "Hashes per second, averaged over an hour.", .unit = UNIT_HASHRATE),
     COLUMN("hashrate_24h", miner_figures, hashrates[RATE_1D], ESTIMATE,
            "Hashes per second, averaged over a day.", .unit = UNIT_HASHRATE, .head = "24 h"),
-    NESTED("shares", miner_figures, shares, report_shares_schema, "Submitted shares by verdict."),
+    NESTED("shares", miner_figures, shares, document_shares_schema, "Submitted shares by verdict."),
     COLUMN("work_accepted", miner_figures, work_accepted, ESTIMATE,
            "Work of all accepted shares, in hashes."),
     COLUMN("best_difficulty", miner_figures, best_difficulty, NUMBER,
@@ -76,7 +76,7 @@ static const struct column figures_columns[] = {
         .metric = METRIC("shoal_worker_last_share_timestamp_seconds",
                          "Time of its last accepted share, in seconds since 1970; NaN if none.")),
 };
-const struct schema report_figures_schema = SCHEMA(miner_figures, figures_columns);
+const struct schema document_figures_schema = SCHEMA(miner_figures, figures_columns);
 
 struct stretch_row {
     int64_t begins_at;
@@ -106,10 +106,10 @@ static void put_stretch(void *sink, const struct miner_stretch *stretch)
     SINK_PUT(sink, &row);
 }
 
-static void put_stretches(struct sink *sink, const struct report_history *of,
+static void put_stretches(struct sink *sink, const struct document_history *of,
                           enum miner_history history)
 {
-    const struct report_sources *sources = sink->context;
+    const struct document_sources *sources = sink->context;
     struct miner_span span = {history, view_now(sources->view), of->worker};
     // With a hanging disk, a chart with gaps is better than no page.
     if (!miner_book_each_stretch(sources->books->miner_book, of->payout, &span, put_stretch,
@@ -152,8 +152,8 @@ static void put_moment(void *context, const struct miner_stretch *stretch)
 
 static void put_hour(struct sink *sink, const void *history)
 {
-    const struct report_sources *sources = sink->context;
-    const struct report_history *of = history;
+    const struct document_sources *sources = sink->context;
+    const struct document_history *of = history;
     struct miner_span span = {MINER_HOUR, view_now(sources->view), NULL};
     miner_book_each_stretch(sources->books->miner_book, of->payout, &span, put_moment,
                             &(struct hour_walk){sink, wall_seconds(span.now.wall)});
@@ -163,17 +163,17 @@ static const struct column history_columns[] = {
     LIST("day", put_day, stretch_schema, "The last 24 hours in steps of ten minutes."),
     LIST("week", put_week, stretch_schema, "The last seven days in steps of an hour."),
 };
-const struct schema report_history_schema = SCHEMA(report_history, history_columns);
-const struct schema report_worker_history_schema =
-    SCHEMA(report_history, history_columns, .name = "Address/properties/history");
+const struct schema document_history_schema = SCHEMA(document_history, history_columns);
+const struct schema document_worker_history_schema =
+    SCHEMA(document_history, history_columns, .name = "Address/properties/history");
 
 static const struct column fine_history_columns[] = {
     LIST("hour", put_hour, stretch_schema,
          "The last hour in steps of ten seconds, from the first connection on. Steps before a "
          "restart of the node have the average of their ten minutes."),
-    INLINE_SELF(report_history, report_history_schema),
+    INLINE_SELF(document_history, document_history_schema),
 };
-const struct schema report_fine_history_schema = SCHEMA(report_history, fine_history_columns);
+const struct schema document_fine_history_schema = SCHEMA(document_history, fine_history_columns);
 
 static const struct column maturity_columns[] = {
     COLUMN_BLOCK_STATE(view_maturity, state),
@@ -185,6 +185,6 @@ static const struct column maturity_columns[] = {
     COLUMN_IS_UNCONFIRMED(view_maturity, is_unconfirmed),
     COLUMN("loss", view_maturity, loss, TEXT,
            "Why the block pays nothing (see LostBlock); null: it is not lost.", .null = IF_UNSET,
-           .words = REPORT_LOSSES, .ref = "Loss"),
+           .words = DOCUMENT_LOSSES, .ref = "Loss"),
 };
-const struct schema report_maturity_schema = SCHEMA(view_maturity, maturity_columns);
+const struct schema document_maturity_schema = SCHEMA(view_maturity, maturity_columns);

@@ -9,20 +9,20 @@
 #define PAGES_MAX 4
 
 struct unknown_search {
-    const struct report_sources *sources;
+    const struct document_sources *sources;
     struct payment_walk walk;
 };
 
 static enum found filter_unknown(void *context, const struct script *script, struct script *next)
 {
     const struct unknown_search *search = context;
-    struct report_paid_payee payee = {.payee = {search->walk.coin, script}};
+    struct document_paid_payee payee = {.payee = {search->walk.coin, script}};
     (void)next;
-    enum found found = report_find_miner(search->sources, &payee);
+    enum found found = document_find_miner(search->sources, &payee);
     return found == FOUND_LATER ? found : payee.is_known_here ? FOUND_NO : FOUND_YES;
 }
 
-static MUST_USE enum found find_unknown(const struct report_sources *sources, int64_t since_s,
+static MUST_USE enum found find_unknown(const struct document_sources *sources, int64_t since_s,
                                         int64_t end_s)
 {
     struct unknown_search search = {
@@ -30,7 +30,7 @@ static MUST_USE enum found find_unknown(const struct report_sources *sources, in
         {.since_s = since_s, .end_s = end_s, .filter = filter_unknown, .context = &search}};
     struct payment_walk *walk = &search.walk;
     for (walk->coin = COIN_OWN; walk->coin < COINS_RECORDED_MAX; walk->coin++) {
-        if (!report_coins_has(sources, walk->coin))
+        if (!document_coins_has(sources, walk->coin))
             continue;
         payment_walk_resume(walk, NULL);
         for (size_t i = 0; i < PAGES_MAX && !walk->is_done; i++) {
@@ -60,24 +60,24 @@ static void add_note(struct payment_csv *file, const struct zone *zone, int64_t 
                          since, until);
 }
 
-void report_note_forgotten(const struct report_sources *sources, struct report_call *call,
-                           const struct report_period *period, struct payment_csv *file)
+void document_note_forgotten(const struct document_sources *sources, struct document_call *call,
+                             const struct document_period *period, struct payment_csv *file)
 {
     struct gaps times = ledger_earlier(sources->books->ledger)->forgotten;
     struct payment_csv_note note;
     int64_t first_s, last_s, unpaired_s, now_s = wall_seconds(view_now(sources->view).wall);
-    report_period_bounds(period, &first_s, &last_s);
-    report_found(call, payments_read_unpaired(sources->store, &unpaired_s));
+    document_period_bounds(period, &first_s, &last_s);
+    document_found(call, payments_read_unpaired(sources->store, &unpaired_s));
     for (enum coin coin = COIN_OWN; coin < COINS_RECORDED_MAX; coin++) {
-        if (report_coins_has(sources, coin) && report_coins_is_aux(sources, coin) &&
-            report_write_unpaired(report_coin_label(sources, coin), period, unpaired_s, &note))
+        if (document_coins_has(sources, coin) && document_coins_is_aux(sources, coin) &&
+            document_write_unpaired(document_coin_label(sources, coin), period, unpaired_s, &note))
             payment_csv_add_note(file, "%s", note.text);
     }
-    report_found(call, forgotten_read(sources->store, &times));
+    document_found(call, forgotten_read(sources->store, &times));
     for (size_t i = 0; i < times.count && call->status == 200; i++) {
         int64_t since_s = times.items[i].since_s > first_s ? times.items[i].since_s : first_s;
         int64_t end_s = times.items[i].until_s < last_s ? times.items[i].until_s : last_s;
-        if (since_s < end_s && report_found(call, find_unknown(sources, since_s, end_s)))
+        if (since_s < end_s && document_found(call, find_unknown(sources, since_s, end_s)))
             add_note(file, &period->zone, since_s, end_s < now_s ? end_s : now_s);
     }
 }

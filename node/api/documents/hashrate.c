@@ -22,7 +22,7 @@ struct hashrate_history {
     double work[POINTS_MAX]; // the newest first
 };
 
-uint32_t report_first_known(const struct report_sources *sources)
+uint32_t document_first_known(const struct document_sources *sources)
 {
     uint32_t root = sharechain_root_height(sources->sharechain);
     uint32_t height = root == 0 ? 1 : root;
@@ -34,10 +34,10 @@ uint32_t report_first_known(const struct report_sources *sources)
 }
 
 // The height of the oldest usable link.
-static uint32_t first_height(const struct report_sources *sources, const struct span *span,
+static uint32_t first_height(const struct document_sources *sources, const struct span *span,
                              const struct link_view *tip)
 {
-    uint32_t first = report_first_known(sources);
+    uint32_t first = document_first_known(sources);
     struct window_view window;
     if (span->length_s == 0 && sharechain_window(sources->sharechain, &tip->id, &window) &&
         tip->height - window.links_count > first)
@@ -91,11 +91,11 @@ static const struct column hashrate_columns[] = {
 static const struct schema hashrate_schema =
     SCHEMA(hashrate_history, hashrate_columns, .name = "Hashrate");
 
-static void put_hashrate(const struct report_sources *sources, struct report_call *call,
+static void put_hashrate(const struct document_sources *sources, struct document_call *call,
                          struct sink *sink)
 {
     const struct span *span = spans;
-    while (strcmp(report_value(call, "span")->text, span->name) != 0)
+    while (strcmp(document_value(call, "span")->text, span->name) != 0)
         span++; // the parameter is one of these words
     struct link_view tip, before;
     struct hashrate_history history = {.span = span->name};
@@ -127,7 +127,7 @@ static const struct api_parameter hashrate_parameters[] = {
     {"span", API_WORD, .words = SPAN_WORDS, .meaning = "Time span, back from the newest link."},
 };
 
-const struct report_document report_hashrate_document = {
+const struct document hashrate_document = {
     .route = {.name = "hashrate",
               .path = "hashrate",
               .summary = "Hashrate of the whole pool over time, from the credits of its links.",

@@ -30,7 +30,7 @@ static const struct column income_columns[] = {
            "Value of a block; without fees while the node has no work."),
     COLUMN("payouts_max", view_income, payouts_max, COUNT, "The most addresses that it can pay."),
 };
-const struct schema report_income_schema = SCHEMA(view_income, income_columns);
+const struct schema document_income_schema = SCHEMA(view_income, income_columns);
 
 static const struct column prospect_columns[] = {
     COLUMN("wait_s", view_prospect, wait_s, ESTIMATE,
@@ -47,7 +47,7 @@ static const struct column prospect_columns[] = {
     COLUMN("chance_year", view_prospect, chance_year, ESTIMATE,
            "Chance of a payment within a year, from 0 to 1.", .unit = UNIT_PART),
 };
-const struct schema report_prospect_schema =
+const struct schema document_prospect_schema =
     SCHEMA(view_prospect, prospect_columns, .name = "Prospect",
            .doc = "The next payment that an address can expect from a block of the pool.");
 
@@ -102,7 +102,7 @@ static const struct column earnings_columns[] = {
            "How many times as often the pool pays this hashrate as solo mining would, in the long "
            "run; null where `solo_wait_s` is.",
            .null = IF_UNSET),
-    NESTED("payment", view_earnings, payment, report_prospect_schema,
+    NESTED("payment", view_earnings, payment, document_prospect_schema,
            "Size and chance of its next payment; null: not to be expected.",
            .null = UNLESS(view_earnings, payment.is_expected)),
     COLUMN("split_hashrate", view_earnings, split_hashrate, ESTIMATE,
@@ -115,4 +115,4 @@ static const struct column earnings_columns[] = {
            "Chances of its solo miners; null: there are none, or no work yet.",
            .null = UNLESS(view_earnings, has_solo)),
 };
-const struct schema report_earnings_schema = SCHEMA(view_earnings, earnings_columns);
+const struct schema document_earnings_schema = SCHEMA(view_earnings, earnings_columns);

@@ -61,10 +61,10 @@ static void complete_address(const char *given, uint16_t port, char out[INVITATI
 }
 
 // False if the address of the call is not valid.
-static bool add_own_seed(const struct view_discovery *own, const struct report_call *call,
+static bool add_own_seed(const struct view_discovery *own, const struct document_call *call,
                          struct invitation *invitation, struct invitation_page *page)
 {
-    const struct api_value *given = report_value(call, "address");
+    const struct api_value *given = document_value(call, "address");
     struct ip ip;
     if (own->listen_port == 0)
         return true;
@@ -81,7 +81,7 @@ static bool add_own_seed(const struct view_discovery *own, const struct report_c
     return true;
 }
 
-static void add_pool(const struct report_sources *sources, struct invitation *invitation)
+static void add_pool(const struct document_sources *sources, struct invitation *invitation)
 {
     struct buffer canonical;
     buffer_init_fixed(&canonical, invitation->pool, sizeof(invitation->pool));
@@ -90,7 +90,7 @@ static void add_pool(const struct report_sources *sources, struct invitation *in
     memcpy(invitation->secret, sources->config->secret, sizeof(invitation->secret));
 }
 
-static void put_invitation(const struct report_sources *sources, struct report_call *call,
+static void put_invitation(const struct document_sources *sources, struct document_call *call,
                            struct sink *sink)
 {
     struct view_discovery own;
@@ -100,9 +100,9 @@ static void put_invitation(const struct report_sources *sources, struct report_c
     if (!own.has_identity) {
         page.problem = "the node is still making its identity: try again in a minute";
     } else if (!add_own_seed(&own, call, &invitation, &page)) {
-        report_fail(call, 400, "address",
-                    "\"address\" must be a host name or IP address, with or without a port, such "
-                    "as pool.example.org:8400");
+        document_fail(call, 400, "address",
+                      "\"address\" must be a host name or IP address, with or without a port, such "
+                      "as pool.example.org:8400");
         return;
     }
     if (own.has_identity)
@@ -119,7 +119,7 @@ static void put_invitation(const struct report_sources *sources, struct report_c
     explicit_bzero(&page, sizeof(page));
 }
 
-const struct report_document report_invitation_document = {
+const struct document invitation_document = {
     .route = {.name = "invitation",
               .path = "invitation",
               .role = API_ADMIN,

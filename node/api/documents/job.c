@@ -46,4 +46,4 @@ static const struct column job_columns[] = {
            "The next block of the auxiliary chain; only in pools that have one.",
            .omit = UNLESS(view_job, has_aux)),
 };
-const struct schema report_job_schema = SCHEMA(view_job, job_columns);
+const struct schema document_job_schema = SCHEMA(view_job, job_columns);

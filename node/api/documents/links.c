@@ -12,7 +12,7 @@ static const struct column link_columns[] = {
     COLUMN("height", link_row, view.height, COUNT, "Height in the share-chain."),
     COLUMN("id", link_row, view.id, ID, NULL),
     COLUMN("time", link_row, view.time, TIME, NULL),
-    INLINE(link_row, view.payout_script, report_payee_schema, .doc = REPORT_FINDER_DOC),
+    INLINE(link_row, view.payout_script, document_payee_schema, .doc = DOCUMENT_FINDER_DOC),
     COLUMN("grains", link_row, view.grains_count, COUNT,
            "Shares that the link credits besides its own."),
     COLUMN("weight", link_row, weight, DECIMAL, "Weight of the link's own share."),
@@ -26,7 +26,8 @@ static const struct column link_columns[] = {
 };
 static const struct schema link_schema = SCHEMA(link_row, link_columns);
 
-static struct link_row make_link(const struct report_sources *sources, const struct link_view *view)
+static struct link_row make_link(const struct document_sources *sources,
+                                 const struct link_view *view)
 {
     const struct ledger_block *block = ledger_find(sources->books->ledger, COIN_OWN, &view->id);
     return (struct link_row){*view, sharechain_link_weight(sources->sharechain, &view->id),
@@ -40,7 +41,7 @@ struct links_page {
 
 static void put_page_links(struct sink *sink, const void *parent)
 {
-    const struct report_sources *sources = sink->context;
+    const struct document_sources *sources = sink->context;
     const struct links_page *page = parent;
     struct link_view view;
     for (uint32_t height = page->first;
@@ -56,10 +57,10 @@ static const struct column links_columns[] = {
 };
 static const struct schema links_schema = SCHEMA(links_page, links_columns, .name = "Links");
 
-static void put_links(const struct report_sources *sources, struct report_call *call,
+static void put_links(const struct document_sources *sources, struct document_call *call,
                       struct sink *sink)
 {
-    uint64_t from = report_number(call, "from"), limit = report_number(call, "limit");
+    uint64_t from = document_number(call, "from"), limit = document_number(call, "limit");
     uint32_t tip = sharechain_tip_height(sources->sharechain);
     struct links_page page = {.first = from == 0 || from > tip ? tip : (uint32_t)from};
     page.last = page.first > limit ? page.first - (uint32_t)limit : 0;
@@ -72,7 +73,7 @@ static const struct api_parameter links_parameters[] = {
     {PARAMETER_FROM("Height of the first link on the page; 0: the newest.")},
 };
 
-const struct report_document report_links_document = {
+const struct document links_document = {
     .route = {.name = "links",
               .path = "links",
               .summary = "Links of the best chain, the newest first.",
@@ -95,7 +96,7 @@ struct grain_row {
 
 static const struct column grain_columns[] = {
     COLUMN("id", grain_row, view.id, ID, "Id of the share."),
-    INLINE(grain_row, view.payout_script, report_payee_schema,
+    INLINE(grain_row, view.payout_script, document_payee_schema,
            .doc = "Payout address of the share; null: its script has none."),
     COLUMN("weight", grain_row, view.weight, DECIMAL, "Weight of the share."),
     COLUMN_TEAM(grain_row, team.name),
@@ -105,20 +106,20 @@ static const struct schema grain_schema = SCHEMA(grain_row, grain_columns);
 static void put_grain(void *context, const struct share_view *view)
 {
     struct sink *sink = context;
-    struct grain_row row = {*view, report_share_team(sink, &view->id)};
+    struct grain_row row = {*view, document_share_team(sink, &view->id)};
     SINK_PUT(sink, &row);
 }
 
 static void put_grains(struct sink *sink, const void *parent)
 {
-    const struct report_sources *sources = sink->context;
+    const struct document_sources *sources = sink->context;
     const struct link_page *page = parent;
     sink_found(sink,
                sharechain_each_included(sources->sharechain, &page->link.view.id, put_grain, sink));
 }
 
 static const struct column credit_columns[] = {
-    INLINE(payout_weight, script, report_payee_schema),
+    INLINE(payout_weight, script, document_payee_schema),
     COLUMN("weight", payout_weight, weight, DECIMAL, "Work credited to this script."),
 };
 static const struct schema credit_schema = SCHEMA(payout_weight, credit_columns);
@@ -131,7 +132,7 @@ static void put_credit(void *sink, const struct script *script, const struct u25
 
 static void put_credits(struct sink *sink, const void *parent)
 {
-    const struct report_sources *sources = sink->context;
+    const struct document_sources *sources = sink->context;
     const struct link_page *page = parent;
     sharechain_link_credits(sources->sharechain, &page->link.view.id, COIN_OWN, put_credit, sink);
 }
@@ -151,22 +152,22 @@ static const struct column link_page_columns[] = {
 };
 static const struct schema link_page_schema = SCHEMA(link_page, link_page_columns, .name = "Link");
 
-static void put_link(const struct report_sources *sources, struct report_call *call,
+static void put_link(const struct document_sources *sources, struct document_call *call,
                      struct sink *sink)
 {
     struct hash256 id = {{0}};
     struct link_view link, there;
-    report_hash(call, "id", false, &id);
+    document_hash(call, "id", false, &id);
     if (!sharechain_link(sources->sharechain, &id, &link) || link.height == 0) {
-        report_fail(call, 404, "id",
-                    "unknown link id: use the wire order, as in the document \"links\"");
+        document_fail(call, 404, "id",
+                      "unknown link id: use the wire order, as in the document \"links\"");
         return;
     }
     struct link_page page = {
         .link = make_link(sources, &link),
         .is_on_best_chain = sharechain_link_at(sources->sharechain, link.height, &there) &&
                             hash_equal(&there.id, &link.id),
-        .team = report_share_team(sink, &id),
+        .team = document_share_team(sink, &id),
     };
     SINK_PUT(sink, &page);
 }
@@ -175,7 +176,7 @@ static const struct api_parameter link_parameters[] = {
     {"id", API_HASH, .meaning = "Id of the link, as the document links shows it."},
 };
 
-const struct report_document report_link_document = {
+const struct document link_document = {
     .route = {.name = "link",
               .path = "links/{id}",
               .summary = "One link with the shares that it credits.",

@@ -38,7 +38,7 @@ static const struct schema span_schema = SCHEMA(luck_span, span_columns);
 
 // The work of a block when this link was found; 0 if unknown. The bits of a period would be days
 // old on a chain that adjusts them with every block.
-static double block_work_at(const struct report_sources *sources, const struct link_view *link)
+static double block_work_at(const struct document_sources *sources, const struct link_view *link)
 {
     struct header_chain *headers = sharechain_headers(sources->sharechain);
     const struct header_node *header = header_chain_find(headers, &link->tip);
@@ -63,7 +63,7 @@ static bool is_in_same_spans(const struct luck_span *spans, size_t spans_count,
 
 // The average number of blocks for the credited work. Links with about the same difficulty and the
 // same spans are taken LUCK_LINKS at a time.
-static void add_expected(const struct report_sources *sources, struct luck_span *spans,
+static void add_expected(const struct document_sources *sources, struct luck_span *spans,
                          size_t spans_count)
 {
     struct link_view link, first;
@@ -84,7 +84,7 @@ static void add_expected(const struct report_sources *sources, struct luck_span 
     }
 }
 
-static void add_found(const struct report_sources *sources, struct luck_span *spans,
+static void add_found(const struct document_sources *sources, struct luck_span *spans,
                       size_t spans_count)
 {
     struct ledger_list blocks = ledger_blocks(sources->books->ledger, COIN_OWN);
@@ -99,17 +99,17 @@ static void add_found(const struct report_sources *sources, struct luck_span *sp
 }
 
 // Earlier work is unknown.
-static int64_t known_since(const struct report_sources *sources)
+static int64_t known_since(const struct document_sources *sources)
 {
     struct link_view first;
-    return sharechain_link_at(sources->sharechain, report_first_known(sources), &first)
+    return sharechain_link_at(sources->sharechain, document_first_known(sources), &first)
                ? (int64_t)first.time
                : wall_seconds(view_now(sources->view).wall);
 }
 
 static void put_spans(struct sink *sink, const void *parent)
 {
-    const struct report_sources *sources = sink->context;
+    const struct document_sources *sources = sink->context;
     (void)parent;
     struct luck_span spans[] = {{.name = "day", .length_s = DAY_S},
                                 {.name = "week", .length_s = 7 * DAY_S},
@@ -150,7 +150,7 @@ static const struct column round_columns[] = {
 };
 static const struct schema round_schema = SCHEMA(luck_round, round_columns);
 
-static int64_t last_block_time(const struct report_sources *sources, bool *is_unconfirmed)
+static int64_t last_block_time(const struct document_sources *sources, bool *is_unconfirmed)
 {
     struct ledger_list blocks = ledger_blocks(sources->books->ledger, COIN_OWN);
     for (size_t i = blocks.count; i > 0; i--) {
@@ -164,7 +164,7 @@ static int64_t last_block_time(const struct report_sources *sources, bool *is_un
 }
 
 // The part of this work that was done for slow blocks. That of pruned links is divided by time.
-static double slow_work(const struct report_sources *sources, const struct link_view *tip,
+static double slow_work(const struct document_sources *sources, const struct link_view *tip,
                         const struct standings_round *round)
 {
     const struct ledger *ledger = sources->books->ledger;
@@ -190,7 +190,8 @@ static struct standings_round counted_round(const struct standings *standings,
                                                   : (struct standings_round){.since = 0};
 }
 
-static double expected_in(const struct report_sources *sources, const struct standings_round *round)
+static double expected_in(const struct document_sources *sources,
+                          const struct standings_round *round)
 {
     struct link_view tip;
     sharechain_tip(sources->sharechain, &tip);
@@ -204,7 +205,7 @@ static double expected_in(const struct report_sources *sources, const struct sta
 
 static void put_round(struct sink *sink, const void *parent)
 {
-    const struct report_sources *sources = sink->context;
+    const struct document_sources *sources = sink->context;
     (void)parent;
     bool is_unconfirmed;
     int64_t last = last_block_time(sources, &is_unconfirmed), known = known_since(sources);
@@ -229,9 +230,9 @@ static const struct column luck_columns[] = {
     LIST("spans", put_spans, span_schema, NULL),
     NESTED_BY("round", put_round, round_schema, "The work of the pool since its last block."),
 };
-static const struct schema luck_schema = SCHEMA(report_call, luck_columns, .name = "Luck");
+static const struct schema luck_schema = SCHEMA(document_call, luck_columns, .name = "Luck");
 
-const struct report_document report_luck_document = {
+const struct document luck_document = {
     .route = {.name = "luck",
               .path = "luck",
               .summary =

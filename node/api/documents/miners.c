@@ -33,9 +33,9 @@ static const struct column session_columns[] = {
     COLUMN("split_obstacle", view_connection, split_obstacle, TEXT,
            "Why the split leaves this miner out; null: it does not, or there is no split.",
            .null = IF_UNSET),
-    INLINE_AT(view_connection, session.payout, report_payee_schema, .omit = IF_UNSET,
+    INLINE_AT(view_connection, session.payout, document_payee_schema, .omit = IF_UNSET,
               .doc = "Payout address; missing, like `script`, until the miner is authorized."),
-    INLINE(view_connection, aux_payout, report_aux_address_schema),
+    INLINE(view_connection, aux_payout, document_aux_address_schema),
     COLUMN("device", view_connection, session.kind, TEXT,
            "Kind of device by its user agent, such as bitaxe, or unknown.", .head = "device"),
     COLUMN("user_agent", view_connection, session.user_agent, TEXT,
@@ -71,7 +71,7 @@ static const struct column session_columns[] = {
            "Hashes per second, averaged over an hour.", .unit = UNIT_HASHRATE),
     COLUMN("hashrate_estimate", view_connection, session.hashrate_estimate, ESTIMATE,
            "Hashes per second from which the difficulty is chosen.", .unit = UNIT_HASHRATE),
-    NESTED("shares", view_connection, session.shares, report_shares_schema,
+    NESTED("shares", view_connection, session.shares, document_shares_schema,
            "Submitted shares by verdict."),
     COLUMN("grains", view_connection, session.grains, COUNT,
            "Accepted shares that entered the share-chain."),
@@ -91,14 +91,14 @@ struct miners_page {
     bool is_private; // IP addresses are shown
     struct error payee;
     struct view_sessions list;
-    struct report_page page;
+    struct document_page page;
     struct worker_counts workers;
-    struct report_bans bans;
+    struct document_bans bans;
 };
 
 static void put_sessions(struct sink *sink, const void *parent)
 {
-    const struct report_sources *sources = sink->context;
+    const struct document_sources *sources = sink->context;
     const struct miners_page *page = parent;
     for (size_t i = page->page.begin; i < page->page.end; i++) {
         struct view_connection row;
@@ -157,7 +157,7 @@ struct refusal_visit {
 static void put_refusal(void *context, const struct stratum_refused_device *device)
 {
     struct refusal_visit *visit = context;
-    const struct report_sources *sources = visit->sink->context;
+    const struct document_sources *sources = visit->sink->context;
     visit->row.device = *device;
     visit->row.misfit = view_misfit(sources->view, device);
     SINK_PUT(visit->sink, &visit->row);
@@ -165,7 +165,7 @@ static void put_refusal(void *context, const struct stratum_refused_device *devi
 
 static void put_refusals(struct sink *sink, const void *parent)
 {
-    const struct report_sources *sources = sink->context;
+    const struct document_sources *sources = sink->context;
     const struct miners_page *page = parent;
     struct refusal_visit visit = {
         sink, {.is_private = page->is_private, .has_aux = sources->pool->aux_chain != NULL}};
@@ -174,8 +174,8 @@ static void put_refusals(struct sink *sink, const void *parent)
 
 static void put_miner_bans(struct sink *sink)
 {
-    const struct report_sources *sources = sink->context;
-    view_each_miner_ban(sources->view, report_put_ban, sink);
+    const struct document_sources *sources = sink->context;
+    view_each_miner_ban(sources->view, document_put_ban, sink);
 }
 
 static const struct column miners_columns[] = {
@@ -189,7 +189,7 @@ static const struct column miners_columns[] = {
            .null = IF_ZERO),
     LIST("refused", put_refusals, refusal_schema,
          "Miners refused last, up to 32 different ones, the newest first."),
-    NESTED("bans", miners_page, bans, report_bans_schema,
+    NESTED("bans", miners_page, bans, document_bans_schema,
            "Bans by operators and for misbehaviour; empty for requests without a role."),
 };
 static const struct schema miners_schema = SCHEMA(miners_page, miners_columns, .name = "Miners");
@@ -199,29 +199,29 @@ static void clear_sessions(void *list)
     view_sessions_clear(list);
 }
 
-static void put_miners(const struct report_sources *sources, struct report_call *call,
+static void put_miners(const struct document_sources *sources, struct document_call *call,
                        struct sink *sink)
 {
     struct now now = view_now(sources->view);
-    const struct api_value *worker = report_value(call, "worker");
-    bool has_address = report_value(call, "address")->is_given;
+    const struct api_value *worker = document_value(call, "worker");
+    bool has_address = document_value(call, "address")->is_given;
     struct script payout;
-    if (has_address && !report_script(sources, call, "address", &payout))
+    if (has_address && !document_script(sources, call, "address", &payout))
         return;
-    struct view_sessions *list = report_state(call, sizeof(*list), clear_sessions);
-    if (!report_stepped(call, view_sessions_step(list, sources->view, has_address ? &payout : NULL,
-                                                 worker->is_given ? worker->text : NULL,
-                                                 report_range(call))))
+    struct view_sessions *list = document_state(call, sizeof(*list), clear_sessions);
+    if (!document_stepped(
+            call, view_sessions_step(list, sources->view, has_address ? &payout : NULL,
+                                     worker->is_given ? worker->text : NULL, document_range(call))))
         return;
     struct miners_page page = {
-        .is_private = report_is_private(call),
+        .is_private = document_is_private(call),
         .list = *list,
         .workers = miner_book_count_workers(sources->books->miner_book, NULL, now),
-        .bans = {report_is_private(call) ? put_miner_bans : NULL},
+        .bans = {document_is_private(call) ? put_miner_bans : NULL},
     };
     if (page.is_private)
         page.payee = view_upstream_payee(sources->view);
-    page.page = report_page(call, page.list.count);
+    page.page = document_page(call, page.list.count);
     SINK_PUT(sink, &page);
 }
 
@@ -233,7 +233,7 @@ static const struct api_parameter miners_parameters[] = {
      .meaning = "Only connections of the worker with this name."},
 };
 
-const struct report_document report_miners_document = {
+const struct document miners_document = {
     .route = {.name = "miners",
               .path = "miners",
               .summary =

@@ -37,7 +37,7 @@ static const struct column network_columns[] = {
            "Warning before a change of the pool's rules that this version lacks; null: none.",
            .null = IF_UNSET),
 };
-const struct schema report_network_schema = SCHEMA(view_network, network_columns);
+const struct schema document_network_schema = SCHEMA(view_network, network_columns);
 
 static const struct column sync_columns[] = {
     COLUMN("phase", view_network, phase_text, TEXT,
@@ -154,7 +154,7 @@ static const struct column chain_columns[] = {
 };
 static const struct schema chain_schema = SCHEMA(view_sharechain, chain_columns, .name = "Chain");
 
-static void put_chain(const struct report_sources *sources, struct report_call *call,
+static void put_chain(const struct document_sources *sources, struct document_call *call,
                       struct sink *sink)
 {
     (void)call;
@@ -163,7 +163,7 @@ static void put_chain(const struct report_sources *sources, struct report_call *
     SINK_PUT(sink, &page);
 }
 
-const struct report_document report_chain_document = {
+const struct document chain_document = {
     .route = {.name = "chain",
               .path = "chain",
               .summary = "State of the share-chain and of its synchronisation.",

@@ -30,7 +30,7 @@ struct notified_page {
     const struct script *payout; // NULL: the node
     uint64_t from, limit;
     bool shows_power, is_private;
-    struct report_next *next;
+    struct document_next *next;
 };
 
 struct notified_walk {
@@ -57,7 +57,7 @@ static bool put_entry(void *visitor, const struct history_entry *entry)
 
 static void put_entries(struct sink *sink, const void *parent)
 {
-    const struct report_sources *sources = sink->context;
+    const struct document_sources *sources = sink->context;
     const struct notified_page *page = parent;
     if (sources->notify != NULL)
         history_each(notify_history(sources->notify), page->payout, page->from, put_entry,
@@ -66,25 +66,25 @@ static void put_entries(struct sink *sink, const void *parent)
 
 static const struct column notified_columns[] = {
     LIST("entries", put_entries, entry_schema, "The newest first."),
-    INLINE_AT(notified_page, next, report_next_schema),
+    INLINE_AT(notified_page, next, document_next_schema),
 };
 static const struct schema notified_schema =
     SCHEMA(notified_page, notified_columns, .name = "Notified");
 
-static void put_notified(const struct report_sources *sources, struct report_call *call,
+static void put_notified(const struct document_sources *sources, struct document_call *call,
                          struct sink *sink)
 {
     struct script payout;
-    bool has_address = report_value(call, "address")->is_given;
-    uint64_t from = report_number(call, "from");
-    if (has_address && !report_script(sources, call, "address", &payout))
+    bool has_address = document_value(call, "address")->is_given;
+    uint64_t from = document_number(call, "from");
+    if (has_address && !document_script(sources, call, "address", &payout))
         return;
     struct notified_page page = {.payout = has_address ? &payout : NULL,
                                  .from = from == 0 ? UINT64_MAX : from,
-                                 .limit = report_number(call, "limit"),
-                                 .shows_power = report_shows_power(sources, call),
-                                 .is_private = report_is_private(call),
-                                 .next = &(struct report_next){.from = 0}};
+                                 .limit = document_number(call, "limit"),
+                                 .shows_power = document_shows_power(sources, call),
+                                 .is_private = document_is_private(call),
+                                 .next = &(struct document_next){.from = 0}};
     SINK_PUT(sink, &page);
 }
 
@@ -94,7 +94,7 @@ static const struct api_parameter notified_parameters[] = {
     {PARAMETER_ADDRESS("Only the workers, blocks and payments of this payout address.")},
 };
 
-const struct report_document report_notified_document = {
+const struct document notified_document = {
     .route = {.name = "notified",
               .path = "notified",
               .summary = "History of notifications, the newest first.",

@@ -15,7 +15,7 @@ static const struct column amount_columns[] = {
            .head = "found"),
     COLUMN("is_solo", view_payment, is_solo, BOOL,
            "True if the block pays this miner alone, because it mines solo by choice."),
-    INLINE(view_payment, maturity, report_maturity_schema),
+    INLINE(view_payment, maturity, document_maturity_schema),
 };
 static const struct schema amount_schema = SCHEMA(view_payment, amount_columns);
 
@@ -23,14 +23,14 @@ static const struct column payment_columns[] = {
     INLINE_SELF(view_payment, block_schema),
     INLINE_SELF(view_payment, amount_schema),
 };
-const struct schema report_payment_schema = SCHEMA(view_payment, payment_columns);
+const struct schema document_payment_schema = SCHEMA(view_payment, payment_columns);
 
 static const struct column aux_payment_columns[] = {
     INLINE_SELF(view_payment, block_schema),
-    INLINE(view_payment, script, report_aux_payee_schema),
+    INLINE(view_payment, script, document_aux_payee_schema),
     INLINE_SELF(view_payment, amount_schema),
 };
-const struct schema report_aux_payment_schema = SCHEMA(view_payment, aux_payment_columns);
+const struct schema document_aux_payment_schema = SCHEMA(view_payment, aux_payment_columns);
 
 static void put_payment(void *sink, const struct view_payment *payment)
 {
@@ -39,17 +39,17 @@ static void put_payment(void *sink, const struct view_payment *payment)
 
 static void put_payments(struct sink *sink, const struct view_payment_filter *filter)
 {
-    const struct report_sources *sources = sink->context;
+    const struct document_sources *sources = sink->context;
     view_each_recent_payment(sources->view, filter, put_payment, sink);
 }
 
-void report_put_paid(struct sink *sink, const struct script *payout)
+void document_put_paid(struct sink *sink, const struct script *payout)
 {
     put_payments(sink, &(struct view_payment_filter){.coin = COIN_OWN, .payout = payout});
 }
 
-void report_put_aux_paid(struct sink *sink, const struct script *payout,
-                         const struct aux_pair *pairs, size_t count)
+void document_put_aux_paid(struct sink *sink, const struct script *payout,
+                           const struct aux_pair *pairs, size_t count)
 {
     put_payments(sink, &(struct view_payment_filter){COIN_AUX, payout, pairs, count});
 }

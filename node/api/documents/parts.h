@@ -16,34 +16,30 @@
 #include "node/view/work/chain.h"
 
 // All documents. table.c lists them.
-extern const struct report_document report_status_document, report_miners_document,
-    report_addresses_document, report_address_document, report_power_document,
-    report_workers_document, report_worker_document, report_payments_document,
-    report_payments_csv_document, report_statement_document, report_statement_csv_document,
-    report_shares_document, report_share_document, report_blocks_document, report_block_document,
-    report_payouts_document, report_payouts_history_document, report_luck_document,
-    report_hashrate_document, report_template_document, report_credits_document,
-    report_loose_document, report_daemons_document, report_links_document, report_link_document,
-    report_peers_document, report_dht_document, report_chain_document, report_standings_document,
-    report_teams_document, report_team_document, report_milestones_document,
-    report_invitation_document, report_config_document, report_notifications_document,
-    report_payees_document, report_payment_rows_document, report_notified_document,
-    report_connect_document, report_activity_document, report_public_nodes_document,
-    report_work_document, report_payments_file_document, report_notify_secret_document,
-    report_breakdown_document, report_evidence_document, report_work_scope_document,
-    report_fault_document, report_recording_document;
+extern const struct document status_document, miners_document, addresses_document, address_document,
+    power_document, workers_document, worker_document, payments_document, payments_csv_document,
+    statement_document, statement_csv_document, shares_document, share_document, blocks_document,
+    block_document, payouts_document, payouts_history_document, luck_document, hashrate_document,
+    template_document, credits_document, loose_document, daemons_document, links_document,
+    link_document, peers_document, dht_document, chain_document, standings_document, teams_document,
+    team_document, milestones_document, invitation_document, config_document,
+    notifications_document, payees_document, payment_rows_document, notified_document,
+    connect_document, activity_document, public_nodes_document, work_document,
+    payments_file_document, notify_secret_document, breakdown_document, evidence_document,
+    work_scope_document, fault_document, recording_document;
 
 // The column "node", for a member that view_node_name fills.
 #define COLUMN_NODE(row, member)                                                                   \
     COLUMN("node", row, member, TEXT,                                                              \
            "Name of this node; null: hidden from visitors, or none yet.", .null = IF_ZERO)
-#define REPORT_THIS_NODE_SIZE 80
+#define DOCUMENT_THIS_NODE_SIZE 80
 // Writes "this node (NAME)" for a sentence; without the name if the caller may not see it.
-void report_this_node(const struct report_sources *sources, const struct report_call *call,
-                      char out[REPORT_THIS_NODE_SIZE]);
+void document_this_node(const struct document_sources *sources, const struct document_call *call,
+                        char out[DOCUMENT_THIS_NODE_SIZE]);
 
 // Whether the answer may contain this node's IP address, or data that reveals it (dht.c).
-bool report_may_see_address(const struct report_sources *sources, const struct report_call *call);
+bool document_may_see_address(const struct document_sources *sources,
+                              const struct document_call *call);
 
 // Parameters of several documents.
 // clang-format off
@@ -87,7 +83,7 @@ bool report_may_see_address(const struct report_sources *sources, const struct r
     COLUMN("workers_" word, row, counts.of[state], COUNT, \
            "Workers in the state " word " (see Worker)" whose ".")
 // NOLINTEND(bugprone-macro-parentheses)
-#define REPORT_LOSSES "race unknown rejected undelivered stale"
+#define DOCUMENT_LOSSES "race unknown rejected undelivered stale"
 // The column "place" of a block.
 #define COLUMN_BLOCK_STATE(row, member) \
     COLUMN("place", row, member, TEXT, \
@@ -100,122 +96,124 @@ bool report_may_see_address(const struct report_sources *sources, const struct r
 // clang-format on
 
 // The column "next", for pages where the function that puts the list computes its value.
-struct report_next {
+struct document_next {
     uint64_t from; // 0: this is the last page
 };
-extern const struct schema report_next_schema;
+extern const struct schema document_next_schema;
 
 // The columns "address" and "script" of a struct script, on the pool's chain or the auxiliary one.
-extern const struct schema report_payee_schema, report_aux_payee_schema;
-#define REPORT_FINDER_DOC "Payout address of the finder; null: its script has none."
+extern const struct schema document_payee_schema, document_aux_payee_schema;
+#define DOCUMENT_FINDER_DOC "Payout address of the finder; null: its script has none."
 // The columns "address" and "script" of a struct view_payee, where the chain varies.
-extern const struct schema report_coin_payee_schema;
+extern const struct schema document_coin_payee_schema;
 // The column "aux_address" of a struct script: null for an empty one, and absent in a pool without
 // an auxiliary chain.
-extern const struct schema report_aux_address_schema;
+extern const struct schema document_aux_address_schema;
 
 // The columns "place", "confirmations" and "spendable_in_s" of a struct view_maturity.
-extern const struct schema report_maturity_schema;
+extern const struct schema document_maturity_schema;
 
 // Puts the outputs of a coinbase, each with its part of their sum.
-extern const struct schema report_output_schema;
-void report_put_outputs(struct sink *sink, enum coin coin, const struct coinbase_output *outputs,
-                        size_t count);
+extern const struct schema document_output_schema;
+void document_put_outputs(struct sink *sink, enum coin coin, const struct coinbase_output *outputs,
+                          size_t count);
 // Puts the coinbase outputs of a share; no rows if the share is not stored.
-void report_put_share_outputs(struct sink *sink, enum coin coin, const struct hash256 *id);
+void document_put_share_outputs(struct sink *sink, enum coin coin, const struct hash256 *id);
 
 // The columns of a struct view_payment; those of the auxiliary chain also have its address.
-extern const struct schema report_payment_schema, report_aux_payment_schema;
+extern const struct schema document_payment_schema, document_aux_payment_schema;
 
 // Parts of the document "address": its newest payments, and what it earns on the auxiliary chain
 // (no row in a pool without one).
-void report_put_paid(struct sink *sink, const struct script *payout);
+void document_put_paid(struct sink *sink, const struct script *payout);
 // The payments to the auxiliary addresses of these pairs, and solo blocks of this miner.
-void report_put_aux_paid(struct sink *sink, const struct script *payout,
-                         const struct aux_pair *pairs, size_t count);
-extern const struct schema report_aux_earnings_schema;
-void report_put_aux_earnings(struct sink *sink, const struct miner_view *miner,
-                             const struct view_aux_miners *miners);
+void document_put_aux_paid(struct sink *sink, const struct script *payout,
+                           const struct aux_pair *pairs, size_t count);
+extern const struct schema document_aux_earnings_schema;
+void document_put_aux_earnings(struct sink *sink, const struct miner_view *miner,
+                               const struct view_aux_miners *miners);
 
 // Members of the document "status". Their rows are the structs of the view with the same names.
-extern const struct schema report_job_schema, report_income_schema, report_borrowing_schema,
-    report_aux_borrowing_schema, report_lending_schema, report_daemons_summary_schema,
-    report_network_schema, report_stratum_schema, report_choice_schema, report_upstream_schema,
-    report_self_check_schema, report_efficiency_schema, report_aux_efficiency_schema,
-    report_credit_watch_schema;
+extern const struct schema document_job_schema, document_income_schema, document_borrowing_schema,
+    document_aux_borrowing_schema, document_lending_schema, document_daemons_summary_schema,
+    document_network_schema, document_stratum_schema, document_choice_schema,
+    document_upstream_schema, document_self_check_schema, document_efficiency_schema,
+    document_aux_efficiency_schema, document_credit_watch_schema;
 
 // The columns of a struct view_upgrade.
-extern const struct schema report_upgrade_schema;
+extern const struct schema document_upgrade_schema;
 
 // The list of banned addresses.
-struct report_bans {
-    void (*put)(struct sink *sink); // calls report_put_ban for each; NULL: the list is empty
+struct document_bans {
+    void (*put)(struct sink *sink); // calls document_put_ban for each; NULL: the list is empty
 };
-extern const struct schema report_bans_schema;
-void report_put_ban(void *sink, const struct ip *address, struct wall_time until);
+extern const struct schema document_bans_schema;
+void document_put_ban(void *sink, const struct ip *address, struct wall_time until);
 
 // Share counts by verdict, from a uint64_t[STRATUM_VERDICTS_COUNT]. The schema for a miner omits
 // counts of zero; the one for the node includes them.
-extern const struct schema report_shares_schema, report_node_shares_schema;
+extern const struct schema document_shares_schema, document_node_shares_schema;
 // The columns of a struct miner_figures, which workers and addresses have in common.
-extern const struct schema report_figures_schema;
+extern const struct schema document_figures_schema;
 
 // The hashrate and shares of an address over time, or of one of its workers.
-struct report_history {
+struct document_history {
     const struct script *payout; // NULL: all addresses
     const char *worker;          // NULL: all
 };
-extern const struct schema report_history_schema, report_worker_history_schema;
-// Like report_history_schema, plus the last hour. Not available for a worker.
-extern const struct schema report_fine_history_schema;
+extern const struct schema document_history_schema, document_worker_history_schema;
+// Like document_history_schema, plus the last hour. Not available for a worker.
+extern const struct schema document_fine_history_schema;
 
 // The columns of a struct view_worker.
-extern const struct schema report_worker_schema;
-// The state of a document that needs only a list of workers (report_state).
-struct view_workers *report_workers_state(struct report_call *call);
+extern const struct schema document_worker_schema;
+// The state of a document that needs only a list of workers (document_state).
+struct view_workers *document_workers_state(struct document_call *call);
 
 // The columns of a struct view_earnings, and of a struct view_prospect.
-extern const struct schema report_earnings_schema, report_prospect_schema;
+extern const struct schema document_earnings_schema, document_prospect_schema;
 
 // Whether the caller may see power and its cost: only the operator's own devices have figures.
-bool report_shows_power(const struct report_sources *sources, const struct report_call *call);
+bool document_shows_power(const struct document_sources *sources, const struct document_call *call);
 // The height of the first link for which the pool's work is known. After a start, a node has no
 // grains of old links, so those links credit nothing.
-uint32_t report_first_known(const struct report_sources *sources);
+uint32_t document_first_known(const struct document_sources *sources);
 // Whether addresses of connections may be shown.
-bool report_is_private(const struct report_call *call);
+bool document_is_private(const struct document_call *call);
 // Reads a hash parameter in display order (as explorers show it) or wire order; false if not given.
-bool report_hash(struct report_call *call, const char *name, bool is_display, struct hash256 *hash);
+bool document_hash(struct document_call *call, const char *name, bool is_display,
+                   struct hash256 *hash);
 // The requested page of a list with `count` entries, from the parameters "from" (entries to skip)
 // and "limit".
-struct report_page {
+struct document_page {
     size_t begin, end;
     size_t next; // "from" of the next page; 0: this is the last one
 };
-struct report_page report_page(const struct report_call *call, size_t count);
+struct document_page document_page(const struct document_call *call, size_t count);
 // The index range of the requested page, not limited to the length of a list.
-struct sorted_range report_range(const struct report_call *call);
+struct sorted_range document_range(const struct document_call *call);
 
 // The notifications in the status (receivers.c).
-extern const struct schema report_delivery_schema;
-void report_put_delivery(struct sink *sink, enum api_role role);
+extern const struct schema document_delivery_schema;
+void document_put_delivery(struct sink *sink, enum api_role role);
 
 // Puts the other chain's addresses that shares pair with `script`, a script of beside->coin.
-extern const struct schema report_beside_schema;
-void report_put_beside(struct sink *sink, const struct view_beside *beside,
-                       const struct script *script);
+extern const struct schema document_beside_schema;
+void document_put_beside(struct sink *sink, const struct view_beside *beside,
+                         const struct script *script);
 // The chain that pays the coin. A pool without an auxiliary chain has no COIN_AUX.
-const struct chain_params *report_chain_params(const struct report_sources *sources,
-                                               enum coin coin);
+const struct chain_params *document_chain_params(const struct document_sources *sources,
+                                                 enum coin coin);
 // The team in the node_tag of a stored share; its name is empty if there is none.
-struct team report_share_team(struct sink *sink, const struct hash256 *id);
+struct team document_share_team(struct sink *sink, const struct hash256 *id);
 // Reads an address parameter. False if it is no address of this chain; the call has then failed.
-bool report_script(const struct report_sources *sources, struct report_call *call, const char *name,
-                   struct script *script);
+bool document_script(const struct document_sources *sources, struct document_call *call,
+                     const char *name, struct script *script);
 // Reads PARAMETER_CHAIN. False if the pool lacks that coin; the call has then failed.
-bool report_coin(const struct report_sources *sources, struct report_call *call, enum coin *coin);
+bool document_coin(const struct document_sources *sources, struct document_call *call,
+                   enum coin *coin);
 // Reads the dates "since" and "until", inclusive, as days (calendar.h): the first one, and the
 // first one after the last. False if one is invalid; the call has then failed.
-bool report_days(struct report_call *call, int64_t *first, int64_t *end);
+bool document_days(struct document_call *call, int64_t *first, int64_t *end);
 
 #endif

@@ -17,7 +17,7 @@ static void put_payee(struct sink *sink, enum coin coin, const struct script *sc
 {
     struct payee_row row = {.script = {script->bytes, script->size}};
     if (script->size == 0 ||
-        !address_encode(report_chain_params(sink->context, coin), script, row.address))
+        !address_encode(document_chain_params(sink->context, coin), script, row.address))
         row.address[0] = '\0';
     SINK_PUT(sink, &row);
 }
@@ -28,7 +28,7 @@ static void put_own_payee(struct sink *sink, const void *script)
 }
 
 static const struct column own_columns[] = {INLINE_BY(put_own_payee, payee_schema)};
-const struct schema report_payee_schema = SCHEMA(script, own_columns);
+const struct schema document_payee_schema = SCHEMA(script, own_columns);
 
 static void put_aux_payee(struct sink *sink, const void *script)
 {
@@ -36,7 +36,7 @@ static void put_aux_payee(struct sink *sink, const void *script)
 }
 
 static const struct column aux_columns[] = {INLINE_BY(put_aux_payee, payee_schema)};
-const struct schema report_aux_payee_schema = SCHEMA(script, aux_columns);
+const struct schema document_aux_payee_schema = SCHEMA(script, aux_columns);
 
 static void put_coin_payee(struct sink *sink, const void *parent)
 {
@@ -45,7 +45,7 @@ static void put_coin_payee(struct sink *sink, const void *parent)
 }
 
 static const struct column coin_columns[] = {INLINE_BY(put_coin_payee, payee_schema)};
-const struct schema report_coin_payee_schema = SCHEMA(view_payee, coin_columns);
+const struct schema document_coin_payee_schema = SCHEMA(view_payee, coin_columns);
 
 static const struct column aux_text_columns[] = {
     COLUMN("aux_address", payee_row, address, TEXT,
@@ -56,7 +56,7 @@ static const struct schema aux_text_schema = SCHEMA(payee_row, aux_text_columns)
 
 static void put_aux_address(struct sink *sink, const void *script)
 {
-    const struct report_sources *sources = sink->context;
+    const struct document_sources *sources = sink->context;
     if (sources->pool->aux_chain != NULL)
         put_payee(sink, COIN_AUX, script);
 }
@@ -64,4 +64,4 @@ static void put_aux_address(struct sink *sink, const void *script)
 static const struct column aux_address_columns[] = {
     INLINE_BY(put_aux_address, aux_text_schema, .omit = IF_UNSET),
 };
-const struct schema report_aux_address_schema = SCHEMA(script, aux_address_columns);
+const struct schema document_aux_address_schema = SCHEMA(script, aux_address_columns);

@@ -6,40 +6,40 @@
 #include "node/base/text/calendar.h"
 #include "node/coin/chain_names.h"
 
-bool report_payments_read(const struct report_sources *sources, struct report_call *call,
-                          struct report_payments *payments)
+bool document_payments_read(const struct document_sources *sources, struct document_call *call,
+                            struct document_payments *payments)
 {
     struct view_payments *paid = &payments->paid;
     struct view_paid *asked = &paid->payees[0];
-    *payments = (struct report_payments){.paid.count = 0};
-    if (!report_coins_read_address(sources, call, &asked->coin, &asked->script) ||
-        !report_period_read(call, &payments->period))
+    *payments = (struct document_payments){.paid.count = 0};
+    if (!document_coins_read_address(sources, call, &asked->coin, &asked->script) ||
+        !document_period_read(call, &payments->period))
         return false;
-    report_period_bounds(&payments->period, &paid->since_s, &paid->end_s);
-    paid->is_aux = report_coins_is_aux(sources, asked->coin);
-    paid->has_other = report_coins_find_other(sources, asked->coin, &paid->other);
-    return report_found(call, view_payments_read(sources->view, paid));
+    document_period_bounds(&payments->period, &paid->since_s, &paid->end_s);
+    paid->is_aux = document_coins_is_aux(sources, asked->coin);
+    paid->has_other = document_coins_find_other(sources, asked->coin, &paid->other);
+    return document_found(call, view_payments_read(sources->view, paid));
 }
 
 // True for a payout address whose miner can have auxiliary payments. One that came after the pool
 // of the auxiliary coin has no address for it.
-static bool has_aux_side(const struct report_payments *payments)
+static bool has_aux_side(const struct document_payments *payments)
 {
     return payments->paid.has_other && !payments->paid.is_aux &&
            (payments->paid.other == COIN_AUX || payments->paid.count > 1);
 }
 
-void report_payments_each_gap(const struct report_sources *sources,
-                              const struct report_payments *payments, report_gap_seen *seen,
-                              void *context)
+void document_payments_each_gap(const struct document_sources *sources,
+                                const struct document_payments *payments, document_gap_seen *seen,
+                                void *context)
 {
-    report_each_gap(sources, payments->paid.payees[0].coin, &payments->period, seen, context);
+    document_each_gap(sources, payments->paid.payees[0].coin, &payments->period, seen, context);
     if (has_aux_side(payments))
-        report_each_gap(sources, payments->paid.other, &payments->period, seen, context);
+        document_each_gap(sources, payments->paid.other, &payments->period, seen, context);
 }
 
-bool report_write_unpaired(const char *coin, const struct report_period *period, int64_t until_s,
-                           struct payment_csv_note *note)
+bool document_write_unpaired(const char *coin, const struct document_period *period,
+                             int64_t until_s, struct payment_csv_note *note)
 {
     char day[CALENDAR_TEXT_SIZE];
     int64_t last_day = zone_day(&period->zone, until_s);
@@ -52,9 +52,9 @@ bool report_write_unpaired(const char *coin, const struct report_period *period,
     return until_s != 0 && period->first_day <= last_day;
 }
 
-void report_payments_each_note(const struct report_sources *sources,
-                               const struct report_payments *payments, report_note_seen *seen,
-                               void *context)
+void document_payments_each_note(const struct document_sources *sources,
+                                 const struct document_payments *payments, document_note_seen *seen,
+                                 void *context)
 {
     struct payment_csv_note note;
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
@@ -63,20 +63,20 @@ void report_payments_each_note(const struct report_sources *sources,
         snprintf(note.text, sizeof(note.text),
                  "Unconfirmed payments of %s are left out of sums and files until a full node of "
                  "this node has confirmed them.",
-                 report_coin_label(sources, coin));
+                 document_coin_label(sources, coin));
         seen(context, &note);
     }
     if (!has_aux_side(payments))
         return;
-    const char *coin = report_coin_label(sources, payments->paid.other);
+    const char *coin = document_coin_label(sources, payments->paid.other);
     if (payments->paid.count == 1 || payments->paid.has_more) {
         snprintf(note.text, sizeof(note.text),
                  "Payments of %s may be missing because the records have %s for this miner. "
                  "Request them by the address that received them.",
                  coin, payments->paid.has_more ? "too many such addresses" : "no such address");
         seen(context, &note);
-    } else if (report_write_unpaired(coin, &payments->period, payments->paid.unpaired_until_s,
-                                     &note)) {
+    } else if (document_write_unpaired(coin, &payments->period, payments->paid.unpaired_until_s,
+                                       &note)) {
         seen(context, &note);
     }
     for (size_t i = 1; i < payments->paid.count; i++) {
@@ -84,7 +84,7 @@ void report_payments_each_note(const struct report_sources *sources,
         char address[ADDRESS_SIZE_MAX] = "";
         if (!payee->is_shared || payee->list.count == 0)
             continue;
-        address_encode(report_chain_params(sources, payee->coin), &payee->script, address);
+        address_encode(document_chain_params(sources, payee->coin), &payee->script, address);
         snprintf(note.text, sizeof(note.text),
                  "The payments of %s to %s are also for the work of other payout addresses. Count "
                  "them only once.",
@@ -94,7 +94,7 @@ void report_payments_each_note(const struct report_sources *sources,
 }
 
 struct payments_page {
-    struct report_payments call;
+    struct document_payments call;
     enum calendar_unit unit; // of the sums
     size_t first, end;       // indices of the payments on the page
 };
@@ -109,11 +109,11 @@ struct paid_sums_row {
     size_t total;
 };
 
-static struct paid_sums_row make_sums(const struct report_sources *sources,
+static struct paid_sums_row make_sums(const struct document_sources *sources,
                                       const struct payments_page *page, size_t i)
 {
     const struct view_paid *paid = &page->call.paid.payees[i];
-    const struct chain_params *params = report_chain_params(sources, paid->coin);
+    const struct chain_params *params = document_chain_params(sources, paid->coin);
     return (struct paid_sums_row){.page = page,
                                   .paid = paid,
                                   .payee = {paid->coin, &paid->script},
@@ -158,7 +158,7 @@ static void put_sums(struct sink *sink, const void *parent)
 }
 
 static const struct column paid_columns[] = {
-    INLINE(paid_sums_row, payee, report_coin_payee_schema),
+    INLINE(paid_sums_row, payee, document_coin_payee_schema),
     COLUMN("chain", paid_sums_row, chain, TEXT, "Chain that pays, such as bitcoin."),
     COLUMN("coin", paid_sums_row, coin, TEXT,
            "Unit of the amounts, such as BTC; null on test networks.", .null = IF_UNSET),
@@ -182,7 +182,7 @@ static const struct column related_columns[] = {
 static const struct schema related_schema = SCHEMA(paid_sums_row, related_columns);
 
 static const struct column payment_columns[] = {
-    INLINE_SELF(view_payment, report_payment_schema),
+    INLINE_SELF(view_payment, document_payment_schema),
     COLUMN_TXID(view_payment, txid),
 };
 static const struct schema payment_schema = SCHEMA(view_payment, payment_columns);
@@ -190,7 +190,7 @@ static const struct schema payment_schema = SCHEMA(view_payment, payment_columns
 static void put_page_payments(struct sink *sink, const void *parent)
 {
     const struct payments_page *page = parent;
-    const struct report_sources *sources = sink->context;
+    const struct document_sources *sources = sink->context;
     const struct view_paid *asked = &page->call.paid.payees[0];
     for (size_t i = page->end; i > page->first; i--) {
         struct view_payment row = view_recorded_payment(sources->view, asked->coin, &asked->script,
@@ -213,7 +213,7 @@ static void put_payment(void *sink, const struct view_payment *payment)
 static void put_unconfirmed(struct sink *sink, const void *parent)
 {
     const struct payments_page *page = parent;
-    const struct report_sources *sources = sink->context;
+    const struct document_sources *sources = sink->context;
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
         view_each_unconfirmed_payment(sources->view, &page->call.paid, coin, put_payment, sink);
 }
@@ -236,7 +236,7 @@ static void put_related(struct sink *sink, const void *parent)
 static void put_gaps(struct sink *sink, const void *parent)
 {
     const struct payments_page *page = parent;
-    report_payments_each_gap(sink->context, &page->call, report_put_gap, sink);
+    document_payments_each_gap(sink->context, &page->call, document_put_gap, sink);
 }
 
 static void put_note(void *sink, const struct payment_csv_note *note)
@@ -247,7 +247,7 @@ static void put_note(void *sink, const struct payment_csv_note *note)
 static void put_notes(struct sink *sink, const void *parent)
 {
     const struct payments_page *page = parent;
-    report_payments_each_note(sink->context, &page->call, put_note, sink);
+    document_payments_each_note(sink->context, &page->call, put_note, sink);
 }
 
 static const struct column payments_columns[] = {
@@ -258,7 +258,7 @@ static const struct column payments_columns[] = {
            "Payments in the requested days."),
     LIST("related", put_related, related_schema,
          "Addresses of the other chain that miners have ever named together with this one."),
-    LIST("gaps", put_gaps, report_gap_schema,
+    LIST("gaps", put_gaps, document_gap_schema,
          "In the requested days; for a payout address those of both coins."),
     LIST("notes", put_notes, payment_csv_note_schema,
          "What else a reader must know about these sums."),
@@ -272,20 +272,20 @@ static const struct column payments_columns[] = {
 static const struct schema payments_schema =
     SCHEMA(payments_page, payments_columns, .name = "Payments");
 
-static enum calendar_unit read_unit(const struct report_call *call)
+static enum calendar_unit read_unit(const struct document_call *call)
 {
-    const char *by = report_value(call, "by")->text;
+    const char *by = document_value(call, "by")->text;
     return strcmp(by, "day") == 0     ? CALENDAR_DAY
            : strcmp(by, "month") == 0 ? CALENDAR_MONTH
                                       : CALENDAR_YEAR;
 }
 
-static void put_payments(const struct report_sources *sources, struct report_call *call,
+static void put_payments(const struct document_sources *sources, struct document_call *call,
                          struct sink *sink)
 {
     struct payments_page page = {.unit = read_unit(call)};
-    if (report_payments_read(sources, call, &page.call)) {
-        uint64_t from = report_number(call, "from"), limit = report_number(call, "limit");
+    if (document_payments_read(sources, call, &page.call)) {
+        uint64_t from = document_number(call, "from"), limit = document_number(call, "limit");
         size_t count = page.call.paid.payees[0].list.count;
         // Payments are numbered from 1, the oldest, so that new ones do not move a page.
         page.end = from == 0 || from > count ? count : (size_t)from;
@@ -307,7 +307,7 @@ static const struct api_parameter payments_parameters[] = {
     {PARAMETER_FROM("Number of the first payment on the page; 0: the newest.")},
 };
 
-const struct report_document report_payments_document = {
+const struct document payments_document = {
     .route = {.name = "payments",
               .path = "addresses/{address}/payments",
               .summary = "What blocks have paid to an address, with sums by day, month or year.",

@@ -36,12 +36,12 @@ struct file_page {
 };
 
 // A script without an address has no rows.
-static void add_rows(const struct report_sources *sources, struct view_payee payee,
+static void add_rows(const struct document_sources *sources, struct view_payee payee,
                      const struct payment *payments, size_t count, struct payment_csv *file)
 {
     struct payment_csv_row row;
-    snprintf(row.coin, sizeof(row.coin), "%s", report_coin_label(sources, payee.coin));
-    if (!address_encode(report_chain_params(sources, payee.coin), payee.script, row.address))
+    snprintf(row.coin, sizeof(row.coin), "%s", document_coin_label(sources, payee.coin));
+    if (!address_encode(document_chain_params(sources, payee.coin), payee.script, row.address))
         return;
     for (size_t i = 0; i < count; i++) {
         const struct view_payment paid =
@@ -56,13 +56,13 @@ static void add_rows(const struct report_sources *sources, struct view_payee pay
     }
 }
 
-static void add_gap(void *file, const struct report_gap *gap)
+static void add_gap(void *file, const struct document_gap *gap)
 {
     payment_csv_add_note(file, "%s", gap->text);
 }
 
 // The first page has the gaps, but the disk may fail before a later one.
-static void add_later_gap(void *file, const struct report_gap *gap)
+static void add_later_gap(void *file, const struct document_gap *gap)
 {
     if (strcmp(gap->cause, gap_cause_word(GAP_DAMAGED)) == 0)
         payment_csv_add_note(file, "The disk has damaged records, so this file may lack payments.");
@@ -100,8 +100,8 @@ static size_t count_before(const struct view_payments *paid, int64_t time_s)
 }
 
 // Adds the rows of these seconds. The part that begins at 0 has the notes.
-static void add_address(const struct report_sources *sources,
-                        const struct report_payments *payments, int64_t from_s, int64_t end_s,
+static void add_address(const struct document_sources *sources,
+                        const struct document_payments *payments, int64_t from_s, int64_t end_s,
                         struct payment_csv *file)
 {
     for (size_t i = 0; i < count_payees(&payments->paid); i++) {
@@ -111,9 +111,9 @@ static void add_address(const struct report_sources *sources,
             add_rows(sources, (struct view_payee){paid->coin, &paid->script},
                      &paid->list.items[first], end - first, file);
     }
-    report_payments_each_gap(sources, payments, from_s == 0 ? add_gap : add_later_gap, file);
+    document_payments_each_gap(sources, payments, from_s == 0 ? add_gap : add_later_gap, file);
     if (from_s == 0)
-        report_payments_each_note(sources, payments, add_note, file);
+        document_payments_each_note(sources, payments, add_note, file);
 }
 
 // The first second after a full page. Pages are cut by time, because a new payment or auxiliary
@@ -132,25 +132,25 @@ static int64_t find_page_end(const struct view_payments *paid, int64_t from_s)
     return low;
 }
 
-static void refuse_cursor(struct report_call *call)
+static void refuse_cursor(struct document_call *call)
 {
-    report_fail(call, 400, "after", "\"after\" must be \"next\" of the previous page");
+    document_fail(call, 400, "after", "\"after\" must be \"next\" of the previous page");
 }
 
-static void read_address_page(const struct report_sources *sources, struct report_call *call,
+static void read_address_page(const struct document_sources *sources, struct document_call *call,
                               struct file_page *page)
 {
-    struct report_payments payments;
-    char *rest;
-    int64_t from_s = strtoll(report_value(call, "after")->text, &rest, 10);
-    if (*rest != '\0' || from_s < 0 || from_s >= TIME_END_S) {
+    struct document_payments payments;
+    char *remainder;
+    int64_t from_s = strtoll(document_value(call, "after")->text, &remainder, 10);
+    if (*remainder != '\0' || from_s < 0 || from_s >= TIME_END_S) {
         refuse_cursor(call);
         return;
     }
-    if (report_payments_read(sources, call, &payments)) {
+    if (document_payments_read(sources, call, &payments)) {
         int64_t end_s = find_page_end(&payments.paid, from_s);
         add_address(sources, &payments, from_s, end_s, &page->file);
-        page->chain = report_chain_params(sources, payments.paid.payees[0].coin)->name;
+        page->chain = document_chain_params(sources, payments.paid.payees[0].coin)->name;
         if (end_s < TIME_END_S)
             snprintf(page->next, sizeof(page->next), "%" PRId64, end_s);
     }
@@ -160,9 +160,9 @@ static void read_address_page(const struct report_sources *sources, struct repor
 // The file of all miners
 
 struct own_miners {
-    const struct report_sources *sources;
+    const struct document_sources *sources;
     enum coin coin;
-    struct report_scripts known;
+    struct document_scripts known;
 };
 
 static bool is_script_before(const void *item, const void *key)
@@ -172,7 +172,7 @@ static bool is_script_before(const void *item, const void *key)
 
 static enum found filter_payouts(void *context, const struct script *script, struct script *next)
 {
-    const struct report_scripts *known = &((const struct own_miners *)context)->known;
+    const struct document_scripts *known = &((const struct own_miners *)context)->known;
     size_t i = sorted_index(script, known->items, known->count, sizeof(*script), is_script_before);
     *next = i < known->count ? known->items[i] : (struct script){.size = 0};
     return script_equal(next, script) ? FOUND_YES : FOUND_NO;
@@ -182,43 +182,43 @@ static enum found filter_payouts(void *context, const struct script *script, str
 static enum found filter_by_pairs(void *context, const struct script *script, struct script *next)
 {
     const struct own_miners *miners = context;
-    struct report_paid_payee payee = {.payee = {miners->coin, script}};
+    struct document_paid_payee payee = {.payee = {miners->coin, script}};
     (void)next;
-    enum found found = report_find_miner(miners->sources, &payee);
+    enum found found = document_find_miner(miners->sources, &payee);
     return found == FOUND_YES && !payee.is_known_here ? FOUND_NO : found;
 }
 
 static payment_walk_filter *choose_filter(struct own_miners *miners, enum coin coin)
 {
     miners->coin = coin;
-    if (report_coins_is_aux(miners->sources, coin))
+    if (document_coins_is_aux(miners->sources, coin))
         return filter_by_pairs;
-    report_list_known_here(miners->sources, &miners->known);
+    document_list_known_here(miners->sources, &miners->known);
     return filter_payouts;
 }
 
-static void add_guest(const struct report_sources *sources, struct view_payee payee,
+static void add_guest(const struct document_sources *sources, struct view_payee payee,
                       struct file_page *page)
 {
     page->guests = memory_grow(page->guests, page->guests_count, &page->guests_capacity,
                                sizeof(*page->guests));
-    if (address_encode(report_chain_params(sources, payee.coin), payee.script,
+    if (address_encode(document_chain_params(sources, payee.coin), payee.script,
                        page->guests[page->guests_count].address))
         page->guests_count++;
 }
 
 // Reads the next page of the walk's coin.
-static void add_miners(const struct report_sources *sources, struct report_call *call,
+static void add_miners(const struct document_sources *sources, struct document_call *call,
                        struct payment_walk *walk, struct file_page *out)
 {
     struct payment_csv *file = &out->file;
     struct payment_page page;
-    report_found(call, payment_walk_read(sources->store, walk, &page));
+    document_found(call, payment_walk_read(sources->store, walk, &page));
     for (size_t i = 0; i < page.runs_count && call->status == 200; i++) {
         const struct payment_run *run = &page.runs[i];
-        struct report_paid_payee payee = {.payee = {walk->coin, &run->script}};
+        struct document_paid_payee payee = {.payee = {walk->coin, &run->script}};
         if (walk->filter != NULL)
-            report_found(call, report_find_miner(sources, &payee));
+            document_found(call, document_find_miner(sources, &payee));
         bool is_guest = payee.is_known_here && !payee.is_own;
         if (is_guest)
             add_guest(sources, payee.payee, out);
@@ -229,22 +229,22 @@ static void add_miners(const struct report_sources *sources, struct report_call 
 }
 
 // Finds the first coin from this one on to which the cursor belongs; for NULL, any.
-static bool resume(const struct report_sources *sources, struct payment_walk *walk, enum coin first,
-                   const char *cursor)
+static bool resume(const struct document_sources *sources, struct payment_walk *walk,
+                   enum coin first, const char *cursor)
 {
     for (walk->coin = first; walk->coin < COINS_RECORDED_MAX; walk->coin++) {
-        if (report_coins_has(sources, walk->coin) && payment_walk_resume(walk, cursor))
+        if (document_coins_has(sources, walk->coin) && payment_walk_resume(walk, cursor))
             return true;
     }
     return false;
 }
 
-static struct payment_csv_note scope_of(const struct report_sources *sources,
-                                        const struct report_call *call, bool has_all)
+static struct payment_csv_note scope_of(const struct document_sources *sources,
+                                        const struct document_call *call, bool has_all)
 {
     struct payment_csv_note scope;
-    char node[REPORT_THIS_NODE_SIZE];
-    report_this_node(sources, call, node);
+    char node[DOCUMENT_THIS_NODE_SIZE];
+    document_this_node(sources, call, node);
     if (has_all)
         snprintf(scope.text, sizeof(scope.text),
                  "This file covers all miners of shoal pools and all solo miners of shoal as "
@@ -259,32 +259,32 @@ static struct payment_csv_note scope_of(const struct report_sources *sources,
     return scope;
 }
 
-static void read_miners_page(const struct report_sources *sources, struct report_call *call,
+static void read_miners_page(const struct document_sources *sources, struct document_call *call,
                              struct file_page *page)
 {
-    const struct api_value *after = report_value(call, "after");
-    struct report_period period;
+    const struct api_value *after = document_value(call, "after");
+    struct document_period period;
     struct own_miners miners = {.sources = sources};
     struct payment_walk walk = {.context = &miners};
-    if (!report_period_read(call, &period))
+    if (!document_period_read(call, &period))
         return;
-    report_period_bounds(&period, &walk.since_s, &walk.end_s);
+    document_period_bounds(&period, &walk.since_s, &walk.end_s);
     if (!resume(sources, &walk, COIN_OWN, after->is_given ? after->text : NULL)) {
         refuse_cursor(call);
         return;
     }
-    page->omits_guests = strcmp(report_value(call, "miners")->text, "own") == 0;
-    if (strcmp(report_value(call, "miners")->text, "all") != 0)
+    page->omits_guests = strcmp(document_value(call, "miners")->text, "own") == 0;
+    if (strcmp(document_value(call, "miners")->text, "all") != 0)
         walk.filter = choose_filter(&miners, walk.coin);
     page->scope = scope_of(sources, call, walk.filter == NULL);
     add_miners(sources, call, &walk, page);
     for (enum coin coin = COIN_OWN; coin < COINS_RECORDED_MAX; coin++) {
-        if (report_coins_has(sources, coin))
-            report_each_gap(sources, coin, &period, after->is_given ? add_later_gap : add_gap,
-                            &page->file);
+        if (document_coins_has(sources, coin))
+            document_each_gap(sources, coin, &period, after->is_given ? add_later_gap : add_gap,
+                              &page->file);
     }
     if (walk.filter != NULL && !after->is_given)
-        report_note_forgotten(sources, call, &period, &page->file);
+        document_note_forgotten(sources, call, &period, &page->file);
     free(miners.known.items);
     if (!walk.is_done || resume(sources, &walk, walk.coin + 1, NULL))
         payment_walk_write_cursor(&walk, page->next);
@@ -335,15 +335,15 @@ static const struct column page_columns[] = {
 };
 static const struct schema page_schema = SCHEMA(file_page, page_columns, .name = "PaymentRows");
 
-static void put_page(const struct report_sources *sources, struct report_call *call,
+static void put_page(const struct document_sources *sources, struct document_call *call,
                      struct sink *sink)
 {
     struct file_page page = {.chain = NULL};
-    view_node_name(sources->view, report_is_private(call), page.node);
-    if (report_value(call, "address")->is_given)
+    view_node_name(sources->view, document_is_private(call), page.node);
+    if (document_value(call, "address")->is_given)
         read_address_page(sources, call, &page);
-    else if (report_value(call, "coin")->is_given || report_value(call, "chain")->is_given)
-        report_fail(call, 400, "address", "\"coin\" and \"chain\" need \"address\"");
+    else if (document_value(call, "coin")->is_given || document_value(call, "chain")->is_given)
+        document_fail(call, 400, "address", "\"coin\" and \"chain\" need \"address\"");
     else
         read_miners_page(sources, call, &page);
     if (call->status == 200)
@@ -367,7 +367,7 @@ static const struct api_parameter page_parameters[] = {
     {PARAMETER_ZONE},
 };
 
-const struct report_document report_payment_rows_document = {
+const struct document payment_rows_document = {
     .route = {.name = "payment_rows",
               .path = "payments",
               .role = API_VIEWER,
@@ -381,51 +381,52 @@ const struct report_document report_payment_rows_document = {
 
 // The documents "payments_csv" and "payments_file"
 
-static void read_price(const struct report_sources *sources, struct report_call *call,
+static void read_price(const struct document_sources *sources, struct document_call *call,
                        const char *parameter, enum coin coin, struct payment_csv *file)
 {
-    const struct api_value *value = report_value(call, parameter);
+    const struct api_value *value = document_value(call, parameter);
     const struct chain_params *chains[COINS_RECORDED_MAX];
     const struct coin_prices_input input = {value->text, "", chains, coin};
     struct error error;
     if (!value->is_given || call->status != 200)
         return;
     for (enum coin each = COIN_OWN; each < COINS_RECORDED_MAX; each++)
-        chains[each] = report_coins_has(sources, each) ? report_chain_params(sources, each) : NULL;
+        chains[each] =
+            document_coins_has(sources, each) ? document_chain_params(sources, each) : NULL;
     if (!coin_prices_read(&file->prices[coin], &input, &error) ||
         !payment_csv_check_prices(file, &error))
-        report_fail(call, 400, parameter, "\"%s\": %s", parameter, error.text);
+        document_fail(call, 400, parameter, "\"%s\": %s", parameter, error.text);
 }
 
 // "price" is for the coin of the address. False if the call has failed.
-static bool read_prices(const struct report_sources *sources, struct report_call *call,
-                        const struct report_payments *payments, struct payment_csv *file)
+static bool read_prices(const struct document_sources *sources, struct document_call *call,
+                        const struct document_payments *payments, struct payment_csv *file)
 {
     enum coin coin = payments->paid.payees[0].coin,
               aux = payments->paid.is_aux ? coin : payments->paid.other;
-    const struct api_value *price = report_value(call, "price");
-    const struct api_value *aux_price = report_value(call, "aux_price");
+    const struct api_value *price = document_value(call, "price");
+    const struct api_value *aux_price = document_value(call, "aux_price");
     if (aux_price->is_given && !payments->paid.is_aux && !payments->paid.has_other)
-        report_fail(call, 400, "aux_price", "this coin was mined with no auxiliary chain");
+        document_fail(call, 400, "aux_price", "this coin was mined with no auxiliary chain");
     else if (aux_price->is_given && price->is_given && payments->paid.is_aux)
-        report_fail(call, 400, "price",
-                    "the file of an auxiliary address has one coin: give only one price");
+        document_fail(call, 400, "price",
+                      "the file of an auxiliary address has one coin: give only one price");
     read_price(sources, call, "price", coin, file);
     read_price(sources, call, "aux_price", aux, file);
     return call->status == 200;
 }
 
 // Leaves the notes in `file`, which the caller clears.
-static void make_file(const struct report_sources *sources, struct report_call *call,
+static void make_file(const struct document_sources *sources, struct document_call *call,
                       struct payment_csv *file, struct buffer *out)
 {
-    struct report_payments payments;
+    struct document_payments payments;
     *file = (struct payment_csv){.csv.zone = &payments.period.zone};
-    payment_csv_set_format(file, report_value(call, "format")->text);
+    payment_csv_set_format(file, document_value(call, "format")->text);
     for (enum coin coin = COIN_OWN; coin < COINS_RECORDED_MAX; coin++)
         file->labels[coin] =
-            report_coins_has(sources, coin) ? report_coin_label(sources, coin) : NULL;
-    if (report_payments_read(sources, call, &payments) &&
+            document_coins_has(sources, coin) ? document_coin_label(sources, coin) : NULL;
+    if (document_payments_read(sources, call, &payments) &&
         read_prices(sources, call, &payments, file)) {
         add_address(sources, &payments, 0, TIME_END_S, file);
         payment_csv_write(file, out);
@@ -434,7 +435,7 @@ static void make_file(const struct report_sources *sources, struct report_call *
     view_payments_clear(&payments.paid);
 }
 
-static void write_file(const struct report_sources *sources, struct report_call *call,
+static void write_file(const struct document_sources *sources, struct document_call *call,
                        struct buffer *out)
 {
     struct payment_csv file;
@@ -450,17 +451,17 @@ static const struct column file_columns[] = {
 };
 static const struct schema file_schema = SCHEMA(file_page, file_columns, .name = "PaymentsFile");
 
-static void put_file(const struct report_sources *sources, struct report_call *call,
+static void put_file(const struct document_sources *sources, struct document_call *call,
                      struct sink *sink)
 {
     struct file_page page = {.text = NULL};
     struct buffer text;
-    buffer_init(&text, REPORT_SIZE_MAX);
+    buffer_init(&text, DOCUMENT_SIZE_MAX);
     make_file(sources, call, &page.file, &text);
     write_u8(&text, 0);
     page.text = (const char *)text.data;
     if (text.failed)
-        report_fail(call, 500, NULL, "the document is too large");
+        document_fail(call, 500, NULL, "the document is too large");
     if (call->status == 200)
         SINK_PUT(sink, &page);
     buffer_clear(&text);
@@ -486,7 +487,7 @@ static const struct api_parameter payments_csv_parameters[] = {
      .meaning = "The same for the coin of the auxiliary chain."},
 };
 
-const struct report_document report_payments_csv_document = {
+const struct document payments_csv_document = {
     .route =
         {.name = "payments_csv",
          .path = "addresses/{address}/payments.csv",
@@ -505,7 +506,7 @@ const struct report_document report_payments_csv_document = {
     .write_csv = write_file,
 };
 
-const struct report_document report_payments_file_document = {
+const struct document payments_file_document = {
     .route = {.name = "payments_file",
               .path = "addresses/{address}/payments/file",
               .summary = "The CSV file of payments together with its gaps and notes.",

@@ -18,11 +18,11 @@ struct window_payee {
 static void put_beside(struct sink *sink, const void *parent)
 {
     const struct window_payee *row = parent;
-    report_put_beside(sink, row->beside, row->payee.script);
+    document_put_beside(sink, row->beside, row->payee.script);
 }
 
 static const struct column payee_columns[] = {
-    INLINE(window_payee, payee, report_coin_payee_schema),
+    INLINE(window_payee, payee, document_coin_payee_schema),
     COLUMN("weight", window_payee, weight, DECIMAL, "Credits in the window."),
     COLUMN("part", window_payee, part, ESTIMATE,
            "Fraction of all credits in the window, from 0 to 1.", .unit = UNIT_PART,
@@ -30,7 +30,7 @@ static const struct column payee_columns[] = {
     COLUMN("expected_sats", window_payee, expected_sats, SATS,
            "Average payout of the next block; 0 while a block pays only its finder.",
            .head = "expected COIN"),
-    LIST("beside", put_beside, report_beside_schema,
+    LIST("beside", put_beside, document_beside_schema,
          "Addresses of the other chain in its shares; only with an auxiliary chain.",
          .omit = UNLESS(window_payee, has_aux)),
 };
@@ -47,7 +47,7 @@ struct window_row {
 
 static void put_payees(struct sink *sink, const void *parent)
 {
-    const struct report_sources *sources = sink->context;
+    const struct document_sources *sources = sink->context;
     const struct window_row *window = parent;
     double sum = u256_to_double(&window->sum);
     struct view_beside beside;
@@ -87,7 +87,7 @@ static const struct schema window_schema =
 static void put_window(struct sink *sink, const struct hash256 *id, enum coin coin,
                        uint64_t value_sats)
 {
-    const struct report_sources *sources = sink->context;
+    const struct document_sources *sources = sink->context;
     struct window_row row = {.coin = coin, .value_sats = value_sats, .view = {.epoch = *id}};
     sharechain_window(sources->sharechain, id, &row.view);
     view_payees_read(sources->view, id, coin, &row.payees);
@@ -105,16 +105,16 @@ struct output_row {
 };
 
 static const struct column output_columns[] = {
-    INLINE(output_row, payee, report_coin_payee_schema),
+    INLINE(output_row, payee, document_coin_payee_schema),
     COLUMN("amount_sats", output_row, amount_sats, SATS, NULL, .head = "COIN"),
     COLUMN("part", output_row, part, ESTIMATE, "Fraction of the sum of all outputs, from 0 to 1.",
            .unit = UNIT_PART, .head = "part"),
 };
-const struct schema report_output_schema =
+const struct schema document_output_schema =
     SCHEMA(output_row, output_columns, .name = "Output", .doc = "One output of a coinbase.");
 
-void report_put_outputs(struct sink *sink, enum coin coin, const struct coinbase_output *outputs,
-                        size_t count)
+void document_put_outputs(struct sink *sink, enum coin coin, const struct coinbase_output *outputs,
+                          size_t count)
 {
     uint64_t sum = 0;
     for (size_t i = 0; i < count; i++)
@@ -127,13 +127,13 @@ void report_put_outputs(struct sink *sink, enum coin coin, const struct coinbase
     }
 }
 
-void report_put_share_outputs(struct sink *sink, enum coin coin, const struct hash256 *id)
+void document_put_share_outputs(struct sink *sink, enum coin coin, const struct hash256 *id)
 {
-    const struct report_sources *sources = sink->context;
+    const struct document_sources *sources = sink->context;
     struct coinbase_output outputs[COINBASE_OUTPUTS_MAX];
     size_t count;
     if (sink_found(sink, sharechain_share_outputs(sources->sharechain, id, coin, outputs, &count)))
-        report_put_outputs(sink, coin, outputs, count);
+        document_put_outputs(sink, coin, outputs, count);
 }
 
 static void put_next_outputs(struct sink *sink, const void *parent)
@@ -141,13 +141,13 @@ static void put_next_outputs(struct sink *sink, const void *parent)
     const struct view_next_block *block = parent;
     struct coinbase_output outputs[COINBASE_OUTPUTS_MAX];
     size_t count = block->is_solo ? 0 : mint_outputs(block->mint, block->coin, NULL, outputs);
-    report_put_outputs(sink, block->coin, outputs, count);
+    document_put_outputs(sink, block->coin, outputs, count);
 }
 
 // A solo block pays only its finder, so the window pays nothing.
 static void put_next_window(struct sink *sink, const void *parent)
 {
-    const struct report_sources *sources = sink->context;
+    const struct document_sources *sources = sink->context;
     const struct view_next_block *block = parent;
     struct hash256 epoch = view_epoch(sources->view);
     put_window(sink, &epoch, block->coin, block->is_solo ? 0 : block->value_sats);
@@ -160,7 +160,7 @@ static const struct column coinbase_columns[] = {
            "True while a block pays only the miner that finds it."),
     COLUMN("explanation", view_next_block, explanation, TEXT,
            "How payouts are split or drawn, in one sentence."),
-    LIST("outputs", put_next_outputs, report_output_schema,
+    LIST("outputs", put_next_outputs, document_output_schema,
          "Coinbase outputs as they are drawn now; empty if `is_solo`."),
     NESTED_BY("window", put_next_window, window_schema, "Credits that the next block pays for."),
 };
@@ -183,7 +183,7 @@ static const struct schema aux_block_schema =
 
 static void put_upcoming(struct sink *sink, const void *parent)
 {
-    const struct report_sources *sources = sink->context;
+    const struct document_sources *sources = sink->context;
     const struct view_next_block *block = parent;
     struct link_view tip;
     sharechain_tip(sources->sharechain, &tip);
@@ -199,7 +199,7 @@ static const struct schema aux_schema = SCHEMA(view_next_block, aux_columns);
 
 static void put_aux(struct sink *sink, const void *parent)
 {
-    const struct report_sources *sources = sink->context;
+    const struct document_sources *sources = sink->context;
     (void)parent;
     if (sources->pool->aux_chain == NULL)
         return;
@@ -220,7 +220,7 @@ static const struct column payouts_columns[] = {
 static const struct schema payouts_schema =
     SCHEMA(view_next_block, payouts_columns, .name = "Payouts");
 
-static void put_payouts(const struct report_sources *sources, struct report_call *call,
+static void put_payouts(const struct document_sources *sources, struct document_call *call,
                         struct sink *sink)
 {
     struct view_next_block row = view_next_block(sources->view, COIN_OWN);
@@ -228,7 +228,7 @@ static void put_payouts(const struct report_sources *sources, struct report_call
     SINK_PUT(sink, &row);
 }
 
-const struct report_document report_payouts_document = {
+const struct document payouts_document = {
     .route = {.name = "payouts",
               .path = "payouts",
               .summary = "Payouts of the next block, and credits that later blocks pay.",

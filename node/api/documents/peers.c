@@ -54,7 +54,7 @@ static const struct schema peer_schema = SCHEMA(view_peer, peer_columns);
 struct peers_page {
     struct view_network network;
     bool is_private; // IP addresses are shown
-    struct report_bans bans;
+    struct document_bans bans;
 };
 
 static void put_peer(void *sink, const struct view_peer *peer)
@@ -64,7 +64,7 @@ static void put_peer(void *sink, const struct view_peer *peer)
 
 static void put_each_peer(struct sink *sink, const void *parent)
 {
-    const struct report_sources *sources = sink->context;
+    const struct document_sources *sources = sink->context;
     const struct peers_page *page = parent;
     view_each_peer(sources->view, page->is_private, put_peer, sink);
 }
@@ -82,7 +82,7 @@ static const struct column ban_columns[] = {
 };
 static const struct schema ban_schema = SCHEMA(banned_row, ban_columns);
 
-void report_put_ban(void *sink, const struct ip *address, struct wall_time until)
+void document_put_ban(void *sink, const struct ip *address, struct wall_time until)
 {
     struct banned_row row = {.until = until};
     ip_to_text(address, row.address);
@@ -91,20 +91,20 @@ void report_put_ban(void *sink, const struct ip *address, struct wall_time until
 
 static void put_bans(struct sink *sink, const void *parent)
 {
-    const struct report_bans *bans = parent;
+    const struct document_bans *bans = parent;
     if (bans->put != NULL)
         bans->put(sink);
 }
 
 static const struct column bans_columns[] = {LIST(NULL, put_bans, ban_schema, NULL)};
-const struct schema report_bans_schema =
-    SCHEMA(report_bans, bans_columns, .shape = SCHEMA_VALUE, .name = "Bans",
+const struct schema document_bans_schema =
+    SCHEMA(document_bans, bans_columns, .shape = SCHEMA_VALUE, .name = "Bans",
            .doc = "IP addresses that are banned now.");
 
 static void put_peer_bans(struct sink *sink)
 {
-    const struct report_sources *sources = sink->context;
-    view_each_peer_ban(sources->view, report_put_ban, sink);
+    const struct document_sources *sources = sink->context;
+    view_each_peer_ban(sources->view, document_put_ban, sink);
 }
 
 static const struct column peers_columns[] = {
@@ -146,21 +146,21 @@ static const struct column peers_columns[] = {
            .metric = METRIC("shoal_network_memory_bytes",
                             "Memory of peer connections, queues, gossip and sync.")),
     LIST("peers", put_each_peer, peer_schema, "Connected nodes."),
-    NESTED("bans", peers_page, bans, report_bans_schema,
+    NESTED("bans", peers_page, bans, document_bans_schema,
            "Bans by operators and for faults; empty for requests without a role."),
 };
 static const struct schema peers_schema = SCHEMA(peers_page, peers_columns, .name = "Peers");
 
-static void put_peers(const struct report_sources *sources, struct report_call *call,
+static void put_peers(const struct document_sources *sources, struct document_call *call,
                       struct sink *sink)
 {
-    struct peers_page page = {.is_private = report_is_private(call)};
+    struct peers_page page = {.is_private = document_is_private(call)};
     page.bans.put = page.is_private ? put_peer_bans : NULL;
     view_network(sources->view, &page.network);
     SINK_PUT(sink, &page);
 }
 
-const struct report_document report_peers_document = {
+const struct document peers_document = {
     .route = {.name = "peers",
               .path = "peers",
               .summary = "Connected nodes and banned addresses.",

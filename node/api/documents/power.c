@@ -49,20 +49,21 @@ static const struct column power_columns[] = {
 static const struct schema power_schema = SCHEMA(view_power, power_columns, .name = "Power");
 
 // An operator without accounts cannot sign in.
-bool report_shows_power(const struct report_sources *sources, const struct report_call *call)
+bool document_shows_power(const struct document_sources *sources, const struct document_call *call)
 {
-    return report_is_private(call) || sources->access == NULL || !access_has_admin(sources->access);
+    return document_is_private(call) || sources->access == NULL ||
+           !access_has_admin(sources->access);
 }
 
-static void put_power(const struct report_sources *sources, struct report_call *call,
+static void put_power(const struct document_sources *sources, struct document_call *call,
                       struct sink *sink)
 {
     struct script payout;
-    if (!report_script(sources, call, "address", &payout))
+    if (!document_script(sources, call, "address", &payout))
         return;
-    struct view_workers *list = report_workers_state(call);
-    if (report_shows_power(sources, call) &&
-        !report_stepped(call, view_power_step(list, sources->view, &payout)))
+    struct view_workers *list = document_workers_state(call);
+    if (document_shows_power(sources, call) &&
+        !document_stepped(call, view_power_step(list, sources->view, &payout)))
         return;
     struct view_power power = view_power(sources->view, &payout, list);
     SINK_PUT(sink, &power);
@@ -71,7 +72,7 @@ static void put_power(const struct report_sources *sources, struct report_call *
 
 static const struct api_parameter power_parameters[] = {{PARAMETER_PAYEE}};
 
-const struct report_document report_power_document = {
+const struct document power_document = {
     .route = {.name = "power",
               .path = "addresses/{address}/power",
               .summary = "Power, temperature and margin of the devices of an address.",

@@ -23,7 +23,7 @@ static const struct column banner_columns[] = {
     COLUMN("is_about_seeds", banner_row, is_about_seeds, BOOL,
            "True for a problem of the network that the seeds cause."),
 };
-const struct schema report_banner_schema =
+const struct schema document_banner_schema =
     SCHEMA(banner_row, banner_columns, .name = "Banner", .doc = "A problem of the node.");
 
 static void put_problem(void *sink, const struct view_problem *problem)
@@ -38,7 +38,7 @@ static void put_problem(void *sink, const struct view_problem *problem)
 }
 
 // Only operators get the name of the receiver. Returns false if none fails.
-static bool visit_receivers(const struct report_sources *sources, enum api_role role,
+static bool visit_receivers(const struct document_sources *sources, enum api_role role,
                             view_problem_visit *visit, void *context)
 {
     struct notify_failure failure;
@@ -56,8 +56,8 @@ static bool visit_receivers(const struct report_sources *sources, enum api_role 
     return true;
 }
 
-void report_each_problem(const struct report_sources *sources, view_problem_visit *visit,
-                         void *context)
+void document_each_problem(const struct document_sources *sources, view_problem_visit *visit,
+                           void *context)
 {
     view_each_problem(sources->view, false, visit, context);
     visit_receivers(sources, API_PUBLIC, visit, context);
@@ -77,30 +77,30 @@ static void put_banner(void *context, const struct view_problem *problem)
         put_problem(visit->sink, problem);
 }
 
-void report_put_banner_for(struct sink *sink, enum api_role role)
+void document_put_banner_for(struct sink *sink, enum api_role role)
 {
-    const struct report_sources *sources = sink->context;
+    const struct document_sources *sources = sink->context;
     struct banner_visit visit = {sink, role};
     if (!view_banner(sources->view, role >= API_VIEWER, put_banner, &visit))
         visit_receivers(sources, role, put_problem, sink);
 }
 
-void report_put_banner(struct sink *sink, const void *parent)
+void document_put_banner(struct sink *sink, const void *parent)
 {
     (void)parent;
-    report_put_banner_for(sink, API_PUBLIC);
+    document_put_banner_for(sink, API_PUBLIC);
 }
 
-void report_put_block_problems(struct sink *sink, const void *parent)
+void document_put_block_problems(struct sink *sink, const void *parent)
 {
-    const struct report_sources *sources = sink->context;
+    const struct document_sources *sources = sink->context;
     (void)parent;
     view_each_block_problem(sources->view, put_problem, sink);
 }
 
-void report_put_device_problems(struct sink *sink, const void *parent)
+void document_put_device_problems(struct sink *sink, const void *parent)
 {
-    const struct report_sources *sources = sink->context;
+    const struct document_sources *sources = sink->context;
     (void)parent;
     view_each_device_problem(sources->view, put_problem, sink);
 }
@@ -131,11 +131,11 @@ static const struct column alert_columns[] = {
     NESTED_BY("action", put_action, action_schema, "Link to the remedy; null: none.",
               .null = IF_UNSET),
 };
-const struct schema report_alert_schema =
+const struct schema document_alert_schema =
     SCHEMA(view_alert, alert_columns, .name = "Alert", .doc = "A cause of problems.");
 
 struct alerts_visit {
-    const struct report_sources *sources;
+    const struct document_sources *sources;
     enum api_role role;
     view_alert_visit *visit;
     void *context;
@@ -170,8 +170,8 @@ static void visit_alert(void *context, const struct view_alert *alert)
     alerts->visit(alerts->context, alert);
 }
 
-void report_each_alert(const struct report_sources *sources, enum api_role role,
-                       view_alert_visit *visit, void *context)
+void document_each_alert(const struct document_sources *sources, enum api_role role,
+                         view_alert_visit *visit, void *context)
 {
     struct alerts_visit alerts = {
         .sources = sources, .role = role, .visit = visit, .context = context};
@@ -184,9 +184,9 @@ static void put_alert(void *sink, const struct view_alert *alert)
     SINK_PUT(sink, alert);
 }
 
-void report_put_alerts_for(struct sink *sink, enum api_role role)
+void document_put_alerts_for(struct sink *sink, enum api_role role)
 {
-    report_each_alert(sink->context, role, put_alert, sink);
+    document_each_alert(sink->context, role, put_alert, sink);
 }
 
 static const struct column verdict_columns[] = {
@@ -203,12 +203,12 @@ static const struct column verdict_columns[] = {
     COLUMN("has_failed_daemon", view_verdict, has_failed_daemon, BOOL,
            "True if a full node of the owner has failed, even if miners have other work."),
 };
-const struct schema report_verdict_schema = SCHEMA(view_verdict, verdict_columns, .name = "Verdict",
-                                                   .doc = "Whether the owner's work earns.");
+const struct schema document_verdict_schema = SCHEMA(
+    view_verdict, verdict_columns, .name = "Verdict", .doc = "Whether the owner's work earns.");
 
-void report_put_verdict(struct sink *sink, const void *parent)
+void document_put_verdict(struct sink *sink, const void *parent)
 {
-    const struct report_sources *sources = sink->context;
+    const struct document_sources *sources = sink->context;
     struct view_verdict verdict;
     (void)parent;
     view_verdict(sources->view, &verdict);
@@ -224,12 +224,12 @@ static const struct column step_columns[] = {
     COLUMN("percent", checklist_step, percent, COUNT, "Progress of a sync; null: none.",
            .null = IF_NEGATIVE),
 };
-const struct schema report_step_schema =
+const struct schema document_step_schema =
     SCHEMA(checklist_step, step_columns, .name = "ChecklistStep", .doc = "A step of a new node.");
 
-void report_put_checklist_for(struct sink *sink, enum api_role role)
+void document_put_checklist_for(struct sink *sink, enum api_role role)
 {
-    const struct report_sources *sources = sink->context;
+    const struct document_sources *sources = sink->context;
     struct checklist_step steps[VIEW_STEPS_COUNT];
     if (!view_checklist(sources->view, role >= API_VIEWER, steps))
         return;

@@ -7,22 +7,22 @@
 #include "node/view/problems/problems.h"
 
 // Visits all problems, the most important first, with texts that visitors may see.
-void report_each_problem(const struct report_sources *sources, view_problem_visit *visit,
-                         void *context);
+void document_each_problem(const struct document_sources *sources, view_problem_visit *visit,
+                           void *context);
 // Visits all alerts, the most severe first, with the names that this role may see.
-void report_each_alert(const struct report_sources *sources, enum api_role role,
-                       view_alert_visit *visit, void *context);
+void document_each_alert(const struct document_sources *sources, enum api_role role,
+                         view_alert_visit *visit, void *context);
 
 // The row of a problem.
-extern const struct schema report_banner_schema;
+extern const struct schema document_banner_schema;
 // Puts the most important problem, with the names that this role may see.
-void report_put_banner_for(struct sink *sink, enum api_role role);
+void document_put_banner_for(struct sink *sink, enum api_role role);
 // These put the banner for visitors, the problems of this node's blocks, and those of devices.
-column_source report_put_banner, report_put_block_problems, report_put_device_problems;
+column_source document_put_banner, document_put_block_problems, document_put_device_problems;
 
-extern const struct schema report_alert_schema, report_verdict_schema, report_step_schema;
-void report_put_alerts_for(struct sink *sink, enum api_role role);
-column_source report_put_verdict;
-void report_put_checklist_for(struct sink *sink, enum api_role role);
+extern const struct schema document_alert_schema, document_verdict_schema, document_step_schema;
+void document_put_alerts_for(struct sink *sink, enum api_role role);
+column_source document_put_verdict;
+void document_put_checklist_for(struct sink *sink, enum api_role role);
 
 #endif

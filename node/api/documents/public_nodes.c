@@ -32,16 +32,16 @@ static const struct column page_columns[] = {
 static const struct schema page_schema =
     SCHEMA(public_nodes_page, page_columns, .name = "PublicNodes");
 
-static void put_public_nodes(const struct report_sources *sources, struct report_call *call,
+static void put_public_nodes(const struct document_sources *sources, struct document_call *call,
                              struct sink *sink)
 {
     struct public_nodes_page page;
-    view_public_nodes(sources->view, report_may_see_address(sources, call), &page.list);
-    page.is_hidden = page.list.is_private_pool && !report_is_private(call);
+    view_public_nodes(sources->view, document_may_see_address(sources, call), &page.list);
+    page.is_hidden = page.list.is_private_pool && !document_is_private(call);
     SINK_PUT(sink, &page);
 }
 
-const struct report_document report_public_nodes_document = {
+const struct document public_nodes_document = {
     .route = {.name = "public_nodes",
               .path = "public-nodes",
               .summary = "Nodes that serve the miners of others (`stratum-public`).",

@@ -9,25 +9,25 @@
 // The first request gives way after this time, because it may be long or wait for a repair.
 #define FIRST_MS 1000
 
-struct report_queue {
+struct document_queue {
     struct net_loop *loop;
     const struct store *store;
     struct net_timer *timer;
-    TAILQ_HEAD(, report_wait) waits;
+    TAILQ_HEAD(, document_wait) waits;
     size_t public_count;
     struct mono_time first_until;
     bool is_stopping;
 };
 
-static void look_in(struct report_queue *queue, int64_t ms)
+static void look_in(struct document_queue *queue, int64_t ms)
 {
     if (!TAILQ_EMPTY(&queue->waits))
         net_timer_start(queue->timer, mono_after(net_loop_now(queue->loop).mono, ms));
 }
 
 // `next` is NULL for the end.
-static void insert_before(struct report_queue *queue, struct report_wait *next,
-                          struct report_wait *wait)
+static void insert_before(struct document_queue *queue, struct document_wait *next,
+                          struct document_wait *wait)
 {
     if (next == NULL)
         TAILQ_INSERT_TAIL(&queue->waits, wait, link);
@@ -37,20 +37,20 @@ static void insert_before(struct report_queue *queue, struct report_wait *next,
     queue->public_count += wait->role == API_PUBLIC ? 1 : 0;
 }
 
-static void insert_last_of_its_rank(struct report_queue *queue, struct report_wait *wait)
+static void insert_last_of_its_rank(struct document_queue *queue, struct document_wait *wait)
 {
-    struct report_wait *next = wait->role == API_PUBLIC ? NULL : TAILQ_FIRST(&queue->waits);
+    struct document_wait *next = wait->role == API_PUBLIC ? NULL : TAILQ_FIRST(&queue->waits);
     while (next != NULL && next->role != API_PUBLIC)
         next = TAILQ_NEXT(next, link);
     insert_before(queue, next, wait);
 }
 
-static void begin_first(struct report_queue *queue)
+static void begin_first(struct document_queue *queue)
 {
     queue->first_until = mono_after(net_loop_now(queue->loop).mono, FIRST_MS);
 }
 
-static void take(struct report_queue *queue, struct report_wait *wait)
+static void take(struct document_queue *queue, struct document_wait *wait)
 {
     TAILQ_REMOVE(&queue->waits, wait, link);
     wait->is_queued = false;
@@ -58,15 +58,15 @@ static void take(struct report_queue *queue, struct report_wait *wait)
 }
 
 // A request whose time is over, else the first one.
-static struct report_wait *find_due(const struct report_queue *queue, struct now now)
+static struct document_wait *find_due(const struct document_queue *queue, struct now now)
 {
-    struct report_wait *wait = TAILQ_FIRST(&queue->waits);
+    struct document_wait *wait = TAILQ_FIRST(&queue->waits);
     while (wait != NULL && !mono_is_due(wait->until, now))
         wait = TAILQ_NEXT(wait, link);
     return wait != NULL ? wait : TAILQ_FIRST(&queue->waits);
 }
 
-static bool may_wait(const struct report_queue *queue, const struct report_wait *wait,
+static bool may_wait(const struct document_queue *queue, const struct document_wait *wait,
                      struct now now, struct api_problem *problem)
 {
     if (store_is_silent(queue->store) && !wait->progress.has_steps_left)
@@ -79,11 +79,11 @@ static bool may_wait(const struct report_queue *queue, const struct report_wait 
         return api_problem_set(problem, 500, NULL,
                                "the node could not read the data within %d seconds: it is "
                                "overloaded, or repairs its store; try again",
-                               REPORT_WAIT_MS / 1000);
+                               DOCUMENT_WAIT_MS / 1000);
     return true;
 }
 
-static void keep_waiting(struct report_queue *queue, struct report_wait *wait, struct now now)
+static void keep_waiting(struct document_queue *queue, struct document_wait *wait, struct now now)
 {
     bool gives_way = mono_is_due(queue->first_until, now);
     if (gives_way) {
@@ -98,8 +98,8 @@ static void keep_waiting(struct report_queue *queue, struct report_wait *wait, s
 
 static void on_timer(void *context, struct now now)
 {
-    struct report_queue *queue = context;
-    struct report_wait *wait = find_due(queue, now);
+    struct document_queue *queue = context;
+    struct document_wait *wait = find_due(queue, now);
     struct api_problem problem = {.status = 0};
     if (wait == NULL)
         return;
@@ -115,9 +115,9 @@ static void on_timer(void *context, struct now now)
     look_in(queue, 0);
 }
 
-struct report_queue *report_queue_new(struct net_loop *loop, const struct store *store)
+struct document_queue *document_queue_new(struct net_loop *loop, const struct store *store)
 {
-    struct report_queue *queue = memory_new(1, sizeof(*queue));
+    struct document_queue *queue = memory_new(1, sizeof(*queue));
     queue->loop = loop;
     queue->store = store;
     queue->timer = net_timer_new(loop, on_timer, queue);
@@ -125,7 +125,7 @@ struct report_queue *report_queue_new(struct net_loop *loop, const struct store 
     return queue;
 }
 
-void report_queue_free(struct report_queue *queue)
+void document_queue_free(struct document_queue *queue)
 {
     if (queue == NULL)
         return;
@@ -134,17 +134,17 @@ void report_queue_free(struct report_queue *queue)
     free(queue);
 }
 
-bool report_queue_add(struct report_queue *queue, struct report_wait *wait,
-                      struct api_problem *problem)
+bool document_queue_add(struct document_queue *queue, struct document_wait *wait,
+                        struct api_problem *problem)
 {
     assert(!wait->is_queued);
-    if (wait->role == API_PUBLIC && queue->public_count == REPORT_QUEUE_PUBLIC_MAX) {
+    if (wait->role == API_PUBLIC && queue->public_count == DOCUMENT_QUEUE_PUBLIC_MAX) {
         api_problem_set(problem, 429, NULL,
                         "too many requests of visitors wait for data: sign in, or try again");
         problem->retry_after_s = 1;
         return false;
     }
-    wait->until = mono_after(net_loop_now(queue->loop).mono, REPORT_WAIT_MS);
+    wait->until = mono_after(net_loop_now(queue->loop).mono, DOCUMENT_WAIT_MS);
     insert_last_of_its_rank(queue, wait);
     if (TAILQ_FIRST(&queue->waits) == wait) {
         begin_first(queue);
@@ -154,18 +154,18 @@ bool report_queue_add(struct report_queue *queue, struct report_wait *wait,
     return true;
 }
 
-void report_queue_remove(struct report_queue *queue, struct report_wait *wait)
+void document_queue_remove(struct document_queue *queue, struct document_wait *wait)
 {
     if (wait->is_queued)
         take(queue, wait);
 }
 
-void report_queue_wake(struct report_queue *queue)
+void document_queue_wake(struct document_queue *queue)
 {
     look_in(queue, 0);
 }
 
-void report_queue_stop(struct report_queue *queue)
+void document_queue_stop(struct document_queue *queue)
 {
     queue->is_stopping = true;
     look_in(queue, 0);

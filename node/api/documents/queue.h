@@ -11,39 +11,39 @@
 #include "node/api/documents/document.h"
 
 // Limit on queued requests without credentials. The number of connections limits the others.
-#define REPORT_QUEUE_PUBLIC_MAX 128
+#define DOCUMENT_QUEUE_PUBLIC_MAX 128
 
 // A waiting request, in memory of its owner. It is out of the queue during both callbacks.
-struct report_wait {
+struct document_wait {
     // Writes the document again and answers. False if another attempt is needed.
     bool (*repeat)(void *context);
     // Answers with the problem.
     void (*refuse)(void *context, const struct api_problem *problem);
     void *context;
     enum api_role role;
-    struct report_progress progress; // kept between attempts; the owner clears it
+    struct document_progress progress; // kept between attempts; the owner clears it
 
     // Private
-    TAILQ_ENTRY(report_wait) link;
+    TAILQ_ENTRY(document_wait) link;
     struct mono_time until;
     bool is_queued;
 };
 
-struct report_queue;
+struct document_queue;
 
-struct report_queue *report_queue_new(struct net_loop *loop, const struct store *store);
+struct document_queue *document_queue_new(struct net_loop *loop, const struct store *store);
 // All requests must have been removed.
-void report_queue_free(struct report_queue *queue);
+void document_queue_free(struct document_queue *queue);
 
 // Adds a request whose first attempt returned FOUND_LATER. One of its callbacks answers it in a
-// later turn, after REPORT_WAIT_MS at the latest. False with the problem if the queue is full.
-bool report_queue_add(struct report_queue *queue, struct report_wait *wait,
-                      struct api_problem *problem);
+// later turn, after DOCUMENT_WAIT_MS at the latest. False with the problem if the queue is full.
+bool document_queue_add(struct document_queue *queue, struct document_wait *wait,
+                        struct api_problem *problem);
 // For a client that has left. Does nothing if the request is not queued.
-void report_queue_remove(struct report_queue *queue, struct report_wait *wait);
+void document_queue_remove(struct document_queue *queue, struct document_wait *wait);
 // Call it when the store has woken the loop.
-void report_queue_wake(struct report_queue *queue);
+void document_queue_wake(struct document_queue *queue);
 // Call it when the node stops. A request that needs yet another attempt is then refused.
-void report_queue_stop(struct report_queue *queue);
+void document_queue_stop(struct document_queue *queue);
 
 #endif

@@ -17,7 +17,7 @@ struct delivery_row {
 
 static void put_failures(struct sink *sink, const void *parent)
 {
-    const struct report_sources *sources = sink->context;
+    const struct document_sources *sources = sink->context;
     const struct delivery_row *row = parent;
     struct notify_failure failure;
     for (size_t i = 0; row->role >= API_OPERATOR && i < row->totals.failing; i++) {
@@ -41,11 +41,11 @@ static const struct column delivery_columns[] = {
     LIST("failures", put_failures, failure_schema,
          "The failing receivers; empty for roles below operator."),
 };
-const struct schema report_delivery_schema = SCHEMA(delivery_row, delivery_columns);
+const struct schema document_delivery_schema = SCHEMA(delivery_row, delivery_columns);
 
-void report_put_delivery(struct sink *sink, enum api_role role)
+void document_put_delivery(struct sink *sink, enum api_role role)
 {
-    const struct report_sources *sources = sink->context;
+    const struct document_sources *sources = sink->context;
     struct delivery_row row = {.role = role};
     if (sources->notify != NULL)
         row.totals = notify_totals(sources->notify);
@@ -54,7 +54,7 @@ void report_put_delivery(struct sink *sink, enum api_role role)
 
 static void put_receivers(struct sink *sink, const void *parent)
 {
-    const struct report_sources *sources = sink->context;
+    const struct document_sources *sources = sink->context;
     (void)parent;
     if (sources->notify != NULL)
         notify_put_receivers(sources->notify, sink);
@@ -64,9 +64,9 @@ static const struct column notifications_columns[] = {
     LIST("receivers", put_receivers, notify_receiver_schema, NULL),
 };
 static const struct schema notifications_schema =
-    SCHEMA(report_call, notifications_columns, .name = "Notifications");
+    SCHEMA(document_call, notifications_columns, .name = "Notifications");
 
-const struct report_document report_notifications_document = {
+const struct document notifications_document = {
     .route = {.name = "notifications",
               .path = "notifications",
               .role = API_OPERATOR,
@@ -84,7 +84,7 @@ static const struct column secret_columns[] = {
 static const struct schema secret_schema =
     SCHEMA(secret_page, secret_columns, .name = "NotifySecret");
 
-static void put_secret(const struct report_sources *sources, struct report_call *call,
+static void put_secret(const struct document_sources *sources, struct document_call *call,
                        struct sink *sink)
 {
     struct secret_page page = {{0}};
@@ -95,7 +95,7 @@ static void put_secret(const struct report_sources *sources, struct report_call 
     explicit_bzero(&page, sizeof(page));
 }
 
-const struct report_document report_notify_secret_document = {
+const struct document notify_secret_document = {
     .route = {.name = "notify_secret",
               .path = "notifications/secret",
               .role = API_ADMIN,

@@ -12,10 +12,10 @@
 
 #define DAY_S 86400
 
-bool report_days(struct report_call *call, int64_t *first, int64_t *end)
+bool document_days(struct document_call *call, int64_t *first, int64_t *end)
 {
-    const struct api_value *since = report_value(call, "since");
-    const struct api_value *until = report_value(call, "until");
+    const struct api_value *since = document_value(call, "since");
+    const struct api_value *until = document_value(call, "until");
     int64_t ignored;
     *first = INT64_MIN;
     *end = INT64_MAX;
@@ -24,23 +24,23 @@ bool report_days(struct report_call *call, int64_t *first, int64_t *end)
         : until->is_given && !calendar_read_days(until->text, &ignored, end) ? "until"
                                                                              : NULL;
     if (wrong != NULL)
-        report_fail(call, 400, wrong,
-                    "\"%s\" is \"%.40s\", but must be a date such as 2026-12-31, 2026-12 or 2026",
-                    wrong, report_value(call, wrong)->text);
+        document_fail(call, 400, wrong,
+                      "\"%s\" is \"%.40s\", but must be a date such as 2026-12-31, 2026-12 or 2026",
+                      wrong, document_value(call, wrong)->text);
     else if (*first >= *end)
-        report_fail(call, 400, "until", "\"until\" must not be earlier than \"since\"");
+        document_fail(call, 400, "until", "\"until\" must not be earlier than \"since\"");
     return call->status == 200;
 }
 
-bool report_period_read(struct report_call *call, struct report_period *period)
+bool document_period_read(struct document_call *call, struct document_period *period)
 {
-    const struct api_value *zone = report_value(call, "zone");
+    const struct api_value *zone = document_value(call, "zone");
     struct error error;
-    if (!report_days(call, &period->first_day, &period->end_day))
+    if (!document_days(call, &period->first_day, &period->end_day))
         return false;
     if (zone_file_read(zone->is_given ? zone->text : "UTC", &period->zone, &error))
         return true;
-    report_fail(call, 400, "zone", "\"zone\": %s", error.text);
+    document_fail(call, 400, "zone", "\"zone\": %s", error.text);
     return false;
 }
 
@@ -60,44 +60,44 @@ static int64_t first_second(const struct zone *zone, int64_t day)
     return low;
 }
 
-void report_period_bounds(const struct report_period *period, int64_t *since_s, int64_t *end_s)
+void document_period_bounds(const struct document_period *period, int64_t *since_s, int64_t *end_s)
 {
     *since_s = first_second(&period->zone, period->first_day);
     *end_s = first_second(&period->zone, period->end_day);
 }
 
-const char *report_coin_label(const struct report_sources *sources, enum coin coin)
+const char *document_coin_label(const struct document_sources *sources, enum coin coin)
 {
-    return chain_label(report_chain_params(sources, coin));
+    return chain_label(document_chain_params(sources, coin));
 }
 
 static const struct column gap_columns[] = {
-    COLUMN("chain", report_gap, chain, TEXT, "Chain whose payments may be missing."),
-    COLUMN("is_aux", report_gap, is_aux, BOOL, "Whether that is the auxiliary chain."),
-    COLUMN("since", report_gap, since_s, TIME, NULL),
-    COLUMN("until", report_gap, until_s, TIME, NULL),
-    COLUMN("cause", report_gap, cause, TEXT, NULL, .words = GAP_CAUSE_WORDS),
-    COLUMN("text", report_gap, text, TEXT, "The same for people, in the requested time zone."),
+    COLUMN("chain", document_gap, chain, TEXT, "Chain whose payments may be missing."),
+    COLUMN("is_aux", document_gap, is_aux, BOOL, "Whether that is the auxiliary chain."),
+    COLUMN("since", document_gap, since_s, TIME, NULL),
+    COLUMN("until", document_gap, until_s, TIME, NULL),
+    COLUMN("cause", document_gap, cause, TEXT, NULL, .words = GAP_CAUSE_WORDS),
+    COLUMN("text", document_gap, text, TEXT, "The same for people, in the requested time zone."),
 };
-const struct schema report_gap_schema =
-    SCHEMA(report_gap, gap_columns, .name = "Gap",
+const struct schema document_gap_schema =
+    SCHEMA(document_gap, gap_columns, .name = "Gap",
            .doc = "A time in which the records of payments may be incomplete.");
 
 static void write_gap_text(const struct gap *gap, const char *coin, const struct zone *zone,
-                           char out[REPORT_NOTE_SIZE])
+                           char out[DOCUMENT_NOTE_SIZE])
 {
     char since[CALENDAR_TEXT_SIZE], until[CALENDAR_TEXT_SIZE];
     calendar_write_time(gap->since_s, zone_offset(zone, gap->since_s), since);
     calendar_write_time(gap->until_s, zone_offset(zone, gap->until_s), until);
     // A gap without a beginning may be that of an unknown pool, whose coins are unknown too.
-    snprintf(out, REPORT_NOTE_SIZE,
+    snprintf(out, DOCUMENT_NOTE_SIZE,
              "Gap in the records: payments of %s%s from %s to %s may be missing because %s.", coin,
              gap->since_s == 0 ? " or any earlier coin" : "", since, until,
              gap_cause_text(gap->cause));
 }
 
-void report_each_gap(const struct report_sources *sources, enum coin coin,
-                     const struct report_period *period, report_gap_seen *seen, void *context)
+void document_each_gap(const struct document_sources *sources, enum coin coin,
+                       const struct document_period *period, document_gap_seen *seen, void *context)
 {
     struct gaps gaps;
     if (coin == COIN_AUX && sources->pool->aux_chain == NULL)
@@ -111,35 +111,35 @@ void report_each_gap(const struct report_sources *sources, enum coin coin,
         if (zone_day(&period->zone, gap->until_s) < period->first_day ||
             zone_day(&period->zone, gap->since_s) >= period->end_day)
             continue;
-        struct report_gap row = {.chain = report_chain_params(sources, coin)->name,
-                                 .cause = gap_cause_word(gap->cause),
-                                 .is_aux = report_coins_is_aux(sources, coin),
-                                 .since_s = gap->since_s,
-                                 .until_s = gap->until_s};
-        write_gap_text(gap, report_coin_label(sources, coin), &period->zone, row.text);
+        struct document_gap row = {.chain = document_chain_params(sources, coin)->name,
+                                   .cause = gap_cause_word(gap->cause),
+                                   .is_aux = document_coins_is_aux(sources, coin),
+                                   .since_s = gap->since_s,
+                                   .until_s = gap->until_s};
+        write_gap_text(gap, document_coin_label(sources, coin), &period->zone, row.text);
         seen(context, &row);
     }
 }
 
-void report_put_gap(void *sink, const struct report_gap *gap)
+void document_put_gap(void *sink, const struct document_gap *gap)
 {
     SINK_PUT(sink, gap);
 }
 
 static const struct column payee_columns[] = {
-    INLINE(report_paid_payee, payee, report_coin_payee_schema),
-    COLUMN("is_known_here", report_paid_payee, is_known_here, BOOL,
+    INLINE(document_paid_payee, payee, document_coin_payee_schema),
+    COLUMN("is_known_here", document_paid_payee, is_known_here, BOOL,
            "Whether its miner has ever mined at this node; null: the records do not tell whose "
            "auxiliary address it is.",
-           .null = UNLESS(report_paid_payee, has_miner)),
+           .null = UNLESS(document_paid_payee, has_miner)),
 };
-static const struct schema payee_schema = SCHEMA(report_paid_payee, payee_columns);
+static const struct schema payee_schema = SCHEMA(document_paid_payee, payee_columns);
 
 struct payees_page {
     enum coin coin;
-    struct report_period period;
+    struct document_period period;
     struct payments_scripts scripts;
-    struct report_paid_payee rows[PAYMENTS_SCRIPTS_MAX];
+    struct document_paid_payee rows[PAYMENTS_SCRIPTS_MAX];
 };
 
 static bool has_found_here(const struct ledger *ledger, enum coin coin, const struct script *payout)
@@ -153,7 +153,7 @@ static bool has_found_here(const struct ledger *ledger, enum coin coin, const st
 }
 
 // The book of miners loses its last minute in a crash, and its idlest addresses when it is full.
-static bool is_known_here(const struct report_sources *sources, const struct script *payout)
+static bool is_known_here(const struct document_sources *sources, const struct script *payout)
 {
     struct miner_view view;
     return miner_book_find(sources->books->miner_book, payout, view_now(sources->view), &view) ||
@@ -162,7 +162,7 @@ static bool is_known_here(const struct report_sources *sources, const struct scr
            has_found_here(sources->books->ledger, COIN_AUX, payout);
 }
 
-bool report_has_guests(const struct report_sources *sources)
+bool document_has_guests(const struct document_sources *sources)
 {
     return sources->config->stratum_public || miner_book_has_guests(sources->books->miner_book) ||
            ledger_earlier(sources->books->ledger)->has_guests;
@@ -170,17 +170,17 @@ bool report_has_guests(const struct report_sources *sources)
 
 // The book forgets all guests before any address of the owner. At a node with guests, a forgotten
 // finder of a block therefore counts as one.
-bool report_is_guest(const struct report_sources *sources, const struct script *payout)
+bool document_is_guest(const struct document_sources *sources, const struct script *payout)
 {
     struct miner_view view;
-    if (!report_has_guests(sources) ||
+    if (!document_has_guests(sources) ||
         earlier_book_has_owner(ledger_earlier(sources->books->ledger), payout))
         return false;
     return !miner_book_find(sources->books->miner_book, payout, view_now(sources->view), &view) ||
            view.is_guest;
 }
 
-static void add_script(struct report_scripts *scripts, const struct script *script)
+static void add_script(struct document_scripts *scripts, const struct script *script)
 {
     scripts->items =
         memory_grow(scripts->items, scripts->count, &scripts->capacity, sizeof(*script));
@@ -192,7 +192,8 @@ static void add_miner(void *scripts, const struct miner_view *view)
     add_script(scripts, &view->payout);
 }
 
-void report_list_known_here(const struct report_sources *sources, struct report_scripts *scripts)
+void document_list_known_here(const struct document_sources *sources,
+                              struct document_scripts *scripts)
 {
     const struct earlier_book *earlier = ledger_earlier(sources->books->ledger);
     for (size_t i = 0; i < earlier->miners_count; i++)
@@ -207,21 +208,22 @@ void report_list_known_here(const struct report_sources *sources, struct report_
         qsort(scripts->items, scripts->count, sizeof(*scripts->items), payments_compare_scripts);
 }
 
-static void see_miner(const struct report_sources *sources, const struct script *payout,
-                      struct report_paid_payee *row)
+static void see_miner(const struct document_sources *sources, const struct script *payout,
+                      struct document_paid_payee *row)
 {
     row->has_miner = true;
     if (!is_known_here(sources, payout))
         return;
     row->is_known_here = true;
-    row->is_own = !report_is_guest(sources, payout);
+    row->is_own = !document_is_guest(sources, payout);
 }
 
-enum found report_find_miner(const struct report_sources *sources, struct report_paid_payee *row)
+enum found document_find_miner(const struct document_sources *sources,
+                               struct document_paid_payee *row)
 {
     struct payments_scripts payouts = {.has_more = true};
     struct script last = {.size = 0};
-    if (!report_coins_is_aux(sources, row->payee.coin)) {
+    if (!document_coins_is_aux(sources, row->payee.coin)) {
         see_miner(sources, row->payee.script, row);
         return FOUND_YES;
     }
@@ -247,43 +249,43 @@ static void put_page_payees(struct sink *sink, const void *parent)
 static void put_page_gaps(struct sink *sink, const void *parent)
 {
     const struct payees_page *page = parent;
-    report_each_gap(sink->context, page->coin, &page->period, report_put_gap, sink);
+    document_each_gap(sink->context, page->coin, &page->period, document_put_gap, sink);
 }
 
 static const struct column payees_columns[] = {
     LIST("payees", put_page_payees, payee_schema, "A hundred at most, ordered by script."),
     COLUMN("has_more", payees_page, scripts.has_more, BOOL,
            "True: request the next page with the last address as `after`."),
-    LIST("gaps", put_page_gaps, report_gap_schema, "Of this coin, in the requested days."),
+    LIST("gaps", put_page_gaps, document_gap_schema, "Of this coin, in the requested days."),
 };
 static const struct schema payees_schema = SCHEMA(payees_page, payees_columns, .name = "Payees");
 
-static bool read_after(const struct report_sources *sources, struct report_call *call,
+static bool read_after(const struct document_sources *sources, struct document_call *call,
                        enum coin coin, struct script *after)
 {
-    const struct api_value *value = report_value(call, "after");
+    const struct api_value *value = document_value(call, "after");
     *after = (struct script){.size = 0};
-    if (value->is_given && address_decode(report_chain_params(sources, coin), value->text,
+    if (value->is_given && address_decode(document_chain_params(sources, coin), value->text,
                                           strlen(value->text), after) != ADDRESS_OK)
-        report_fail(call, 400, "after", "\"after\" must be an address of the previous page");
+        document_fail(call, 400, "after", "\"after\" must be an address of the previous page");
     return call->status == 200;
 }
 
-static void put_payees(const struct report_sources *sources, struct report_call *call,
+static void put_payees(const struct document_sources *sources, struct document_call *call,
                        struct sink *sink)
 {
     struct payees_page page;
     struct script after;
-    if (!report_coins_read(sources, call, &page.coin) ||
-        !read_after(sources, call, page.coin, &after) || !report_period_read(call, &page.period))
+    if (!document_coins_read(sources, call, &page.coin) ||
+        !read_after(sources, call, page.coin, &after) || !document_period_read(call, &page.period))
         return;
-    report_found(call, payments_read_payees(sources->store, page.coin, &after, &page.scripts));
-    if (call->status == REPORT_LATE)
+    document_found(call, payments_read_payees(sources->store, page.coin, &after, &page.scripts));
+    if (call->status == DOCUMENT_LATE)
         return;
     // The loop goes on after a late read, so that the store fetches those of all rows at once.
     for (size_t i = 0; i < page.scripts.count; i++) {
-        page.rows[i] = (struct report_paid_payee){.payee = {page.coin, &page.scripts.items[i]}};
-        report_found(call, report_find_miner(sources, &page.rows[i]));
+        page.rows[i] = (struct document_paid_payee){.payee = {page.coin, &page.scripts.items[i]}};
+        document_found(call, document_find_miner(sources, &page.rows[i]));
     }
     SINK_PUT(sink, &page);
 }
@@ -297,7 +299,7 @@ static const struct api_parameter payees_parameters[] = {
     {PARAMETER_ZONE},
 };
 
-const struct report_document report_payees_document = {
+const struct document payees_document = {
     .route = {.name = "payees",
               .path = "payees",
               .role = API_VIEWER,

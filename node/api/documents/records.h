@@ -19,81 +19,83 @@
                "Default: own, unless only the auxiliary chain has paid it."
 // clang-format on
 
-struct report_period {
+struct document_period {
     struct zone zone;
-    int64_t first_day, end_day; // as from report_days
+    int64_t first_day, end_day; // as from document_days
 };
 // Reads "since", "until" and "zone". False if one is invalid; the call has then failed.
-bool report_period_read(struct report_call *call, struct report_period *period);
+bool document_period_read(struct document_call *call, struct document_period *period);
 // The same period as its first second and the first one after it.
-void report_period_bounds(const struct report_period *period, int64_t *since_s, int64_t *end_s);
+void document_period_bounds(const struct document_period *period, int64_t *since_s, int64_t *end_s);
 
 // "DOGE"; on test networks the name of the chain.
-const char *report_coin_label(const struct report_sources *sources, enum coin coin);
+const char *document_coin_label(const struct document_sources *sources, enum coin coin);
 
-struct report_paid_payee {
+struct document_paid_payee {
     struct view_payee payee;
     bool has_miner, is_known_here;
     bool is_own; // one of its miners is known here, and is no guest
 };
 // Sets the other members from `payee`. FOUND_NO: the records name no miner for that address.
-MUST_USE enum found report_find_miner(const struct report_sources *sources,
-                                      struct report_paid_payee *row);
+MUST_USE enum found document_find_miner(const struct document_sources *sources,
+                                        struct document_paid_payee *row);
 
-struct report_scripts {
+struct document_scripts {
     struct script *items; // the caller frees them
     size_t count, capacity;
 };
 // Adds the payout scripts of this node's past and present miners and block finders. The result is
 // sorted and may contain duplicates.
-void report_list_known_here(const struct report_sources *sources, struct report_scripts *scripts);
+void document_list_known_here(const struct document_sources *sources,
+                              struct document_scripts *scripts);
 // True if the node is public, or remembers a guest.
-bool report_has_guests(const struct report_sources *sources);
+bool document_has_guests(const struct document_sources *sources);
 // For a payout script that is known here: true if only guests have used it.
-bool report_is_guest(const struct report_sources *sources, const struct script *payout);
+bool document_is_guest(const struct document_sources *sources, const struct script *payout);
 
-#define REPORT_NOTE_SIZE 300
+#define DOCUMENT_NOTE_SIZE 300
 
-struct report_gap {
+struct document_gap {
     const char *chain, *cause;
     bool is_aux;
     int64_t since_s, until_s;
-    char text[REPORT_NOTE_SIZE];
+    char text[DOCUMENT_NOTE_SIZE];
 };
-extern const struct schema report_gap_schema;
-typedef void report_gap_seen(void *context, const struct report_gap *gap);
+extern const struct schema document_gap_schema;
+typedef void document_gap_seen(void *context, const struct document_gap *gap);
 // Calls `seen` for each gap of a coin that touches the period, the oldest first. Call it after the
 // payments are read, because that read may be the first to meet damage.
-void report_each_gap(const struct report_sources *sources, enum coin coin,
-                     const struct report_period *period, report_gap_seen *seen, void *context);
-// A report_gap_seen that puts the gap into a sink.
-void report_put_gap(void *sink, const struct report_gap *gap);
+void document_each_gap(const struct document_sources *sources, enum coin coin,
+                       const struct document_period *period, document_gap_seen *seen,
+                       void *context);
+// A document_gap_seen that puts the gap into a sink.
+void document_put_gap(void *sink, const struct document_gap *gap);
 // Writes a note that auxiliary payments up to until_s may be missing (payments_mark_unpaired).
 // False if that does not affect the period.
-bool report_write_unpaired(const char *coin, const struct report_period *period, int64_t until_s,
-                           struct payment_csv_note *note);
+bool document_write_unpaired(const char *coin, const struct document_period *period,
+                             int64_t until_s, struct payment_csv_note *note);
 // Adds a note for each time span in which the file of this node's miners may lack a forgotten
 // address.
-void report_note_forgotten(const struct report_sources *sources, struct report_call *call,
-                           const struct report_period *period, struct payment_csv *file);
+void document_note_forgotten(const struct document_sources *sources, struct document_call *call,
+                             const struct document_period *period, struct payment_csv *file);
 
 // The payments of a request about one address (payments.c).
-struct report_payments {
-    struct report_period period;
+struct document_payments {
+    struct document_period period;
     struct view_payments paid;
 };
 // Reads the address, its coin and the days, and then the payments. False if the call has failed.
 // Clear `paid` in any case.
-bool report_payments_read(const struct report_sources *sources, struct report_call *call,
-                          struct report_payments *payments);
+bool document_payments_read(const struct document_sources *sources, struct document_call *call,
+                            struct document_payments *payments);
 // For a payout address, the gaps are those of both coins.
-void report_payments_each_gap(const struct report_sources *sources,
-                              const struct report_payments *payments, report_gap_seen *seen,
-                              void *context);
-typedef void report_note_seen(void *context, const struct payment_csv_note *note);
+void document_payments_each_gap(const struct document_sources *sources,
+                                const struct document_payments *payments, document_gap_seen *seen,
+                                void *context);
+typedef void document_note_seen(void *context, const struct payment_csv_note *note);
 // The notes on payments that the records leave out, or cannot assign to a payout address.
-void report_payments_each_note(const struct report_sources *sources,
-                               const struct report_payments *payments, report_note_seen *seen,
-                               void *context);
+void document_payments_each_note(const struct document_sources *sources,
+                                 const struct document_payments *payments, document_note_seen *seen,
+                                 void *context);
 
 #endif

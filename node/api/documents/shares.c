@@ -16,17 +16,17 @@ static struct team team_of(const uint8_t tag[SHARE_NODE_TAG_SIZE])
     return tag != NULL && team_from_tag(tag, &team) ? team : (struct team){.name = ""};
 }
 
-struct team report_share_team(struct sink *sink, const struct hash256 *id)
+struct team document_share_team(struct sink *sink, const struct hash256 *id)
 {
-    const struct report_sources *sources = sink->context;
+    const struct document_sources *sources = sink->context;
     uint8_t tag[SHARE_NODE_TAG_SIZE];
     return team_of(sink_found(sink, sharechain_share_tag(sources->sharechain, id, tag)) ? tag
                                                                                         : NULL);
 }
 
 static const struct column work_columns[] = {
-    INLINE(share_view, payout_script, report_payee_schema),
-    INLINE(share_view, aux_script, report_aux_address_schema),
+    INLINE(share_view, payout_script, document_payee_schema),
+    INLINE(share_view, aux_script, document_aux_address_schema),
     COLUMN("weight", share_view, weight, DECIMAL, "Work of the share at its grain target."),
 };
 static const struct schema work_schema = SCHEMA(share_view, work_columns);
@@ -63,7 +63,7 @@ static const struct schema row_schema =
 static void put_row(void *context, const struct share_view *view)
 {
     struct sink *sink = context;
-    const struct report_sources *sources = sink->context;
+    const struct document_sources *sources = sink->context;
     struct share share;
     struct hash256 pow;
     bool is_stored =
@@ -76,12 +76,12 @@ static void put_row(void *context, const struct share_view *view)
 struct shares_page {
     struct sharechain_counts counts;
     struct share_browse browse;
-    struct report_next *next; // set by the list
+    struct document_next *next; // set by the list
 };
 
 static void put_rows(struct sink *sink, const void *parent)
 {
-    const struct report_sources *sources = sink->context;
+    const struct document_sources *sources = sink->context;
     const struct shares_page *page = parent;
     sink_found(sink, sharechain_browse(sources->sharechain, &page->browse, put_row, sink,
                                        &page->next->from));
@@ -93,25 +93,25 @@ static const struct column shares_columns[] = {
            "Of these, shares that no link has credited yet."),
     LIST("shares", put_rows, row_schema,
          "Loose shares first, then those of each link, the newest first."),
-    INLINE_AT(shares_page, next, report_next_schema),
+    INLINE_AT(shares_page, next, document_next_schema),
 };
 static const struct schema shares_schema =
     SCHEMA(shares_page, shares_columns, .name = "SharesPage");
 
-static void put_shares(const struct report_sources *sources, struct report_call *call,
+static void put_shares(const struct document_sources *sources, struct document_call *call,
                        struct sink *sink)
 {
     struct script script;
     struct share_browse browse = {
-        .from = report_number(call, "from"),
-        .count_max = (size_t)report_number(call, "limit"),
+        .from = document_number(call, "from"),
+        .count_max = (size_t)document_number(call, "limit"),
     };
-    if (report_value(call, "address")->is_given) {
-        if (!report_script(sources, call, "address", &script))
+    if (document_value(call, "address")->is_given) {
+        if (!document_script(sources, call, "address", &script))
             return;
         browse.script = &script;
     }
-    struct shares_page page = {.browse = browse, .next = &(struct report_next){0}};
+    struct shares_page page = {.browse = browse, .next = &(struct document_next){0}};
     sharechain_counts(sources->sharechain, &page.counts);
     SINK_PUT(sink, &page);
 }
@@ -122,7 +122,7 @@ static const struct api_parameter shares_parameters[] = {
     {PARAMETER_ADDRESS("Only shares that pay this address.")},
 };
 
-const struct report_document report_shares_document = {
+const struct document shares_document = {
     .route = {.name = "shares",
               .path = "shares",
               .summary = "Shares of the share-chain, the newest first.",
@@ -165,7 +165,7 @@ static const struct column credit_columns[] = {
 };
 static const struct schema credit_schema = SCHEMA(link_view, credit_columns);
 
-static bool holds(const struct report_sources *sources, const struct window_view *window,
+static bool holds(const struct document_sources *sources, const struct window_view *window,
                   uint32_t height)
 {
     struct link_view there;
@@ -175,7 +175,7 @@ static bool holds(const struct report_sources *sources, const struct window_view
 }
 
 // Whether the next block pays for the credits of the link at this height.
-static bool counts_next(const struct report_sources *sources, uint32_t height)
+static bool counts_next(const struct document_sources *sources, uint32_t height)
 {
     struct window_view window;
     struct view_next_block next = view_next_block(sources->view, COIN_OWN);
@@ -190,7 +190,7 @@ static const struct column counted_columns[] = {
     COLUMN("id", view_payment, id, BLOCK_ID, "Hash of the block."),
     COLUMN("height", view_payment, height, COUNT, "Height of the block."),
     COLUMN("found_at", view_payment, time_s, TIME, "Time in the header of the block."),
-    INLINE(view_payment, maturity, report_maturity_schema),
+    INLINE(view_payment, maturity, document_maturity_schema),
     COLUMN("amount_sats", view_payment, amount_sats, SATS,
            "What the block paid to the address of the share, for all its work."),
 };
@@ -211,7 +211,7 @@ struct share_page {
     struct column_bytes raw;
 };
 
-static void find_counted_in(const struct report_sources *sources, enum coin coin,
+static void find_counted_in(const struct document_sources *sources, enum coin coin,
                             struct share_page *page)
 {
     uint32_t height = page->view.credited_height;
@@ -232,7 +232,7 @@ static void find_counted_in(const struct report_sources *sources, enum coin coin
 
 static void put_counted(struct sink *sink, const struct share_page *page, enum coin coin)
 {
-    const struct report_sources *sources = sink->context;
+    const struct document_sources *sources = sink->context;
     const struct script *script =
         coin == COIN_AUX ? &page->view.aux_script : &page->view.payout_script;
     for (size_t i = 0; i < page->counted_in_total[coin] && i < COUNTED_SHOWN_MAX; i++) {
@@ -255,7 +255,7 @@ static void put_aux_counted_in(struct sink *sink, const void *page)
 static void put_outputs(struct sink *sink, const void *parent)
 {
     const struct share_page *page = parent;
-    report_put_share_outputs(sink, COIN_OWN, &page->view.id);
+    document_put_share_outputs(sink, COIN_OWN, &page->view.id);
 }
 
 static const struct column share_columns[] = {
@@ -291,25 +291,25 @@ static const struct column share_columns[] = {
            "Value of the coinbase: subsidy and fees."),
     COLUMN("extranonce", share_page, share.extranonce, HEX,
            "The 12 bytes of the coinbase that node and miner vary."),
-    LIST("outputs", put_outputs, report_output_schema, "Coinbase outputs; null: unknown.",
+    LIST("outputs", put_outputs, document_output_schema, "Coinbase outputs; null: unknown.",
          .null = IF_UNSET),
     COLUMN("raw", share_page, raw, HEX, "The share as nodes exchange it; null: not stored.",
            .null = IF_UNSET),
 };
 static const struct schema share_schema = SCHEMA(share_page, share_columns, .name = "Share");
 
-static void put_share(const struct report_sources *sources, struct report_call *call,
+static void put_share(const struct document_sources *sources, struct document_call *call,
                       struct sink *sink)
 {
     struct share_page page = {.has_aux = false};
     struct hash256 id = {{0}};
-    report_hash(call, "id", false, &id);
+    document_hash(call, "id", false, &id);
     if (!sharechain_share(sources->sharechain, &id, &page.view) ||
-        !report_found(call,
-                      sharechain_share_stored(sources->sharechain, &id, &page.share, &page.pow))) {
-        report_fail(call, 404, "id",
-                    "unknown share id: use the wire order, as in the document \"shares\"; shares "
-                    "are deleted after two payout windows");
+        !document_found(
+            call, sharechain_share_stored(sources->sharechain, &id, &page.share, &page.pow))) {
+        document_fail(call, 404, "id",
+                      "unknown share id: use the wire order, as in the document \"shares\"; shares "
+                      "are deleted after two payout windows");
         return;
     }
     uint32_t height = page.view.credited_height;
@@ -330,7 +330,7 @@ static void put_share(const struct report_sources *sources, struct report_call *
     uint8_t bytes[SHARE_SIZE_MAX];
     struct buffer raw;
     buffer_init_fixed(&raw, bytes, sizeof(bytes));
-    if (report_found(call, sharechain_share_bytes(sources->sharechain, &id, &raw)))
+    if (document_found(call, sharechain_share_bytes(sources->sharechain, &id, &raw)))
         page.raw = (struct column_bytes){raw.data, raw.size};
     SINK_PUT(sink, &page);
 }
@@ -339,7 +339,7 @@ static const struct api_parameter share_parameters[] = {
     {"id", API_HASH, .meaning = "Id of the share, as the document shares shows it."},
 };
 
-const struct report_document report_share_document = {
+const struct document share_document = {
     .route = {.name = "share",
               .path = "shares/{id}",
               .summary = "One share in full.",

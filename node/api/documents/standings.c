@@ -12,17 +12,17 @@
 #define PERIOD_WORDS "day week all"
 #define KIND_WORDS   "hashrate best_share streak blocks"
 
-static enum standings_period requested_period(const struct report_call *call)
+static enum standings_period requested_period(const struct document_call *call)
 {
-    const char *word = report_value(call, "period")->text;
+    const char *word = document_value(call, "period")->text;
     if (strcmp(word, "week") == 0)
         return STANDINGS_WEEK;
     return strcmp(word, "all") == 0 ? STANDINGS_ALL : STANDINGS_DAY;
 }
 
-static enum standings_kind requested_kind(const struct report_call *call)
+static enum standings_kind requested_kind(const struct document_call *call)
 {
-    const char *word = report_value(call, "kind")->text;
+    const char *word = document_value(call, "kind")->text;
     if (strcmp(word, "best_share") == 0)
         return STANDINGS_BEST_SHARE;
     if (strcmp(word, "streak") == 0)
@@ -31,12 +31,12 @@ static enum standings_kind requested_kind(const struct report_call *call)
 }
 
 // Reads a team name. False if it is invalid; the call has then failed.
-static bool requested_team(struct report_call *call, const char *name, struct team *team)
+static bool requested_team(struct document_call *call, const char *name, struct team *team)
 {
-    const struct api_value *value = report_value(call, name);
+    const struct api_value *value = document_value(call, name);
     if (team_from_text(value->text, strlen(value->text), team))
         return true;
-    report_fail(call, 400, name, "invalid team name: " TEAM_NAME_RULE);
+    document_fail(call, 400, name, "invalid team name: " TEAM_NAME_RULE);
     return false;
 }
 
@@ -82,10 +82,10 @@ static const struct column period_columns[] = {
 };
 static const struct schema period_schema = SCHEMA(period_row, period_columns);
 
-static struct period_row make_period(const struct report_sources *sources,
-                                     const struct report_call *call)
+static struct period_row make_period(const struct document_sources *sources,
+                                     const struct document_call *call)
 {
-    struct period_row row = {.name = report_value(call, "period")->text};
+    struct period_row row = {.name = document_value(call, "period")->text};
     standings_view(sources->books->standings, &row.counted.view);
     if (row.counted.view.is_known)
         row.begins_at =
@@ -93,7 +93,7 @@ static struct period_row make_period(const struct report_sources *sources,
     return row;
 }
 
-static double difficulty_of(const struct report_sources *sources, const struct hash256 *hash)
+static double difficulty_of(const struct document_sources *sources, const struct hash256 *hash)
 {
     struct u256 target = target_of_hash(hash);
     return target_to_difficulty(&target, pow_algorithm(sources->pool->chain->pow));
@@ -140,7 +140,7 @@ static const struct schema figures_schema = SCHEMA(rank_row, figures_columns);
 
 static const struct column address_columns[] = {
     COLUMN("place", rank_row, rank, COUNT, "Place in the ranking, from 1.", .head = "place"),
-    INLINE(rank_row, entry.script, report_payee_schema),
+    INLINE(rank_row, entry.script, document_payee_schema),
     COLUMN("team", rank_row, team.name, TEXT,
            "Team that the address did most work for; null: none. Among the members of a team: the "
            "team itself.",
@@ -163,7 +163,7 @@ static const struct column team_row_columns[] = {
 static const struct schema team_row_schema = SCHEMA(rank_row, team_row_columns);
 
 // all_work: of all miners in the period.
-static struct rank_row make_rank(const struct report_sources *sources,
+static struct rank_row make_rank(const struct document_sources *sources,
                                  const struct standings_entry *entry, double all_work)
 {
     struct rank_row row = {
@@ -191,7 +191,7 @@ struct ranking {
     struct standings_entry *entries;
     size_t count;
     const struct script *own; // whose entry is also given apart from the page; NULL: none
-    struct report_page page;
+    struct document_page page;
 };
 
 static void put_ranks(struct sink *sink, const void *parent)
@@ -216,8 +216,8 @@ static void put_own_rank(struct sink *sink, const void *parent)
     }
 }
 
-static struct ranking make_ranking(const struct report_sources *sources,
-                                   const struct report_call *call, enum standings_subject subject)
+static struct ranking make_ranking(const struct document_sources *sources,
+                                   const struct document_call *call, enum standings_subject subject)
 {
     enum standings_period period = requested_period(call);
     struct u256 work = standings_work(sources->books->standings, period);
@@ -228,11 +228,12 @@ static struct ranking make_ranking(const struct report_sources *sources,
     };
 }
 
-static void put_ranking(struct sink *sink, const struct report_call *call, struct ranking *ranking)
+static void put_ranking(struct sink *sink, const struct document_call *call,
+                        struct ranking *ranking)
 {
-    const struct report_sources *sources = sink->context;
+    const struct document_sources *sources = sink->context;
     ranking->entries = standings_rank(sources->books->standings, &ranking->query, &ranking->count);
-    ranking->page = report_page(call, ranking->count);
+    ranking->page = document_page(call, ranking->count);
     SINK_PUT(sink, ranking);
     free(ranking->entries);
 }
@@ -253,17 +254,17 @@ static const struct column standings_columns[] = {
 static const struct schema standings_schema =
     SCHEMA(ranking, standings_columns, .name = "Standings");
 
-static void put_standings(const struct report_sources *sources, struct report_call *call,
+static void put_standings(const struct document_sources *sources, struct document_call *call,
                           struct sink *sink)
 {
-    bool has_team = report_value(call, "team")->is_given;
+    bool has_team = document_value(call, "team")->is_given;
     struct ranking ranking =
         make_ranking(sources, call, has_team ? STANDINGS_MEMBERS : STANDINGS_ADDRESSES);
-    ranking.kind = report_value(call, "kind")->text;
+    ranking.kind = document_value(call, "kind")->text;
     ranking.query.kind = requested_kind(call);
     struct script own;
-    ranking.own = report_value(call, "address")->is_given ? &own : NULL;
-    if (ranking.own != NULL && !report_script(sources, call, "address", &own))
+    ranking.own = document_value(call, "address")->is_given ? &own : NULL;
+    if (ranking.own != NULL && !document_script(sources, call, "address", &own))
         return;
     if (!has_team || requested_team(call, "team", &ranking.query.team))
         put_ranking(sink, call, &ranking);
@@ -282,7 +283,7 @@ static const struct api_parameter standings_parameters[] = {
     {PARAMETER_ADDRESS("Address whose place is given in `own`, on whichever page it is.")},
 };
 
-const struct report_document report_standings_document = {
+const struct document standings_document = {
     .route = {.name = "standings",
               .path = "standings",
               .summary = "Ranking of addresses, computed from the share-chain alone.",
@@ -301,7 +302,7 @@ static const struct column teams_columns[] = {
 };
 static const struct schema teams_schema = SCHEMA(ranking, teams_columns, .name = "Teams");
 
-static void put_teams(const struct report_sources *sources, struct report_call *call,
+static void put_teams(const struct document_sources *sources, struct document_call *call,
                       struct sink *sink)
 {
     struct ranking ranking = make_ranking(sources, call, STANDINGS_TEAMS);
@@ -311,7 +312,7 @@ static void put_teams(const struct report_sources *sources, struct report_call *
 static const struct api_parameter teams_parameters[] = {
     {PARAMETER_PERIOD}, {PARAMETER_LIMIT(500, 50)}, {PARAMETER_SKIPPED}};
 
-const struct report_document report_teams_document = {
+const struct document teams_document = {
     .route = {.name = "teams",
               .path = "teams",
               .summary = "Teams by credited work, the largest first.",
@@ -332,7 +333,7 @@ static const struct column team_columns[] = {
 };
 static const struct schema team_schema = SCHEMA(ranking, team_columns, .name = "Team");
 
-static void put_team(const struct report_sources *sources, struct report_call *call,
+static void put_team(const struct document_sources *sources, struct document_call *call,
                      struct sink *sink)
 {
     struct ranking ranking = make_ranking(sources, call, STANDINGS_MEMBERS);
@@ -340,8 +341,8 @@ static void put_team(const struct report_sources *sources, struct report_call *c
         return;
     struct standings_entry team = {.subject = STANDINGS_TEAMS, .team = ranking.query.team};
     if (!standings_find(sources->books->standings, &team, ranking.query.period, &team)) {
-        report_fail(call, 404, "name", "no work was credited to a team \"%s\"",
-                    ranking.query.team.name);
+        document_fail(call, 404, "name", "no work was credited to a team \"%s\"",
+                      ranking.query.team.name);
         return;
     }
     ranking.team = make_rank(sources, &team, ranking.all_work);
@@ -355,7 +356,7 @@ static const struct api_parameter team_parameters[] = {
     {PARAMETER_FROM("Number of members to skip.")},
 };
 
-const struct report_document report_team_document = {
+const struct document team_document = {
     .route = {.name = "team",
               .path = "teams/{name}",
               .summary = "One team and its members.",
@@ -366,8 +367,8 @@ const struct report_document report_team_document = {
     .put = put_team,
 };
 
-static void milestone_text(const struct report_sources *sources, const struct milestone *milestone,
-                           char out[TEXT_SIZE])
+static void milestone_text(const struct document_sources *sources,
+                           const struct milestone *milestone, char out[TEXT_SIZE])
 {
     char number[UNITS_TEXT_SIZE];
     switch (milestone->kind) {
@@ -404,7 +405,7 @@ static const struct column milestone_columns[] = {
            .words = "first_grain grains block best_share streak"),
     COLUMN("text", milestone_row, text, TEXT,
            "The milestone for people, such as \"100 recorded shares\"."),
-    INLINE(milestone_row, milestone.script, report_payee_schema),
+    INLINE(milestone_row, milestone.script, document_payee_schema),
     COLUMN("value", milestone_row, milestone.value, COUNT,
            "Number of grains, blocks, records or days, by kind."),
     COLUMN("share", milestone_row, milestone.share, ID, "Id of the share that reached it."),
@@ -420,12 +421,12 @@ struct milestones_page {
     struct counted_links counted;
     const struct script *script; // NULL: of all addresses
     uint64_t from, limit;
-    struct report_next *next; // set by the list
+    struct document_next *next; // set by the list
 };
 
 static void put_milestone_rows(struct sink *sink, const void *parent)
 {
-    const struct report_sources *sources = sink->context;
+    const struct document_sources *sources = sink->context;
     const struct milestones_page *page = parent;
     struct milestone_row row = {.kind = NULL};
     uint64_t count = 0;
@@ -448,23 +449,23 @@ static const struct column milestones_columns[] = {
     INLINE(milestones_page, counted, counted_schema),
     LIST("milestones", put_milestone_rows, milestone_schema,
          "The newest first; the last 4096 are kept."),
-    INLINE_AT(milestones_page, next, report_next_schema),
+    INLINE_AT(milestones_page, next, document_next_schema),
 };
 static const struct schema milestones_schema =
     SCHEMA(milestones_page, milestones_columns, .name = "Milestones");
 
-static void put_milestones(const struct report_sources *sources, struct report_call *call,
+static void put_milestones(const struct document_sources *sources, struct document_call *call,
                            struct sink *sink)
 {
     struct script script;
-    bool has_address = report_value(call, "address")->is_given;
-    if (has_address && !report_script(sources, call, "address", &script))
+    bool has_address = document_value(call, "address")->is_given;
+    if (has_address && !document_script(sources, call, "address", &script))
         return;
     struct milestones_page page = {
         .script = has_address ? &script : NULL,
-        .from = report_number(call, "from"),
-        .limit = report_number(call, "limit"),
-        .next = &(struct report_next){0},
+        .from = document_number(call, "from"),
+        .limit = document_number(call, "limit"),
+        .next = &(struct document_next){0},
     };
     standings_view(sources->books->standings, &page.counted.view);
     SINK_PUT(sink, &page);
@@ -476,7 +477,7 @@ static const struct api_parameter milestones_parameters[] = {
     {PARAMETER_FROM("Number of the first milestone on the page; 0: the newest.")},
 };
 
-const struct report_document report_milestones_document = {
+const struct document milestones_document = {
     .route = {.name = "milestones",
               .path = "milestones",
               .summary = "First grains, blocks, best shares and streaks, the newest first.",

@@ -25,7 +25,7 @@ struct statement {
     struct script script;
     enum statement_method method;
     int64_t first_day, last_day;
-    int64_t sum, rest; // in units of 10^-decimals
+    int64_t sum, remainder; // in units of 10^-decimals
     int decimals;
     int64_t price, price_shares; // the fixed price in these units, for so many shares
     double last;                 // number of shares that PPLNS still counts
@@ -44,35 +44,35 @@ struct statement {
 };
 
 // A decimal number in units of 10^-decimals. False if the call has failed.
-static bool read_units(struct report_call *call, const char *name, int decimals, int64_t *units)
+static bool read_units(struct document_call *call, const char *name, int decimals, int64_t *units)
 {
-    const char *text = report_value(call, name)->text;
+    const char *text = document_value(call, name)->text;
     struct error wrong;
     if (units_parse_amount(text, decimals, units, &wrong))
         return true;
-    report_fail(call, 400, name, "\"%s\" is \"%.40s\", but %s", name, text, wrong.text);
+    document_fail(call, 400, name, "\"%s\" is \"%.40s\", but %s", name, text, wrong.text);
     return false;
 }
 
-static bool fail_missing(struct report_call *call, const char *name, const char *meaning)
+static bool fail_missing(struct document_call *call, const char *name, const char *meaning)
 {
-    report_fail(call, 400, name, "this method needs \"%s\": %s", name, meaning);
+    document_fail(call, 400, name, "this method needs \"%s\": %s", name, meaning);
     return false;
 }
 
-static bool read_method(struct report_call *call, struct statement *statement)
+static bool read_method(struct document_call *call, struct statement *statement)
 {
-    const char *method = report_value(call, "method")->text;
+    const char *method = document_value(call, "method")->text;
     statement->method = strcmp(method, "pplns") == 0   ? STATEMENT_PPLNS
                         : strcmp(method, "fixed") == 0 ? STATEMENT_FIXED
                                                        : STATEMENT_PROPORTIONAL;
-    statement->decimals = (int)report_number(call, "decimals");
-    statement->last = (double)report_number(call, "last");
+    statement->decimals = (int)document_number(call, "decimals");
+    statement->last = (double)document_number(call, "last");
     if (statement->method == STATEMENT_PPLNS && !(statement->last > 0))
         return fail_missing(call, "last", "the number N of shares of difficulty 1 that count");
-    if (statement->method == STATEMENT_FIXED && !report_value(call, "price")->is_given)
+    if (statement->method == STATEMENT_FIXED && !document_value(call, "price")->is_given)
         return fail_missing(call, "price", "the price of a million shares of difficulty 1");
-    if (report_value(call, "sum")->is_given &&
+    if (document_value(call, "sum")->is_given &&
         !read_units(call, "sum", statement->decimals, &statement->sum))
         return false;
     statement->price_shares = MILLION;
@@ -83,12 +83,12 @@ static bool read_method(struct report_call *call, struct statement *statement)
 }
 
 // By default the current month.
-static bool read_days(const struct report_sources *sources, struct report_call *call,
+static bool read_days(const struct document_sources *sources, struct document_call *call,
                       struct statement *statement)
 {
     int64_t first, end;
     int64_t today = calendar_day(wall_seconds(view_now(sources->view).wall), 0);
-    if (!report_days(call, &first, &end))
+    if (!document_days(call, &first, &end))
         return false;
     statement->last_day = end - 1 < today ? end - 1 : today;
     statement->first_day =
@@ -143,7 +143,7 @@ static void add_day(struct statement *statement, const struct work_list *day, do
 }
 
 // Adds the next workers of the day to the list. False if the day has more for the next attempt.
-static bool read_workers(const struct books *books, struct report_call *call,
+static bool read_workers(const struct books *books, struct document_call *call,
                          struct statement *statement, int64_t day)
 {
     struct work_list *list = &statement->list, more = {0};
@@ -151,8 +151,9 @@ static bool read_workers(const struct books *books, struct report_call *call,
         list->count = 0;
     const struct work_part part = {list->count == 0 ? NULL : list->items[list->count - 1].name,
                                    READ_AT_ONCE};
-    report_found(call, work_days_read_part(books->work_days, &statement->script, day, part, &more));
-    if (call->status != REPORT_LATE) {
+    document_found(call,
+                   work_days_read_part(books->work_days, &statement->script, day, part, &more));
+    if (call->status != DOCUMENT_LATE) {
         statement->is_within_day = more.count == READ_AT_ONCE;
         // It holds rows from now on; see may_read.
         if (statement->is_within_day && list->count + statement->count == 0)
@@ -160,19 +161,19 @@ static bool read_workers(const struct books *books, struct report_call *call,
         for (size_t i = 0; i < more.count; i++)
             work_list_append(list, &more.items[i]);
     }
-    if (statement->is_within_day || call->status == REPORT_LATE)
+    if (statement->is_within_day || call->status == DOCUMENT_LATE)
         statement->effort += more.count;
     work_list_clear(&more);
     return !statement->is_within_day;
 }
 
 // The sum of the day's workers, and what the share-chain has credited.
-static struct coverage_work sum_day(const struct books *books, struct report_call *call,
+static struct coverage_work sum_day(const struct books *books, struct document_call *call,
                                     const struct script *script, int64_t day,
                                     const struct work_list *list)
 {
     struct standings_day credited;
-    report_found(call, credited_days_read(books->credited_days, script, day, &credited));
+    document_found(call, credited_days_read(books->credited_days, script, day, &credited));
     struct coverage_work work = {.credited = credited.work / books->hashes_per_difficulty,
                                  .shares = credited.shares};
     for (size_t i = 0; i < list->count; i++)
@@ -182,7 +183,7 @@ static struct coverage_work sum_day(const struct books *books, struct report_cal
 
 // Reads from the last day back, because PPLNS counts the last shares. It goes on after a late read,
 // so that the next attempt finds many days. True after the first day.
-static bool read_work(const struct books *books, struct report_call *call,
+static bool read_work(const struct books *books, struct document_call *call,
                       struct statement *statement)
 {
     struct work_list *list = &statement->list;
@@ -193,7 +194,7 @@ static bool read_work(const struct books *books, struct report_call *call,
             break;
         struct coverage_work work = sum_day(books, call, &statement->script, day, list);
         statement->effort += list->count > 0 ? list->count + statement->count : 0;
-        if (call->status == REPORT_LATE)
+        if (call->status == DOCUMENT_LATE)
             continue;
         coverage_add(&statement->coverage, work);
         statement->day--;
@@ -207,7 +208,7 @@ static bool read_work(const struct books *books, struct report_call *call,
         is_read = read_workers(books, call, statement, statement->day);
         struct coverage_work before =
             sum_day(books, call, &statement->script, statement->day, list);
-        is_read &= call->status != REPORT_LATE;
+        is_read &= call->status != DOCUMENT_LATE;
         if (is_read)
             coverage_finish(&statement->coverage, before);
     }
@@ -224,36 +225,36 @@ static void divide(struct statement *statement)
     for (size_t i = 0; i < statement->count; i++)
         statement->counted += statement->rows[i].counted;
     if (statement->method == STATEMENT_FIXED) {
-        statement->rest = statement_price(statement->rows, statement->count, statement->sum,
-                                          statement->price, statement->price_shares);
+        statement->remainder = statement_price(statement->rows, statement->count, statement->sum,
+                                               statement->price, statement->price_shares);
         return;
     }
     statement_divide(statement->rows, statement->count, statement->sum);
-    statement->rest = statement->sum;
+    statement->remainder = statement->sum;
     for (size_t i = 0; i < statement->count; i++)
-        statement->rest -= statement->rows[i].amount;
+        statement->remainder -= statement->rows[i].amount;
 }
 
 // The budget of visitors also limits how many of their statements hold rows at the same time.
-static bool may_read(const struct report_sources *sources, struct report_call *call,
+static bool may_read(const struct document_sources *sources, struct document_call *call,
                      const struct statement *statement)
 {
     if (call->role != API_PUBLIC || statement->count > 0 || statement->is_within_day ||
         work_days_may_read(sources->books->work_days, view_now(sources->view)))
         return true;
-    report_fail(call, 429, NULL,
-                "the node is busy with other statements: try again in a few seconds");
+    document_fail(call, 429, NULL,
+                  "the node is busy with other statements: try again in a few seconds");
     return false;
 }
 
 // Returns true if the stage is finished.
-static bool run_stage(const struct report_sources *sources, struct report_call *call,
+static bool run_stage(const struct document_sources *sources, struct document_call *call,
                       struct statement *statement)
 {
     switch (statement->stage) {
     case UNBEGUN:
-        buffer_init(&statement->text, REPORT_SIZE_MAX);
-        if (!report_script(sources, call, "address", &statement->script) ||
+        buffer_init(&statement->text, DOCUMENT_SIZE_MAX);
+        if (!document_script(sources, call, "address", &statement->script) ||
             !read_method(call, statement) || !read_days(sources, call, statement))
             return false;
         statement->day = statement->charged_day = statement->last_day;
@@ -263,7 +264,7 @@ static bool run_stage(const struct report_sources *sources, struct report_call *
     case GROUPING:
         work_list_clear(&statement->list);
         statement->effort += statement->count;
-        if (strcmp(report_value(call, "by")->text, "group") == 0)
+        if (strcmp(document_value(call, "by")->text, "group") == 0)
             statement->count = statement_group(statement->rows, statement->count);
         return true;
     case DIVIDING:
@@ -285,15 +286,16 @@ static void clear_statement(void *state)
 }
 
 // NULL if the call has failed, or needs another attempt before the rows can be written.
-static struct statement *make_statement(const struct report_sources *sources,
-                                        struct report_call *call)
+static struct statement *make_statement(const struct document_sources *sources,
+                                        struct document_call *call)
 {
-    struct statement *statement = report_state(call, sizeof(*statement), clear_statement);
+    struct statement *statement = document_state(call, sizeof(*statement), clear_statement);
     statement->effort = 0;
     while (statement->effort < ROWS_AT_ONCE && run_stage(sources, call, statement))
         statement->stage++;
-    return call->status == 200 && report_stepped(call, statement->effort < ROWS_AT_ONCE) ? statement
-                                                                                         : NULL;
+    return call->status == 200 && document_stepped(call, statement->effort < ROWS_AT_ONCE)
+               ? statement
+               : NULL;
 }
 
 #define AMOUNT_SIZE 32
@@ -327,14 +329,14 @@ static const struct schema portion_schema = SCHEMA(portion_row, portion_columns)
 
 #define SCOPE_SIZE 400
 
-static void write_scope(const struct report_sources *sources, const struct report_call *call,
+static void write_scope(const struct document_sources *sources, const struct document_call *call,
                         const struct statement *statement, char out[SCOPE_SIZE])
 {
     static const char warning[] =
         " The share-chain credits more work to the address in this period, so it has also mined at "
         "other nodes, or records are missing here. Add that work before you divide a sum.";
-    char node[REPORT_THIS_NODE_SIZE];
-    report_this_node(sources, call, node);
+    char node[DOCUMENT_THIS_NODE_SIZE];
+    document_this_node(sources, call, node);
     snprintf(out, SCOPE_SIZE, "This statement covers only %s.%s", node,
              statement->coverage.lacks_work ? warning : "");
 }
@@ -344,7 +346,7 @@ struct statement_page {
     struct statement statement;
     char since[CALENDAR_TEXT_SIZE], until[CALENDAR_TEXT_SIZE];
     const char *method, *explanation;
-    char sum[AMOUNT_SIZE], rest[AMOUNT_SIZE];
+    char sum[AMOUNT_SIZE], remainder[AMOUNT_SIZE];
 };
 
 // False after the last row of this attempt.
@@ -381,14 +383,14 @@ static void put_portions(struct sink *sink, const void *parent)
 }
 
 static const struct column statement_columns[] = {
-    INLINE(statement_page, statement.script, report_payee_schema),
+    INLINE(statement_page, statement.script, document_payee_schema),
     COLUMN("since", statement_page, since, TEXT, "First day, such as 2026-12-01."),
     COLUMN("until", statement_page, until, TEXT, "Last day."),
     COLUMN("method", statement_page, method, TEXT, NULL, .words = "proportional pplns fixed"),
     COLUMN("explanation", statement_page, explanation, TEXT,
            "What the method means, in one sentence."),
     COLUMN("sum", statement_page, sum, TEXT, "Sum to divide, with the requested decimals."),
-    COLUMN("rest", statement_page, rest, TEXT,
+    COLUMN("rest", statement_page, remainder, TEXT,
            "What no worker gets; the amounts and the rest add up to the sum exactly."),
     COLUMN_NODE(statement_page, node),
     COLUMN(
@@ -401,20 +403,20 @@ static const struct column statement_columns[] = {
 static const struct schema statement_schema =
     SCHEMA(statement_page, statement_columns, .name = "Statement");
 
-static void put_statement(const struct report_sources *sources, struct report_call *call,
+static void put_statement(const struct document_sources *sources, struct document_call *call,
                           struct sink *sink)
 {
     struct statement *statement = make_statement(sources, call);
-    if (statement == NULL || !report_stepped(call, write_portions(statement)))
+    if (statement == NULL || !document_stepped(call, write_portions(statement)))
         return;
     struct statement_page page = {.statement = *statement,
-                                  .method = report_value(call, "method")->text};
+                                  .method = document_value(call, "method")->text};
     calendar_write_day(statement->first_day, CALENDAR_DAY, page.since);
     calendar_write_day(statement->last_day, CALENDAR_DAY, page.until);
     page.explanation = statement_explain(statement->method);
     write_amount(statement->sum, statement->decimals, page.sum);
-    write_amount(statement->rest, statement->decimals, page.rest);
-    view_node_name(sources->view, report_is_private(call), page.node);
+    write_amount(statement->remainder, statement->decimals, page.remainder);
+    view_node_name(sources->view, document_is_private(call), page.node);
     write_scope(sources, call, statement, page.scope);
     SINK_PUT(sink, &page);
 }
@@ -437,7 +439,7 @@ static const struct api_parameter statement_csv_parameters[] = {
     {PARAMETER_FORMAT}, // last: the document "statement" has all others
 };
 
-const struct report_document report_statement_document = {
+const struct document statement_document = {
     .route = {.name = "statement",
               .path = "addresses/{address}/statement",
               .summary =
@@ -453,17 +455,17 @@ const struct report_document report_statement_document = {
     .put = put_statement,
 };
 
-static void report_statement_csv(const struct report_sources *sources, struct report_call *call,
-                                 struct buffer *out)
+static void document_statement_csv(const struct document_sources *sources,
+                                   struct document_call *call, struct buffer *out)
 {
     struct statement *statement = make_statement(sources, call);
     if (statement == NULL)
         return;
     struct csv csv = {&statement->text, &portion_schema,
-                      .form = csv_form(report_value(call, "format")->text)};
+                      .form = csv_form(document_value(call, "format")->text)};
     for (struct portion_row row; next_portion(statement, &row);)
         CSV_ADD(&csv, &row);
-    if (!report_stepped(call, statement->written == statement->count))
+    if (!document_stepped(call, statement->written == statement->count))
         return;
     csv_begin(&csv, &portion_schema, out);
     write_bytes(out, statement->text.data, statement->text.size);
@@ -476,7 +478,7 @@ static void report_statement_csv(const struct report_sources *sources, struct re
     }
 }
 
-const struct report_document report_statement_csv_document = {
+const struct document statement_csv_document = {
     .route = {.name = "statement_csv",
               .path = "addresses/{address}/statement.csv",
               .summary = "The same statement as a CSV file.",
@@ -486,5 +488,5 @@ const struct report_document report_statement_csv_document = {
               .media_type = "text/csv"},
     .life_ms = 5000,
     .has_private_part = true,
-    .write_csv = report_statement_csv,
+    .write_csv = document_statement_csv,
 };

@@ -38,12 +38,12 @@ static const struct schema earlier_chain_schema = SCHEMA(earlier_chain_row, earl
 
 static void put_earlier_chains(struct sink *sink, const void *parent)
 {
-    const struct report_sources *sources = sink->context;
+    const struct document_sources *sources = sink->context;
     (void)parent;
     for (enum coin coin = COINS_COUNT; coin < COINS_RECORDED_MAX; coin++) {
         if (!ledger_earlier(sources->books->ledger)->has_coin[coin])
             continue;
-        struct earlier_chain_row row = {report_chain_params(sources, coin)->name};
+        struct earlier_chain_row row = {document_chain_params(sources, coin)->name};
         SINK_PUT(sink, &row);
     }
 }
@@ -80,7 +80,7 @@ static const struct column pool_columns[] = {
 };
 static const struct schema pool_schema = SCHEMA(pool_row, pool_columns);
 
-static struct pool_row make_pool(const struct report_sources *sources)
+static struct pool_row make_pool(const struct document_sources *sources)
 {
     const struct pool *pool = sources->pool;
     const struct aux_chain *aux = pool->aux_chain;
@@ -245,7 +245,7 @@ static const struct column upgrade_columns[] = {
            "Time in which neither process answered miners.", .unit = UNIT_MS),
     COLUMN("process", view_upgrade, process, COUNT, "Process ID of the node.", .min = 1),
 };
-const struct schema report_upgrade_schema =
+const struct schema document_upgrade_schema =
     SCHEMA(view_upgrade, upgrade_columns, .name = "Upgrade",
            .doc = "The last live upgrade of the running node.");
 
@@ -285,22 +285,22 @@ struct status_page {
 
 static void put_banner(struct sink *sink, const void *parent)
 {
-    report_put_banner_for(sink, ((const struct status_page *)parent)->role);
+    document_put_banner_for(sink, ((const struct status_page *)parent)->role);
 }
 
 static void put_alerts(struct sink *sink, const void *parent)
 {
-    report_put_alerts_for(sink, ((const struct status_page *)parent)->role);
+    document_put_alerts_for(sink, ((const struct status_page *)parent)->role);
 }
 
 static void put_checklist(struct sink *sink, const void *parent)
 {
-    report_put_checklist_for(sink, ((const struct status_page *)parent)->role);
+    document_put_checklist_for(sink, ((const struct status_page *)parent)->role);
 }
 
 static void put_delivery(struct sink *sink, const void *parent)
 {
-    report_put_delivery(sink, ((const struct status_page *)parent)->role);
+    document_put_delivery(sink, ((const struct status_page *)parent)->role);
 }
 
 static const struct column status_columns[] = {
@@ -312,19 +312,19 @@ static const struct column status_columns[] = {
     COLUMN("started_at", status_page, node.started_at, TIME,
            "When the node was started. A live upgrade does not change it."),
     COLUMN("uptime_s", status_page, node.uptime_s, COUNT, NULL),
-    NESTED_BY("verdict", report_put_verdict, report_verdict_schema, NULL),
-    NESTED_BY("banner", put_banner, report_banner_schema,
+    NESTED_BY("verdict", document_put_verdict, document_verdict_schema, NULL),
+    NESTED_BY("banner", put_banner, document_banner_schema,
               "The most important problem; null: none. Some kinds are only in `alerts`.",
               .null = IF_UNSET),
-    LIST("alerts", put_alerts, report_alert_schema,
+    LIST("alerts", put_alerts, document_alert_schema,
          "One for each cause of problems, the most severe first. Open steps of `checklist` are "
          "none."),
-    LIST("checklist", put_checklist, report_step_schema,
+    LIST("checklist", put_checklist, document_step_schema,
          "The steps of a new node; empty once it has had a full node and has mined in its pool."),
-    LIST("block_problems", report_put_block_problems, report_banner_schema,
+    LIST("block_problems", document_put_block_problems, document_banner_schema,
          "Refusals of the self-check, and blocks rejected in the last day. The banner may be one "
          "of them."),
-    LIST("device_problems", report_put_device_problems, report_banner_schema,
+    LIST("device_problems", document_put_device_problems, document_banner_schema,
          "Own miners for which the coinbase is too long. The banner may be one of these problems."),
     NESTED("pool", status_page, pool, pool_schema, NULL),
     NESTED("tip", status_page, tip, tip_schema, "Newest link of the share-chain."),
@@ -335,17 +335,17 @@ static const struct column status_columns[] = {
                             "Hashrate of the whole pool, from the newest links.")),
     NESTED("counts", status_page, counts, counts_schema, "Size of the share-chain here."),
     NESTED("found", status_page, found, found_schema, "What miners of this node found."),
-    NESTED("choice", status_page, choice, report_choice_schema,
+    NESTED("choice", status_page, choice, document_choice_schema,
            "The work that miners get, and why."),
-    NESTED("efficiency", status_page, efficiency, report_efficiency_schema,
+    NESTED("efficiency", status_page, efficiency, document_efficiency_schema,
            "For the pool's own coin."),
-    NESTED("aux_efficiency", status_page, aux_efficiency, report_aux_efficiency_schema,
+    NESTED("aux_efficiency", status_page, aux_efficiency, document_aux_efficiency_schema,
            "The same for the auxiliary chain; only in pools that have one.",
            .omit = UNLESS(status_page, pool.has_aux)),
-    NESTED("credit", status_page, credit, report_credit_watch_schema,
+    NESTED("credit", status_page, credit, document_credit_watch_schema,
            "The credit watch; only in pools of version 3.",
            .omit = UNLESS(status_page, credit.is_watched)),
-    NESTED("job", status_page, job, report_job_schema, "What miners work on; null: no work yet.",
+    NESTED("job", status_page, job, document_job_schema, "What miners work on; null: no work yet.",
            .null = UNLESS(status_page, has_job)),
     COLUMN("network_difficulty", status_page, network_difficulty, NUMBER,
            "Difficulty of the block being mined, on the scale of `best_difficulty`; for scrypt, "
@@ -354,7 +354,7 @@ static const struct column status_columns[] = {
            .metric = METRIC(
                "shoal_network_difficulty",
                "Difficulty of the block being mined, on the scale of shares; NaN if unknown.")),
-    NESTED("income", status_page, income, report_income_schema,
+    NESTED("income", status_page, income, document_income_schema,
            "What miners of the pool earn on average at the current difficulty."),
     NESTED("prices", status_page, prices, prices_schema,
            "Prices that the operator has set; null for the public on a node with an admin account.",
@@ -363,30 +363,30 @@ static const struct column status_columns[] = {
            "Work of the newest links by the auxiliary tip that it builds on; fractions from 0 to "
            "1, all 0 while unknown; only in pools with an auxiliary chain.",
            .omit = UNLESS(status_page, pool.has_aux)),
-    NESTED("daemons", status_page, daemons, report_daemons_summary_schema,
+    NESTED("daemons", status_page, daemons, document_daemons_summary_schema,
            "Coin daemons together; the document `daemons` has each."),
-    NESTED("aux_daemons", status_page, aux_daemons, report_daemons_summary_schema,
+    NESTED("aux_daemons", status_page, aux_daemons, document_daemons_summary_schema,
            "The same for the auxiliary chain; absent if none is configured.",
            .omit = UNLESS(status_page, has_aux_daemon)),
-    NESTED("borrowing", status_page, borrowing, report_borrowing_schema,
+    NESTED("borrowing", status_page, borrowing, document_borrowing_schema,
            "For the pool's own coin."),
-    NESTED("aux_borrowing", status_page, aux_borrowing, report_aux_borrowing_schema,
+    NESTED("aux_borrowing", status_page, aux_borrowing, document_aux_borrowing_schema,
            "The same for the auxiliary chain; only in pools that have one.",
            .omit = UNLESS(status_page, pool.has_aux)),
-    NESTED("lending", status_page, lending, report_lending_schema,
+    NESTED("lending", status_page, lending, document_lending_schema,
            "Templates that the node lends to peers without a daemon."),
-    NESTED("self_check", status_page, self_check, report_self_check_schema,
+    NESTED("self_check", status_page, self_check, document_self_check_schema,
            "The self-check of the pool's own coin."),
-    NESTED("aux_self_check", status_page, aux_self_check, report_self_check_schema,
+    NESTED("aux_self_check", status_page, aux_self_check, document_self_check_schema,
            "The same for the auxiliary chain; absent without a daemon for it.",
            .omit = UNLESS(status_page, has_aux_daemon)),
-    NESTED("network", status_page, network, report_network_schema,
+    NESTED("network", status_page, network, document_network_schema,
            "Other nodes; null if the node runs without a network.", .null = IF_UNSET),
     NESTED("proxy", status_page, proxy, proxy_schema,
            "The SOCKS5 proxy that hides the node's IP address; null: none is configured.",
            .null = UNLESS(status_page, proxy.is_set)),
     NESTED("store", status_page, store, store_schema, "Database of the node."),
-    NESTED("stratum", status_page, stratum, report_stratum_schema,
+    NESTED("stratum", status_page, stratum, document_stratum_schema,
            "Miners of this node together; counters begin with the start."),
     NESTED("own_workers", status_page, own_workers, own_workers_schema,
            "Workers as the verdict counts them: by their shares, and without guests."),
@@ -396,15 +396,16 @@ static const struct column status_columns[] = {
     COLUMN("dashboard_url", status_page, own.dashboard_url, TEXT,
            "Likely URL of the dashboard; null: it has no TCP port, or a request without a role.",
            .null = IF_ZERO),
-    NESTED_BY("notifications", put_delivery, report_delivery_schema, "Delivery of notifications."),
-    NESTED("upgrade", status_page, upgrade, report_upgrade_schema, NULL),
-    NESTED("upstream", status_page, upstream, report_upstream_schema,
+    NESTED_BY("notifications", put_delivery, document_delivery_schema,
+              "Delivery of notifications."),
+    NESTED("upgrade", status_page, upgrade, document_upgrade_schema, NULL),
+    NESTED("upstream", status_page, upstream, document_upstream_schema,
            "Fall-back pools for times without own work; null: none is configured.",
            .null = UNLESS(status_page, has_upstream)),
 };
 static const struct schema status_schema = SCHEMA(status_page, status_columns, .name = "Status");
 
-static void put_status(const struct report_sources *sources, struct report_call *call,
+static void put_status(const struct document_sources *sources, struct document_call *call,
                        struct sink *sink)
 {
     const struct view *view = sources->view;
@@ -431,13 +432,13 @@ static void put_status(const struct report_sources *sources, struct report_call 
         .lending = view_lending(view),
         .income = view_income(view),
         .prices = view_prices(view),
-        .shows_prices = report_shows_power(sources, call),
+        .shows_prices = document_shows_power(sources, call),
         .proxy = view_proxy(view),
         .own_workers = view_own_miners(view),
         .store = make_store(sources->store),
         .upgrade = view_upgrade(view),
     };
-    view_node_name(view, report_is_private(call), page.name);
+    view_node_name(view, document_is_private(call), page.name);
     sharechain_tip(sources->sharechain, &page.tip);
     sharechain_counts(sources->sharechain, &page.counts);
     page.pool_hashrate = view_pool_hashrate(view, &page.tip);
@@ -445,13 +446,13 @@ static void put_status(const struct report_sources *sources, struct report_call 
         page.aux_tips = aux_book_tips(sources->books->aux_book);
     view_borrowing(view, COIN_OWN, &page.borrowing);
     view_borrowing(view, COIN_AUX, &page.aux_borrowing);
-    if (report_is_private(call))
+    if (document_is_private(call))
         page.own = view_own_addresses(view);
     else
         page.borrowing.lender[0] = page.aux_borrowing.lender[0] = '\0';
     page.has_job = view_job(view, &page.job);
     page.has_upstream = view_upstream(view, &page.upstream);
-    if (!report_is_private(call))
+    if (!document_is_private(call))
         view_upstream_hide_users(&page.upstream);
     view_network(view, &page.network);
     view_stratum(view, &page.stratum);
@@ -462,7 +463,7 @@ static void put_status(const struct report_sources *sources, struct report_call 
     SINK_PUT(sink, &page);
 }
 
-const struct report_document report_status_document = {
+const struct document status_document = {
     .route = {.name = "status",
               .path = "status",
               .summary = "The node at a glance.",

@@ -52,7 +52,7 @@ static const struct schema certificate_schema = SCHEMA(view_certificate, certifi
 
 static void put_certificate(struct sink *sink, const void *parent)
 {
-    const struct report_sources *sources = sink->context;
+    const struct document_sources *sources = sink->context;
     struct view_certificate certificate;
     (void)parent;
     view_certificate(sources->view, &certificate);
@@ -115,7 +115,7 @@ static const struct column stratum_columns[] = {
     COLUMN("hashrate_solo", view_stratum, hashrate.solo, ESTIMATE,
            "The part of `hashrate_here` that mines solo, by choice or because the node is alone.",
            .unit = UNIT_HASHRATE),
-    NESTED("shares", view_stratum, totals.shares, report_node_shares_schema,
+    NESTED("shares", view_stratum, totals.shares, document_node_shares_schema,
            "Submitted shares by verdict."),
     COLUMN("grains", view_stratum, totals.grains, COUNT,
            "Accepted shares that entered the share-chain.",
@@ -149,4 +149,4 @@ static const struct column stratum_columns[] = {
                       "Jobs replaced by a newer one before a slow connection could receive them.")),
     LIST("closes", put_closes, close_schema, "Ended connections by reason."),
 };
-const struct schema report_stratum_schema = SCHEMA(view_stratum, stratum_columns);
+const struct schema document_stratum_schema = SCHEMA(view_stratum, stratum_columns);

@@ -7,83 +7,51 @@
 #define LIFE_PER_WINDOW_LINK_MS 1
 
 // Each is defined beside the code that fills it.
-static const struct report_document *const documents[] = {
-    &report_status_document,
-    &report_miners_document,
-    &report_addresses_document,
-    &report_address_document,
-    &report_power_document,
-    &report_workers_document,
-    &report_worker_document,
-    &report_payments_document,
-    &report_payments_csv_document,
-    &report_statement_document,
-    &report_statement_csv_document,
-    &report_work_document,
-    &report_work_scope_document,
-    &report_shares_document,
-    &report_share_document,
-    &report_blocks_document,
-    &report_block_document,
-    &report_breakdown_document,
-    &report_evidence_document,
-    &report_payouts_document,
-    &report_payouts_history_document,
-    &report_luck_document,
-    &report_hashrate_document,
-    &report_template_document,
-    &report_credits_document,
-    &report_loose_document,
-    &report_daemons_document,
-    &report_links_document,
-    &report_link_document,
-    &report_peers_document,
-    &report_dht_document,
-    &report_public_nodes_document,
-    &report_chain_document,
-    &report_standings_document,
-    &report_teams_document,
-    &report_team_document,
-    &report_milestones_document,
-    &report_config_document,
-    &report_notifications_document,
-    &report_payees_document,
-    &report_payment_rows_document,
-    &report_invitation_document,
-    &report_notified_document,
-    &report_connect_document,
-    &report_activity_document,
-    &report_payments_file_document,
-    &report_notify_secret_document,
-    &report_fault_document,
-    &report_recording_document,
+static const struct document *const documents[] = {
+    &status_document,        &miners_document,        &addresses_document,
+    &address_document,       &power_document,         &workers_document,
+    &worker_document,        &payments_document,      &payments_csv_document,
+    &statement_document,     &statement_csv_document, &work_document,
+    &work_scope_document,    &shares_document,        &share_document,
+    &blocks_document,        &block_document,         &breakdown_document,
+    &evidence_document,      &payouts_document,       &payouts_history_document,
+    &luck_document,          &hashrate_document,      &template_document,
+    &credits_document,       &loose_document,         &daemons_document,
+    &links_document,         &link_document,          &peers_document,
+    &dht_document,           &public_nodes_document,  &chain_document,
+    &standings_document,     &teams_document,         &team_document,
+    &milestones_document,    &config_document,        &notifications_document,
+    &payees_document,        &payment_rows_document,  &invitation_document,
+    &notified_document,      &connect_document,       &activity_document,
+    &payments_file_document, &notify_secret_document, &fault_document,
+    &recording_document,
 };
 
-const struct report_document *report_get(size_t i)
+const struct document *document_get(size_t i)
 {
     return i < sizeof(documents) / sizeof(documents[0]) ? documents[i] : NULL;
 }
 
-const struct api_route *report_route(size_t i)
+const struct api_route *document_route(size_t i)
 {
-    return report_get(i) != NULL ? &report_get(i)->route : NULL;
+    return document_get(i) != NULL ? &document_get(i)->route : NULL;
 }
 
-const struct report_document *report_find(const char *name)
+const struct document *document_find(const char *name)
 {
-    const struct report_document *document;
-    for (size_t i = 0; (document = report_get(i)) != NULL; i++) {
+    const struct document *document;
+    for (size_t i = 0; (document = document_get(i)) != NULL; i++) {
         if (strcmp(document->route.name, name) == 0)
             return document;
     }
     return NULL;
 }
 
-int64_t report_life_ms(const struct report_sources *sources, const struct report_document *document)
+int64_t document_life_ms(const struct document_sources *sources, const struct document *document)
 {
     struct link_view tip;
     struct window_view window;
-    if (document != &report_payouts_document)
+    if (document != &payouts_document)
         return document->life_ms;
     sharechain_tip(sources->sharechain, &tip);
     bool has_window = sharechain_window(sources->sharechain, &tip.id, &window);

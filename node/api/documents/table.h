@@ -5,14 +5,13 @@
 #include "node/api/documents/document.h"
 
 // The i-th document; NULL past the end.
-const struct report_document *report_get(size_t i);
+const struct document *document_get(size_t i);
 // The document of this name; NULL if there is none.
-const struct report_document *report_find(const char *name);
-api_route_list report_route;
+const struct document *document_find(const char *name);
+api_route_list document_route;
 
 // How long the document may be cached now. Documents about the payout window are cached longer the
 // longer the window is.
-int64_t report_life_ms(const struct report_sources *sources,
-                       const struct report_document *document);
+int64_t document_life_ms(const struct document_sources *sources, const struct document *document);
 
 #endif

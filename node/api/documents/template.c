@@ -62,7 +62,7 @@ static const struct schema block_schema = SCHEMA(view_template, block_columns);
 
 static void put_block(struct sink *sink, const void *parent)
 {
-    const struct report_sources *sources = sink->context;
+    const struct document_sources *sources = sink->context;
     struct view_template row;
     if (view_template(sources->view, parent, &row))
         SINK_PUT(sink, &row);
@@ -75,15 +75,15 @@ static const struct column template_columns[] = {
 static const struct schema template_schema =
     SCHEMA(view_coinbase, template_columns, .name = "Template");
 
-static void put_template(const struct report_sources *sources, struct report_call *call,
+static void put_template(const struct document_sources *sources, struct document_call *call,
                          struct sink *sink)
 {
-    struct view_coinbase *counted = report_state(call, sizeof(*counted), NULL);
-    if (report_stepped(call, view_coinbase_step(counted, sources->view)))
+    struct view_coinbase *counted = document_state(call, sizeof(*counted), NULL);
+    if (document_stepped(call, view_coinbase_step(counted, sources->view)))
         SINK_PUT(sink, counted);
 }
 
-const struct report_document report_template_document = {
+const struct document template_document = {
     .route = {.name = "template",
               .path = "template",
               .summary = "The block that miners work on.",

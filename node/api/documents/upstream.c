@@ -72,4 +72,4 @@ static const struct column upstream_columns[] = {
     LIST("pools", put_pools, pool_schema, "Fall-back pools in the order of preference.",
          .has_metrics = true),
 };
-const struct schema report_upstream_schema = SCHEMA(view_upstream, upstream_columns);
+const struct schema document_upstream_schema = SCHEMA(view_upstream, upstream_columns);

@@ -79,7 +79,7 @@ struct work_page {
 
 // Adds the workers of the key after this name, as far as the page has room. False if the read is
 // late.
-static MUST_USE bool add_rows(const struct report_sources *sources, const struct work_key *key,
+static MUST_USE bool add_rows(const struct document_sources *sources, const struct work_key *key,
                               const char *after, struct work_list *list, struct work_page *page)
 {
     const struct work_part part = {after, ROWS_MAX - page->count};
@@ -103,7 +103,7 @@ static MUST_USE bool add_rows(const struct report_sources *sources, const struct
 }
 
 // FOUND_YES: the page is full. FOUND_NO: it is the last one.
-static MUST_USE enum found read_rows(const struct report_sources *sources, struct work_list *list,
+static MUST_USE enum found read_rows(const struct document_sources *sources, struct work_list *list,
                                      struct work_page *page)
 {
     struct work_key key = page->cursor.key;
@@ -137,20 +137,20 @@ static const struct column page_columns[] = {
 };
 static const struct schema page_schema = SCHEMA(work_page, page_columns, .name = "Work");
 
-static void put_work(const struct report_sources *sources, struct report_call *call,
+static void put_work(const struct document_sources *sources, struct document_call *call,
                      struct sink *sink)
 {
-    const struct api_value *after = report_value(call, "after");
+    const struct api_value *after = document_value(call, "after");
     struct work_page page = {.is_of_restore =
-                                 strcmp(report_value(call, "at")->text, "restore") == 0};
+                                 strcmp(document_value(call, "at")->text, "restore") == 0};
     struct work_list list = {0};
     int64_t first_day;
-    if (!report_days(call, &first_day, &page.end_day))
+    if (!document_days(call, &first_day, &page.end_day))
         return;
-    view_node_name(sources->view, report_is_private(call), page.node);
+    view_node_name(sources->view, document_is_private(call), page.node);
     page.cursor.key.day = first_day > 0 ? first_day : 0;
     if (after->is_given && !read_cursor(after->text, &page.cursor)) {
-        report_fail(call, 400, "after", "\"after\" must be \"next\" of the previous page");
+        document_fail(call, 400, "after", "\"after\" must be \"next\" of the previous page");
         return;
     }
     enum found found = read_rows(sources, &list, &page);
@@ -158,7 +158,7 @@ static void put_work(const struct report_sources *sources, struct report_call *c
         write_cursor(&page.cursor, page.next);
     // A late read ends a page that has rows: each repetition would read all of them again.
     if (page.count == 0)
-        report_found(call, found);
+        document_found(call, found);
     if (call->status == 200)
         SINK_PUT(sink, &page);
     work_list_clear(&list);
@@ -175,7 +175,7 @@ static const struct api_parameter work_parameters[] = {
      .meaning = "`next` of the previous page. Repeat the other parameters."},
 };
 
-const struct report_document report_work_document = {
+const struct document work_document = {
     .route = {.name = "work",
               .path = "work",
               .role = API_VIEWER,

@@ -13,20 +13,20 @@ struct scope_page {
 
 static void put_own_addresses(struct sink *sink, const void *parent)
 {
-    const struct report_sources *sources = sink->context;
-    struct report_scripts known = {0};
+    const struct document_sources *sources = sink->context;
+    struct document_scripts known = {0};
     (void)parent;
-    report_list_known_here(sources, &known);
+    document_list_known_here(sources, &known);
     for (size_t i = 0; i < known.count; i++) {
         const struct script *payout = &known.items[i];
-        if ((i == 0 || !script_equal(payout, payout - 1)) && !report_is_guest(sources, payout))
+        if ((i == 0 || !script_equal(payout, payout - 1)) && !document_is_guest(sources, payout))
             SINK_PUT(sink, payout);
     }
     free(known.items);
 }
 
 static const struct column scope_columns[] = {
-    LIST("own_addresses", put_own_addresses, report_payee_schema,
+    LIST("own_addresses", put_own_addresses, document_payee_schema,
          "The addresses that this node remembers, except those that only guests have used."),
     COLUMN(
         "has_guests", scope_page, has_guests, BOOL,
@@ -40,17 +40,17 @@ static const struct column scope_columns[] = {
 };
 static const struct schema scope_schema = SCHEMA(scope_page, scope_columns, .name = "WorkScope");
 
-static void put_scope(const struct report_sources *sources, struct report_call *call,
+static void put_scope(const struct document_sources *sources, struct document_call *call,
                       struct sink *sink)
 {
-    struct scope_page page = {.has_guests = report_has_guests(sources)};
-    if (report_found(call, work_restored_find(sources->store, &page.restore)))
+    struct scope_page page = {.has_guests = document_has_guests(sources)};
+    if (document_found(call, work_restored_find(sources->store, &page.restore)))
         calendar_write_day(page.restore.first_day, CALENDAR_DAY, page.restored_from);
     if (call->status == 200)
         SINK_PUT(sink, &page);
 }
 
-const struct report_document report_work_scope_document = {
+const struct document work_scope_document = {
     .route = {.name = "work_scope",
               .path = "work-scope",
               .role = API_VIEWER,

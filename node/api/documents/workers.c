@@ -24,7 +24,7 @@ static const struct column facts_columns[] = {
 static const struct schema facts_schema = SCHEMA(worker_facts, facts_columns);
 
 static const struct column worker_columns[] = {
-    INLINE_AT(view_worker, payout, report_payee_schema, .omit = IF_UNSET,
+    INLINE_AT(view_worker, payout, document_payee_schema, .omit = IF_UNSET,
               .doc = "Payout address; it and `script` are only in the document workers."),
     COLUMN("name", view_worker, book.name, TEXT,
            "Worker name, the user name after the address; empty: none.", .head = "worker"),
@@ -52,9 +52,9 @@ static const struct column worker_columns[] = {
            .null = IF_ZERO, .unit = UNIT_HASHRATE),
     COLUMN("connections", view_worker, book.connections, COUNT,
            "Open connections, its own or those of its proxy."),
-    INLINE(view_worker, book.figures, report_figures_schema),
+    INLINE(view_worker, book.figures, document_figures_schema),
 };
-const struct schema report_worker_schema =
+const struct schema document_worker_schema =
     SCHEMA(view_worker, worker_columns, .name = "Worker", .doc = "One worker of a miner.");
 
 static const struct column group_columns[] = {
@@ -65,9 +65,9 @@ static const struct column group_columns[] = {
 static const struct schema group_schema = SCHEMA(view_group, group_columns);
 
 // Sets the states named in a list such as "away,low"; all for an empty one.
-static bool read_states(struct report_call *call, bool wanted[WORKER_STATES_COUNT])
+static bool read_states(struct document_call *call, bool wanted[WORKER_STATES_COUNT])
 {
-    const char *text = report_value(call, "state")->text;
+    const char *text = document_value(call, "state")->text;
     for (size_t i = 0; i < WORKER_STATES_COUNT; i++)
         wanted[i] = text[0] == '\0';
     for (const char *at = text; *at != '\0';) {
@@ -77,10 +77,10 @@ static bool read_states(struct report_call *call, bool wanted[WORKER_STATES_COUN
                 strncmp(worker_state_text((enum worker_state)state), at, size) != 0))
             state++;
         if (state == WORKER_STATES_COUNT) {
-            report_fail(call, 400, "state",
-                        "\"state\" is \"%.60s\", but must be a list of these words, separated by "
-                        "commas: away, silent, low, mining, inactive",
-                        text);
+            document_fail(call, 400, "state",
+                          "\"state\" is \"%.60s\", but must be a list of these words, separated by "
+                          "commas: away, silent, low, mining, inactive",
+                          text);
             return false;
         }
         wanted[state] = true;
@@ -91,7 +91,7 @@ static bool read_states(struct report_call *call, bool wanted[WORKER_STATES_COUN
 
 struct workers_page {
     struct view_workers list;
-    struct report_page page;
+    struct document_page page;
 };
 
 static void put_groups(struct sink *sink, const void *parent)
@@ -108,7 +108,7 @@ static void put_pick(void *sink, const struct view_worker *worker)
 
 static void put_picks(struct sink *sink, const void *parent)
 {
-    const struct report_sources *sources = sink->context;
+    const struct document_sources *sources = sink->context;
     const struct workers_page *page = parent;
     view_workers_each(&page->list, sources->view, put_pick, sink);
 }
@@ -120,7 +120,7 @@ static const struct column workers_columns[] = {
          "Workers whose names have the same beginning, up to one of the characters - _ . / : # or "
          "a space; at most 100 groups."),
     COLUMN("total", workers_page, list.picks_count, COUNT, "Workers on all pages together."),
-    LIST("workers", put_picks, report_worker_schema, "Workers with their addresses."),
+    LIST("workers", put_picks, document_worker_schema, "Workers with their addresses."),
     COLUMN_NEXT(workers_page, page.next),
 };
 static const struct schema workers_schema =
@@ -131,31 +131,31 @@ static void clear_workers(void *list)
     view_workers_clear(list);
 }
 
-struct view_workers *report_workers_state(struct report_call *call)
+struct view_workers *document_workers_state(struct document_call *call)
 {
-    return report_state(call, sizeof(struct view_workers), clear_workers);
+    return document_state(call, sizeof(struct view_workers), clear_workers);
 }
 
-static void put_workers(const struct report_sources *sources, struct report_call *call,
+static void put_workers(const struct document_sources *sources, struct document_call *call,
                         struct sink *sink)
 {
-    struct view_workers *list = report_workers_state(call);
-    const struct api_value *name = report_value(call, "name");
+    struct view_workers *list = document_workers_state(call);
+    const struct api_value *name = document_value(call, "name");
     struct worker_choice choice = {.name = name->is_given ? name->text : NULL,
-                                   .prefix = report_value(call, "prefix")->text,
-                                   .text = report_value(call, "search")->text,
-                                   .order = report_value(call, "sort")->text,
-                                   .page = report_range(call),
+                                   .prefix = document_value(call, "prefix")->text,
+                                   .text = document_value(call, "search")->text,
+                                   .order = document_value(call, "sort")->text,
+                                   .page = document_range(call),
                                    .wants_groups = true};
-    bool has_address = report_value(call, "address")->is_given;
+    bool has_address = document_value(call, "address")->is_given;
     struct script payout;
     if (!read_states(call, choice.states) ||
-        (has_address && !report_script(sources, call, "address", &payout)))
+        (has_address && !document_script(sources, call, "address", &payout)))
         return;
-    if (!report_stepped(
+    if (!document_stepped(
             call, view_workers_step(list, sources->view, has_address ? &payout : NULL, &choice)))
         return;
-    const struct workers_page page = {*list, report_page(call, list->picks_count)};
+    const struct workers_page page = {*list, document_page(call, list->picks_count)};
     SINK_PUT(sink, &page);
 }
 
@@ -176,7 +176,7 @@ static const struct api_parameter workers_parameters[] = {
     {PARAMETER_SKIPPED},
 };
 
-const struct report_document report_workers_document = {
+const struct document workers_document = {
     .route = {.name = "workers",
               .path = "workers",
               .summary = "Workers of this node, those with a problem first.",
@@ -191,28 +191,28 @@ const struct report_document report_workers_document = {
 struct worker_page {
     struct script payout;
     struct view_worker worker;
-    struct report_history history;
+    struct document_history history;
 };
 
 static const struct column worker_page_columns[] = {
-    INLINE(worker_page, payout, report_payee_schema),
-    NESTED("worker", worker_page, worker, report_worker_schema, NULL),
-    NESTED("history", worker_page, history, report_worker_history_schema, NULL),
+    INLINE(worker_page, payout, document_payee_schema),
+    NESTED("worker", worker_page, worker, document_worker_schema, NULL),
+    NESTED("history", worker_page, history, document_worker_history_schema, NULL),
 };
 static const struct schema worker_page_schema =
     SCHEMA(worker_page, worker_page_columns, .name = "WorkerPage");
 
-static void put_worker(const struct report_sources *sources, struct report_call *call,
+static void put_worker(const struct document_sources *sources, struct document_call *call,
                        struct sink *sink)
 {
-    const char *name = report_value(call, "name")->text;
+    const char *name = document_value(call, "name")->text;
     struct worker_page page = {.history = {&page.payout, name}};
-    if (!report_script(sources, call, "address", &page.payout))
+    if (!document_script(sources, call, "address", &page.payout))
         return;
     if (!view_find_worker(sources->view, &page.payout, name, &page.worker)) {
-        report_fail(call, 404, "name",
-                    "No worker \"%.63s\" of this address has mined here in the last 30 days.",
-                    name);
+        document_fail(call, 404, "name",
+                      "No worker \"%.63s\" of this address has mined here in the last 30 days.",
+                      name);
         return;
     }
     page.worker.payout = NULL; // the document has the address
@@ -225,7 +225,7 @@ static const struct api_parameter worker_parameters[] = {
      .meaning = "Name of the worker; without it, the one without a name."},
 };
 
-const struct report_document report_worker_document = {
+const struct document worker_document = {
     .route = {.name = "worker",
               .path = "workers/{address}",
               .summary = "One worker with its history.",

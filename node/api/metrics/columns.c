@@ -7,9 +7,8 @@
 #include "node/api/metrics/state.h"
 #include "node/base/memory.h"
 
-static const struct report_document *const documents[] = {
-    &report_status_document, &report_daemons_document, &report_chain_document,
-    &report_peers_document,  &report_dht_document,
+static const struct document *const documents[] = {
+    &status_document, &daemons_document, &chain_document, &peers_document, &dht_document,
 };
 
 struct sample {
@@ -23,7 +22,7 @@ struct samples {
     size_t count, capacity;
 };
 
-double meter_number(const struct column *column, const struct cell *cell)
+double metrics_number(const struct column *column, const struct cell *cell)
 {
     if (cell->is == CELL_SIGNED && cell->i64 < 0)
         return NAN;
@@ -91,7 +90,7 @@ static void add_cell(void *samples, const char *name, const struct column *colum
     if (column->schema == NULL && column->words != NULL) {
         add_words(samples, column, cell->is == CELL_TEXT ? cell->text : "");
     } else if (column->schema == NULL) {
-        add_number(samples, column->metric, meter_number(column, cell));
+        add_number(samples, column->metric, metrics_number(column, cell));
     } else if (column->type == COLUMN_NESTED) {
         for (size_t i = 0; i < column->schema->columns_count; i++) {
             const struct column *member = &column->schema->columns[i];
@@ -104,27 +103,27 @@ static void add_cell(void *samples, const char *name, const struct column *colum
 }
 
 // Writes the metric of samples->items[first].
-static void write_metric(struct samples *samples, size_t first, struct metrics_text *text)
+static void write_metric(struct samples *samples, size_t first, struct prometheus_text *text)
 {
     const struct column_metric *metric = samples->items[first].metric;
-    metrics_begin(text, metric->name, metric->help, metric->label);
+    prometheus_begin(text, metric->name, metric->help, metric->label);
     for (size_t i = first; i < samples->count; i++) {
         struct sample *sample = &samples->items[i];
         if (sample->metric == NULL || strcmp(sample->metric->name, metric->name) != 0)
             continue;
-        metrics_add(text, sample->label_value, sample->number);
+        prometheus_add(text, sample->label_value, sample->number);
         sample->metric = NULL;
     }
 }
 
-void meter_write_columns(const struct report_sources *sources, struct metrics_text *text)
+void metrics_write_columns(const struct document_sources *sources, struct prometheus_text *text)
 {
     static const struct sink_format format = {.cell = add_cell, .takes = has_metrics};
     struct samples samples = {.count = 0};
     for (size_t i = 0; i < sizeof(documents) / sizeof(documents[0]); i++) {
-        struct report_call call;
+        struct document_call call;
         struct sink sink = sink_make(&format, &samples, documents[i]->route.schema, sources);
-        report_call_init(&call, documents[i], API_PUBLIC);
+        document_call_init(&call, documents[i], API_PUBLIC);
         documents[i]->put(sources, &call, &sink);
     }
     for (size_t i = 0; i < samples.count; i++) {

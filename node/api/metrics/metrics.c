@@ -4,30 +4,31 @@
 #include "node/base/memory.h"
 #include "node/api/metrics/state.h"
 
-struct meter *meter_new(const struct report_sources *sources, const struct log_output *log_output)
+struct metrics *metrics_new(const struct document_sources *sources,
+                            const struct log_output *log_output)
 {
-    struct meter *meter = memory_new(1, sizeof(*meter));
-    meter->sources = sources;
-    meter->log_output = log_output;
-    meter->work_made_ms = -1;
-    return meter;
+    struct metrics *metrics = memory_new(1, sizeof(*metrics));
+    metrics->sources = sources;
+    metrics->log_output = log_output;
+    metrics->work_made_ms = -1;
+    return metrics;
 }
 
-void meter_free(struct meter *meter)
+void metrics_free(struct metrics *metrics)
 {
-    free(meter);
+    free(metrics);
 }
 
-void meter_apply(struct meter *meter, const struct event *event)
+void metrics_apply(struct metrics *metrics, const struct event *event)
 {
     if (event->kind == EVENT_TEMPLATE && event->is_new_block)
-        meter->templates_new++;
+        metrics->templates_new++;
     if (event->kind == EVENT_TEMPLATE && !event->is_new_block)
-        meter->templates_refreshed++;
+        metrics->templates_refreshed++;
     if (event->kind == EVENT_JOB)
-        meter->work_made_ms = view_now(meter->sources->view).mono.ms;
+        metrics->work_made_ms = view_now(metrics->sources->view).mono.ms;
     if (event->kind == EVENT_LINK && event->link->depth > 0) {
-        meter->reorganisations++;
-        meter->links_left += event->link->depth;
+        metrics->reorganisations++;
+        metrics->links_left += event->link->depth;
     }
 }

@@ -15,32 +15,33 @@
 #include "node/event.h"
 #include "node/io/http/server.h"
 
-struct meter;
+struct metrics;
 struct log_output;
-struct report_sources;
+struct document_sources;
 
-#define METER_CONTENT_TYPE     "text/plain; version=0.0.4; charset=utf-8"
-#define METER_SIZE_MAX         (256u << 10)
-#define METER_WORKERS_AT_ONCE  4096       // workers in one part, counted again for each metric
-#define METER_WORKERS_SIZE_MAX (4u << 20) // size limit of one part, with the longest names
+#define METRICS_CONTENT_TYPE     "text/plain; version=0.0.4; charset=utf-8"
+#define METRICS_SIZE_MAX         (256u << 10)
+#define METRICS_WORKERS_AT_ONCE  4096       // workers in one part, counted again for each metric
+#define METRICS_WORKERS_SIZE_MAX (4u << 20) // size limit of one part, with the longest names
 
-struct meter *meter_new(const struct report_sources *sources, const struct log_output *log_output);
-void meter_free(struct meter *meter);
-void meter_apply(struct meter *meter, const struct event *event);
-// Appends the text (METER_CONTENT_TYPE, less than METER_SIZE_MAX). Needs all sources.
-void meter_write(const struct meter *meter, const struct http_server_counts *http,
-                 struct buffer *out);
+struct metrics *metrics_new(const struct document_sources *sources,
+                            const struct log_output *log_output);
+void metrics_free(struct metrics *metrics);
+void metrics_apply(struct metrics *metrics, const struct event *event);
+// Appends the text (METRICS_CONTENT_TYPE, less than METRICS_SIZE_MAX). Needs all sources.
+void metrics_write(const struct metrics *metrics, const struct http_server_counts *http,
+                   struct buffer *out);
 // Appends the series with the node's name. is_private: the reader has a role.
-void meter_write_name(const struct meter *meter, bool is_private, struct buffer *out);
+void metrics_write_name(const struct metrics *metrics, bool is_private, struct buffer *out);
 
 // Where the next part of the workers' text begins. A zeroed struct is the start of the text.
-struct meter_place {
+struct metrics_place {
     size_t metric;
     struct worker_place worker;
     bool is_done;
 };
 // Appends the next part of the series of each worker, labelled with its address and name.
-void meter_write_workers(const struct report_sources *sources, struct meter_place *place,
-                         struct buffer *out);
+void metrics_write_workers(const struct document_sources *sources, struct metrics_place *place,
+                           struct buffer *out);
 
 #endif

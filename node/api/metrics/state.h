@@ -6,8 +6,8 @@
 #include "node/api/metrics/metrics.h"
 #include "node/api/documents/parts.h"
 
-struct meter {
-    const struct report_sources *sources;
+struct metrics {
+    const struct document_sources *sources;
     const struct log_output *log_output; // NULL in tests that write no log
     int64_t work_made_ms;                // on the loop's clock; -1 never
     uint64_t templates_new, templates_refreshed;
@@ -16,11 +16,11 @@ struct meter {
 
 // columns.c
 // Writes the metrics that are declared in the columns of documents.
-void meter_write_columns(const struct report_sources *sources, struct metrics_text *text);
+void metrics_write_columns(const struct document_sources *sources, struct prometheus_text *text);
 // The value of a number's metric, in its base unit; NaN if unknown.
-double meter_number(const struct column *column, const struct cell *cell);
+double metrics_number(const struct column *column, const struct cell *cell);
 
 // network.c
-void meter_write_network(const struct report_sources *sources, struct metrics_text *text);
+void metrics_write_network(const struct document_sources *sources, struct prometheus_text *text);
 
 #endif

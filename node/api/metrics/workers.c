@@ -20,8 +20,8 @@ static const struct column_metric idle_metric = {
 
 // One pass over all workers: the format wants all series of a metric together.
 struct series {
-    const struct report_sources *sources;
-    struct meter_place *place;
+    const struct document_sources *sources;
+    struct metrics_place *place;
     size_t metrics_count; // so far, also in earlier parts
     size_t workers_left;  // of this part
     const struct column_metric *metric;
@@ -39,10 +39,10 @@ static void write_number(struct buffer *out, double value)
     char *at = text + sizeof(text) - 1;
     *at = '\0';
     if (value >= 0 && value < 1e10 && floor(value) == value) {
-        uint64_t rest = (uint64_t)value;
+        uint64_t remainder = (uint64_t)value;
         do
-            *--at = (char)('0' + rest % 10);
-        while ((rest /= 10) > 0);
+            *--at = (char)('0' + remainder % 10);
+        while ((remainder /= 10) > 0);
     } else {
         at = text;
         snprintf(text, sizeof(text), "%.10g", value);
@@ -58,7 +58,7 @@ static void write_line(const struct series *series, const char *label_value, dou
     write_text(out, "{address=\"");
     write_text(out, series->address);
     write_text(out, "\",worker=\"");
-    metrics_write_label(out, series->worker);
+    prometheus_write_label(out, series->worker);
     if (series->metric->label != NULL) {
         write_text(out, "\",");
         write_text(out, series->metric->label);
@@ -78,7 +78,7 @@ static void write_cell(void *series, const char *name, const struct column *colu
     if (cell->is == CELL_TEXT)
         write_line(series, cell->text, 1);
     else
-        write_line(series, column->metric->value, meter_number(column, cell));
+        write_line(series, column->metric->value, metrics_number(column, cell));
 }
 
 static void write_shares(const struct series *series, const uint64_t shares[])
@@ -117,20 +117,20 @@ static void write_worker(void *context, const struct view_worker *worker)
 static void write_metric(struct series *series, const struct column_metric *metric,
                          const struct schema *schema, bool is_hashrate)
 {
-    struct meter_place *place = series->place;
+    struct metrics_place *place = series->place;
     if (series->metrics_count++ != place->metric || series->workers_left == 0)
         return;
     series->metric = metric;
     series->schema = schema;
     if (place->worker.payout.size == 0)
-        metrics_begin(&(struct metrics_text){.out = series->out}, metric->name, metric->help,
-                      metric->label);
+        prometheus_begin(&(struct prometheus_text){.out = series->out}, metric->name, metric->help,
+                         metric->label);
     const struct view *view = series->sources->view;
     const struct view_step step = {&place->worker, series->workers_left, view_now(view),
                                    is_hashrate};
     series->workers_left -= view_next_workers(view, &step, write_worker, series);
     if (series->workers_left > 0)
-        *place = (struct meter_place){.metric = place->metric + 1};
+        *place = (struct metrics_place){.metric = place->metric + 1};
 }
 
 // Writes the metrics of the columns of `schema`. Each pass uses a copy of the worker's schema that
@@ -154,13 +154,13 @@ static void write_columns(struct series *series, const struct schema *schema, st
     narrow->columns = NULL;
 }
 
-void meter_write_workers(const struct report_sources *sources, struct meter_place *place,
-                         struct buffer *out)
+void metrics_write_workers(const struct document_sources *sources, struct metrics_place *place,
+                           struct buffer *out)
 {
     struct series series = {
-        .sources = sources, .place = place, .workers_left = METER_WORKERS_AT_ONCE, .out = out};
+        .sources = sources, .place = place, .workers_left = METRICS_WORKERS_AT_ONCE, .out = out};
     struct schema narrow = {.columns = NULL};
-    write_columns(&series, &report_worker_schema, &narrow, &narrow);
+    write_columns(&series, &document_worker_schema, &narrow, &narrow);
     write_metric(&series, &idle_metric, NULL, false);
     write_metric(&series, &shares_metric, NULL, false);
     place->is_done = place->metric == series.metrics_count;

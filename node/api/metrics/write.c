@@ -19,7 +19,7 @@
 #include "node/view/work/work.h"
 
 struct alert_series {
-    struct metrics_text *text;
+    struct prometheus_text *text;
     // The severity that each code was last written with. Two causes can have one code.
     const char *written[PROBLEM_KINDS_COUNT + 1][COINS_COUNT];
 };
@@ -27,23 +27,24 @@ struct alert_series {
 static void add_alert(void *context, const struct view_alert *alert)
 {
     struct alert_series *series = context;
-    const struct metrics_label labels[] = {{"code", alert->code}, {"severity", alert->severity}};
+    const struct prometheus_label labels[] = {{"code", alert->code}, {"severity", alert->severity}};
     enum coin coin;
     enum problem_kind kind = view_problem_of_code(alert->code, &coin);
     const char **written = &series->written[kind][coin];
     if (*written == NULL || strcmp(*written, alert->severity) != 0)
-        metrics_add_info(series->text, labels, sizeof(labels) / sizeof(labels[0]));
+        prometheus_add_info(series->text, labels, sizeof(labels) / sizeof(labels[0]));
     *written = alert->severity;
 }
 
-static void write_alerts(const struct report_sources *sources, struct metrics_text *text)
+static void write_alerts(const struct document_sources *sources, struct prometheus_text *text)
 {
-    metrics_begin(text, "shoal_alert",
-                  "1 for each current alert, by code and severity: loss, warning or info.", NULL);
-    report_each_alert(sources, API_PUBLIC, add_alert, &(struct alert_series){.text = text});
+    prometheus_begin(text, "shoal_alert",
+                     "1 for each current alert, by code and severity: loss, warning or info.",
+                     NULL);
+    document_each_alert(sources, API_PUBLIC, add_alert, &(struct alert_series){.text = text});
 }
 
-static void write_connections(struct metrics_text *text, const struct stratum_totals *totals)
+static void write_connections(struct prometheus_text *text, const struct stratum_totals *totals)
 {
     // STRATUM_CONNECTED is not a refusal.
     static const char *const refusals[STRATUM_REFUSALS_COUNT] = {
@@ -74,36 +75,38 @@ static void write_connections(struct metrics_text *text, const struct stratum_to
         [STRATUM_CLOSE_EXTRANONCE] = "extranonce",
         [STRATUM_CLOSE_GAVE_WAY] = "gave_way",
     };
-    metrics_begin(text, "shoal_connections_refused_total",
-                  "Refused connections of miners by reason.", "reason");
+    prometheus_begin(text, "shoal_connections_refused_total",
+                     "Refused connections of miners by reason.", "reason");
     for (unsigned i = STRATUM_CONNECTED + 1; i < STRATUM_REFUSALS_COUNT; i++)
-        metrics_add(text, refusals[i], (double)totals->refusals[i]);
-    metrics_begin(text, "shoal_sessions_closed_total", "Closed connections of miners by reason.",
-                  "reason");
+        prometheus_add(text, refusals[i], (double)totals->refusals[i]);
+    prometheus_begin(text, "shoal_sessions_closed_total", "Closed connections of miners by reason.",
+                     "reason");
     for (unsigned i = 0; i < STRATUM_CLOSES_COUNT; i++)
-        metrics_add(text, closes[i], (double)totals->closes[i]);
+        prometheus_add(text, closes[i], (double)totals->closes[i]);
 }
 
-static void write_miners(const struct report_sources *sources, struct metrics_text *text)
+static void write_miners(const struct document_sources *sources, struct prometheus_text *text)
 {
     struct now now = view_now(sources->view);
     struct stratum_totals totals = view_stratum_totals(sources->view);
     struct worker_counts workers = miner_book_count_workers(sources->books->miner_book, NULL, now);
-    metrics_write(text, "shoal_miners_served",
-                  "1 while the node serves miners, 0 while it has no work for them or is drained.",
-                  totals.is_paused ? 0 : 1);
-    metrics_begin(text, "shoal_workers",
-                  "Workers of this node's miners by state, as the dashboard shows it.", "state");
+    prometheus_write(
+        text, "shoal_miners_served",
+        "1 while the node serves miners, 0 while it has no work for them or is drained.",
+        totals.is_paused ? 0 : 1);
+    prometheus_begin(text, "shoal_workers",
+                     "Workers of this node's miners by state, as the dashboard shows it.", "state");
     for (unsigned i = 0; i < WORKER_STATES_COUNT; i++)
-        metrics_add(text, worker_state_text((enum worker_state)i), (double)workers.of[i]);
+        prometheus_add(text, worker_state_text((enum worker_state)i), (double)workers.of[i]);
     write_connections(text, &totals);
-    metrics_write(text, "shoal_lines_total", "Lines received from miners.", (double)totals.lines);
-    metrics_write(text, "shoal_junk_lines_total", "Received lines that are not Stratum.",
-                  (double)totals.lines_junk);
+    prometheus_write(text, "shoal_lines_total", "Lines received from miners.",
+                     (double)totals.lines);
+    prometheus_write(text, "shoal_junk_lines_total", "Received lines that are not Stratum.",
+                     (double)totals.lines_junk);
 }
 
 // NaN without a template.
-static double template_age_s(const struct report_sources *sources, enum coin coin,
+static double template_age_s(const struct document_sources *sources, enum coin coin,
                              const struct backend_view *daemons)
 {
     struct view_borrowing borrowing;
@@ -113,49 +116,49 @@ static double template_age_s(const struct report_sources *sources, enum coin coi
     return daemons->has_work ? (double)daemons->template_age_ms / 1e3 : NAN;
 }
 
-static void write_template(const struct meter *meter, const struct backend_view *view,
-                           struct metrics_text *text)
+static void write_template(const struct metrics *metrics, const struct backend_view *view,
+                           struct prometheus_text *text)
 {
-    struct view_work work = view_work(meter->sources->view);
+    struct view_work work = view_work(metrics->sources->view);
     const struct block_template *made = work.templates[COIN_OWN];
-    int64_t now_ms = view_now(meter->sources->view).mono.ms;
-    bool has_work = work.is_served && meter->work_made_ms >= 0;
-    metrics_begin(text, "shoal_templates_total",
-                  "Templates from the daemons: for a new block, or refreshed transactions.",
-                  "kind");
-    metrics_add(text, "new_block", (double)meter->templates_new);
-    metrics_add(text, "refresh", (double)meter->templates_refreshed);
-    metrics_write(text, "shoal_template_height",
-                  "Height of the block being mined; NaN without a template.",
-                  made != NULL ? (double)made->height : NAN);
-    metrics_write(text, "shoal_template_age_seconds",
-                  "Time since the current template was requested; NaN without one.",
-                  made != NULL ? template_age_s(meter->sources, COIN_OWN, view) : NAN);
-    metrics_write(text, "shoal_template_transactions",
-                  "Transactions in the template; NaN without one, or if it is borrowed.",
-                  made != NULL && !block_template_is_borrowed(made) ? (double)made->txs_count
-                                                                    : NAN);
-    metrics_write(text, "shoal_template_value_sats",
-                  "Value of the block being mined, in satoshi; NaN without a template.",
-                  made != NULL ? (double)made->coinbase_value : NAN);
-    metrics_write(text, "shoal_work_age_seconds",
-                  "Time since miners received new work; NaN without work.",
-                  has_work ? (double)(now_ms - meter->work_made_ms) / 1e3 : NAN);
-    metrics_write(text, "shoal_work_behind_seconds",
-                  "Time since a new block appeared that has no work yet; 0 if there is work.",
-                  (double)work.behind_ms / 1e3);
+    int64_t now_ms = view_now(metrics->sources->view).mono.ms;
+    bool has_work = work.is_served && metrics->work_made_ms >= 0;
+    prometheus_begin(text, "shoal_templates_total",
+                     "Templates from the daemons: for a new block, or refreshed transactions.",
+                     "kind");
+    prometheus_add(text, "new_block", (double)metrics->templates_new);
+    prometheus_add(text, "refresh", (double)metrics->templates_refreshed);
+    prometheus_write(text, "shoal_template_height",
+                     "Height of the block being mined; NaN without a template.",
+                     made != NULL ? (double)made->height : NAN);
+    prometheus_write(text, "shoal_template_age_seconds",
+                     "Time since the current template was requested; NaN without one.",
+                     made != NULL ? template_age_s(metrics->sources, COIN_OWN, view) : NAN);
+    prometheus_write(text, "shoal_template_transactions",
+                     "Transactions in the template; NaN without one, or if it is borrowed.",
+                     made != NULL && !block_template_is_borrowed(made) ? (double)made->txs_count
+                                                                       : NAN);
+    prometheus_write(text, "shoal_template_value_sats",
+                     "Value of the block being mined, in satoshi; NaN without a template.",
+                     made != NULL ? (double)made->coinbase_value : NAN);
+    prometheus_write(text, "shoal_work_age_seconds",
+                     "Time since miners received new work; NaN without work.",
+                     has_work ? (double)(now_ms - metrics->work_made_ms) / 1e3 : NAN);
+    prometheus_write(text, "shoal_work_behind_seconds",
+                     "Time since a new block appeared that has no work yet; 0 if there is work.",
+                     (double)work.behind_ms / 1e3);
 }
 
 static void write_ready(const struct backend_view *view, const char *name, const char *help,
-                        struct metrics_text *text)
+                        struct prometheus_text *text)
 {
-    metrics_begin(text, name, help, "daemon");
+    prometheus_begin(text, name, help, "daemon");
     for (size_t i = 0; i < view->daemons_count; i++)
-        metrics_add(text, (const char[]){(char)('1' + i), '\0'},
-                    view->daemons[i].state == DAEMON_READY ? 1 : 0);
+        prometheus_add(text, (const char[]){(char)('1' + i), '\0'},
+                       view->daemons[i].state == DAEMON_READY ? 1 : 0);
 }
 
-static void write_daemons(const struct backend_view *view, struct metrics_text *text)
+static void write_daemons(const struct backend_view *view, struct prometheus_text *text)
 {
     static const char *const states[] = {[DAEMON_CHECKING] = "checking",
                                          [DAEMON_READY] = "ready",
@@ -167,22 +170,22 @@ static void write_daemons(const struct backend_view *view, struct metrics_text *
         by_state[view->daemons[i].state]++;
         too_old += error_is_set(&view->daemons[i].warning) ? 1 : 0;
     }
-    metrics_begin(text, "shoal_daemons", "Coin daemons by state.", "state");
+    prometheus_begin(text, "shoal_daemons", "Coin daemons by state.", "state");
     for (unsigned i = 0; i <= DAEMON_DOWN; i++)
-        metrics_add(text, states[i], by_state[i]);
+        prometheus_add(text, states[i], by_state[i]);
     write_ready(view, "shoal_daemon_ready",
                 "1 if the daemon can supply work; numbered in the order of the configuration.",
                 text);
-    metrics_write(text, "shoal_daemons_too_old",
-                  "Coin daemons that lack consensus rules of their chain.", too_old);
-    metrics_write(text, "shoal_block_submissions_open",
-                  "Block submissions without an answer, counted per block and daemon.",
-                  (double)view->submissions_count);
+    prometheus_write(text, "shoal_daemons_too_old",
+                     "Coin daemons that lack consensus rules of their chain.", too_old);
+    prometheus_write(text, "shoal_block_submissions_open",
+                     "Block submissions without an answer, counted per block and daemon.",
+                     (double)view->submissions_count);
 }
 
 // Found blocks of one coin by fate, and accepted ones by state.
-static void write_blocks(const struct report_sources *sources, enum coin coin,
-                         const char *const metrics[3][2], struct metrics_text *text)
+static void write_blocks(const struct document_sources *sources, enum coin coin,
+                         const char *const block_metrics[3][2], struct prometheus_text *text)
 {
     // Blocks without an answer follow after the fates.
     static const char *const fates[] = {
@@ -205,42 +208,42 @@ static void write_blocks(const struct report_sources *sources, enum coin coin,
         enum block_state state = block_is_disputed(block) ? BLOCK_PENDING : block->state;
         by_state[is_due ? BLOCK_IN_CHAIN : state] += block_is_taken(block) ? 1 : 0;
     }
-    metrics_begin(text, metrics[0][0], metrics[0][1], "fate");
+    prometheus_begin(text, block_metrics[0][0], block_metrics[0][1], "fate");
     for (unsigned i = 0; i <= BLOCK_UNREACHABLE + 1; i++)
-        metrics_add(text, fates[i], by_fate[i]);
-    metrics_begin(text, metrics[1][0], metrics[1][1], "place");
+        prometheus_add(text, fates[i], by_fate[i]);
+    prometheus_begin(text, block_metrics[1][0], block_metrics[1][1], "place");
     for (unsigned i = 0; i <= BLOCK_PENDING; i++)
-        metrics_add(text, states[i], by_state[i]);
+        prometheus_add(text, states[i], by_state[i]);
     unsigned by_loss[LOSS_STALE + 1] = {0};
     blocks = ledger_blocks(sources->books->ledger, coin);
     for (size_t i = 0; i < blocks.count; i++)
         by_loss[blocks.items[i]->loss.verdict] += block_is_listed_as_lost(blocks.items[i]) ? 1 : 0;
-    metrics_begin(text, metrics[2][0], metrics[2][1], "loss");
+    prometheus_begin(text, block_metrics[2][0], block_metrics[2][1], "loss");
     for (enum block_loss loss = LOSS_UNKNOWN; loss <= LOSS_STALE; loss++)
-        metrics_add(text, block_loss_text(loss), by_loss[loss]);
+        prometheus_add(text, block_loss_text(loss), by_loss[loss]);
 }
 
-// `metrics` has name and help of the state, the age and the answers.
-static void write_self_check(const struct report_sources *sources, enum coin coin,
-                             const char *const metrics[3][2], struct metrics_text *text)
+// `block_metrics` has name and help of the state, the age and the answers.
+static void write_self_check(const struct document_sources *sources, enum coin coin,
+                             const char *const block_metrics[3][2], struct prometheus_text *text)
 {
     struct view_self_check check = view_self_check(sources->view, coin);
     int64_t age_ms = view_now(sources->view).wall.ms - check.checked_at.ms;
-    metrics_begin(text, metrics[0][0], metrics[0][1], "state");
+    prometheus_begin(text, block_metrics[0][0], block_metrics[0][1], "state");
     for (size_t i = 0; i < VIEW_SELF_CHECK_STATES_COUNT; i++)
-        metrics_add(text, view_self_check_states[i],
-                    strcmp(check.state, view_self_check_states[i]) == 0 ? 1 : 0);
-    metrics_write(text, metrics[1][0], metrics[1][1],
-                  check.is_answered ? (double)age_ms / 1e3 : NAN);
-    metrics_begin(text, metrics[2][0], metrics[2][1], "answer");
-    metrics_add(text, "valid", (double)check.valid_count);
-    metrics_add(text, "refused", (double)check.refused_count);
-    metrics_add(text, "inconclusive", (double)check.inconclusive_count);
+        prometheus_add(text, view_self_check_states[i],
+                       strcmp(check.state, view_self_check_states[i]) == 0 ? 1 : 0);
+    prometheus_write(text, block_metrics[1][0], block_metrics[1][1],
+                     check.is_answered ? (double)age_ms / 1e3 : NAN);
+    prometheus_begin(text, block_metrics[2][0], block_metrics[2][1], "answer");
+    prometheus_add(text, "valid", (double)check.valid_count);
+    prometheus_add(text, "refused", (double)check.refused_count);
+    prometheus_add(text, "inconclusive", (double)check.inconclusive_count);
 }
 
-static void write_work(const struct meter *meter, struct metrics_text *text)
+static void write_work(const struct metrics *metrics, struct prometheus_text *text)
 {
-    static const char *const metrics[3][2] = {
+    static const char *const block_metrics[3][2] = {
         {"shoal_blocks",
          "Blocks found by this node's miners by the daemons' answer; open: no answer yet."},
         {"shoal_blocks_placed", "Accepted blocks by their current place in the coin's chain."},
@@ -250,17 +253,17 @@ static void write_work(const struct meter *meter, struct metrics_text *text)
         {"shoal_self_check_age_seconds", "Time since its last result; NaN before the first."},
         {"shoal_self_check_answers_total", "Test blocks by the daemon's answer."}};
     struct view_daemons daemons;
-    view_daemons(meter->sources->view, COIN_OWN, &daemons);
-    write_template(meter, &daemons.backend, text);
+    view_daemons(metrics->sources->view, COIN_OWN, &daemons);
+    write_template(metrics, &daemons.backend, text);
     write_daemons(&daemons.backend, text);
-    write_blocks(meter->sources, COIN_OWN, metrics, text);
-    write_self_check(meter->sources, COIN_OWN, checks, text);
+    write_blocks(metrics->sources, COIN_OWN, block_metrics, text);
+    write_self_check(metrics->sources, COIN_OWN, checks, text);
 }
 
 // Only in pools with an auxiliary chain.
-static void write_aux(const struct report_sources *sources, struct metrics_text *text)
+static void write_aux(const struct document_sources *sources, struct prometheus_text *text)
 {
-    static const char *const metrics[3][2] = {
+    static const char *const block_metrics[3][2] = {
         {"shoal_aux_blocks", "The same by the daemons' answer; open: no answer yet."},
         {"shoal_aux_blocks_placed", "Accepted ones by their current place in the auxiliary chain."},
         {"shoal_aux_blocks_lost", "Lost auxiliary blocks of the whole pool by their cause."}};
@@ -273,64 +276,65 @@ static void write_aux(const struct report_sources *sources, struct metrics_text 
     struct view_daemons daemons;
     view_daemons(sources->view, COIN_AUX, &daemons);
     const struct backend_view *view = &daemons.backend;
-    metrics_write(text, "shoal_aux_template_height",
-                  "Height of the next block of the auxiliary chain; NaN without a template.",
-                  newest == NULL ? NAN : (double)newest->height);
-    metrics_write(text, "shoal_aux_template_value_sats",
-                  "Value of that block in base units; NaN without a template.",
-                  newest == NULL ? NAN : (double)newest->coinbase_value);
-    metrics_write(text, "shoal_aux_template_age_seconds",
-                  "Time since its template was requested; NaN without a template.",
-                  template_age_s(sources, COIN_AUX, view));
-    metrics_write(text, "shoal_aux_payouts", "Payouts of that block; NaN without work.",
-                  next.has_work ? (double)next.outputs_count : NAN);
-    metrics_write(text, "shoal_aux_daemons_ready", "Auxiliary daemons that can supply work.",
-                  (double)view->ready_count);
+    prometheus_write(text, "shoal_aux_template_height",
+                     "Height of the next block of the auxiliary chain; NaN without a template.",
+                     newest == NULL ? NAN : (double)newest->height);
+    prometheus_write(text, "shoal_aux_template_value_sats",
+                     "Value of that block in base units; NaN without a template.",
+                     newest == NULL ? NAN : (double)newest->coinbase_value);
+    prometheus_write(text, "shoal_aux_template_age_seconds",
+                     "Time since its template was requested; NaN without a template.",
+                     template_age_s(sources, COIN_AUX, view));
+    prometheus_write(text, "shoal_aux_payouts", "Payouts of that block; NaN without work.",
+                     next.has_work ? (double)next.outputs_count : NAN);
+    prometheus_write(text, "shoal_aux_daemons_ready", "Auxiliary daemons that can supply work.",
+                     (double)view->ready_count);
     write_ready(view, "shoal_aux_daemon_ready", "1 if the auxiliary daemon can supply work.", text);
-    metrics_write(text, "shoal_aux_blocks_found_total",
-                  "Auxiliary blocks found by this node's miners, also before a restart.",
-                  (double)ledger_count_found(sources->books->ledger, COIN_AUX, false));
-    write_blocks(sources, COIN_AUX, metrics, text);
+    prometheus_write(text, "shoal_aux_blocks_found_total",
+                     "Auxiliary blocks found by this node's miners, also before a restart.",
+                     (double)ledger_count_found(sources->books->ledger, COIN_AUX, false));
+    write_blocks(sources, COIN_AUX, block_metrics, text);
     write_self_check(sources, COIN_AUX, checks, text);
 }
 
-static void write_chain(const struct meter *meter, struct metrics_text *text)
+static void write_chain(const struct metrics *metrics, struct prometheus_text *text)
 {
-    const struct report_sources *sources = meter->sources;
+    const struct document_sources *sources = metrics->sources;
     struct link_view tip;
     sharechain_tip(sources->sharechain, &tip);
     double now_s = (double)view_now(sources->view).wall.ms / 1e3;
-    metrics_write(text, "shoal_chain_tip_age_seconds",
-                  "Time since the timestamp of the best link; NaN before the first link.",
-                  tip.height > 0 ? fmax(now_s - tip.time, 0) : NAN);
-    metrics_write(text, "shoal_chain_spacing_seconds", "Target time between links.",
-                  sources->pool->link_spacing);
-    metrics_write(text, "shoal_chain_root_height",
-                  "Height of the oldest link that is stored completely.",
-                  sharechain_root_height(sources->sharechain));
-    metrics_write(text, "shoal_chain_reorganisations_total",
-                  "Reorganisations: switches to a branch with more work.",
-                  (double)meter->reorganisations);
-    metrics_write(text, "shoal_chain_links_left_total",
-                  "Links removed from the best chain by reorganisations.",
-                  (double)meter->links_left);
-    metrics_write(text, "shoal_store_committed_bytes_total",
-                  "Data written to disk, without the overhead of database pages.",
-                  (double)view_times(sources->view).committed_bytes);
+    prometheus_write(text, "shoal_chain_tip_age_seconds",
+                     "Time since the timestamp of the best link; NaN before the first link.",
+                     tip.height > 0 ? fmax(now_s - tip.time, 0) : NAN);
+    prometheus_write(text, "shoal_chain_spacing_seconds", "Target time between links.",
+                     sources->pool->link_spacing);
+    prometheus_write(text, "shoal_chain_root_height",
+                     "Height of the oldest link that is stored completely.",
+                     sharechain_root_height(sources->sharechain));
+    prometheus_write(text, "shoal_chain_reorganisations_total",
+                     "Reorganisations: switches to a branch with more work.",
+                     (double)metrics->reorganisations);
+    prometheus_write(text, "shoal_chain_links_left_total",
+                     "Links removed from the best chain by reorganisations.",
+                     (double)metrics->links_left);
+    prometheus_write(text, "shoal_store_committed_bytes_total",
+                     "Data written to disk, without the overhead of database pages.",
+                     (double)view_times(sources->view).committed_bytes);
 }
 
-static void write_web(const struct http_server_counts *http, struct metrics_text *text)
+static void write_web(const struct http_server_counts *http, struct prometheus_text *text)
 {
-    metrics_write(text, "shoal_http_connections", "Connections to the dashboard and the API.",
-                  (double)http->connections);
-    metrics_write(text, "shoal_http_streams", "Connections that receive live events.",
-                  (double)http->streams);
-    metrics_write(text, "shoal_http_requests_total", "Requests to the dashboard and the API.",
-                  (double)http->requests);
-    metrics_write(text, "shoal_http_refused_total", "Connections refused because of a limit.",
-                  (double)http->refused);
-    metrics_write(text, "shoal_http_streams_dropped_total",
-                  "Event streams closed because the client was too slow.", (double)http->dropped);
+    prometheus_write(text, "shoal_http_connections", "Connections to the dashboard and the API.",
+                     (double)http->connections);
+    prometheus_write(text, "shoal_http_streams", "Connections that receive live events.",
+                     (double)http->streams);
+    prometheus_write(text, "shoal_http_requests_total", "Requests to the dashboard and the API.",
+                     (double)http->requests);
+    prometheus_write(text, "shoal_http_refused_total", "Connections refused because of a limit.",
+                     (double)http->refused);
+    prometheus_write(text, "shoal_http_streams_dropped_total",
+                     "Event streams closed because the client was too slow.",
+                     (double)http->dropped);
 }
 
 // The process, with the standard names of Prometheus client libraries.
@@ -352,7 +356,7 @@ static double count_files(void)
     return count;
 }
 
-static void write_process(const struct meter *meter, struct metrics_text *text)
+static void write_process(const struct metrics *metrics, struct prometheus_text *text)
 {
     struct rusage usage = {0};
     struct rlimit limit = {0};
@@ -367,35 +371,35 @@ static void write_process(const struct meter *meter, struct metrics_text *text)
     // The first two numbers of statm are pages of virtual and resident memory.
     double page_size = is_read ? (double)sysconf(_SC_PAGESIZE) : NAN;
     double virtual = (double)strtoull(at, &at, 10) * page_size;
-    metrics_write(text, "process_cpu_seconds_total", "Processor time used, user and system.",
-                  (double)(usage.ru_utime.tv_sec + usage.ru_stime.tv_sec) +
-                      (double)(usage.ru_utime.tv_usec + usage.ru_stime.tv_usec) / 1e6);
-    metrics_write(text, "process_resident_memory_bytes", "Resident memory.",
-                  (double)strtoull(at, NULL, 10) * page_size);
-    metrics_write(text, "process_virtual_memory_bytes", "Virtual memory.", virtual);
-    metrics_write(text, "process_open_fds", "Open files and sockets.", count_files());
-    metrics_write(text, "process_max_fds", "Limit of open files and sockets.",
-                  has_limit ? (double)limit.rlim_cur : NAN);
-    metrics_write(text, "process_start_time_seconds",
-                  "Start time of the process, in seconds since 1970.",
-                  (double)view_node(meter->sources->view).started.ms / 1e3);
-    const struct metrics_label build[] = {{"version", SHOAL_VERSION}, {"commit", commit_id}};
-    metrics_write_info(text, "shoal_build_info",
-                       "1, with the version and the commit of the program as labels.", build,
-                       sizeof(build) / sizeof(build[0]));
-    metrics_begin(text, "shoal_pool_info", "1, with the name of the pool as label.", "pool");
-    metrics_add(text, meter->sources->pool->name, 1);
-    metrics_write(text, "shoal_log_lines_dropped_total",
-                  "Log lines dropped because the output was not read.",
-                  meter->log_output == NULL ? 0 : (double)log_output_dropped(meter->log_output));
+    prometheus_write(text, "process_cpu_seconds_total", "Processor time used, user and system.",
+                     (double)(usage.ru_utime.tv_sec + usage.ru_stime.tv_sec) +
+                         (double)(usage.ru_utime.tv_usec + usage.ru_stime.tv_usec) / 1e6);
+    prometheus_write(text, "process_resident_memory_bytes", "Resident memory.",
+                     (double)strtoull(at, NULL, 10) * page_size);
+    prometheus_write(text, "process_virtual_memory_bytes", "Virtual memory.", virtual);
+    prometheus_write(text, "process_open_fds", "Open files and sockets.", count_files());
+    prometheus_write(text, "process_max_fds", "Limit of open files and sockets.",
+                     has_limit ? (double)limit.rlim_cur : NAN);
+    prometheus_write(text, "process_start_time_seconds",
+                     "Start time of the process, in seconds since 1970.",
+                     (double)view_node(metrics->sources->view).started.ms / 1e3);
+    const struct prometheus_label build[] = {{"version", SHOAL_VERSION}, {"commit", commit_id}};
+    prometheus_write_info(text, "shoal_build_info",
+                          "1, with the version and the commit of the program as labels.", build,
+                          sizeof(build) / sizeof(build[0]));
+    prometheus_begin(text, "shoal_pool_info", "1, with the name of the pool as label.", "pool");
+    prometheus_add(text, metrics->sources->pool->name, 1);
+    prometheus_write(
+        text, "shoal_log_lines_dropped_total", "Log lines dropped because the output was not read.",
+        metrics->log_output == NULL ? 0 : (double)log_output_dropped(metrics->log_output));
 }
 
-static void write_stages(const struct meter *meter, struct metrics_text *text)
+static void write_stages(const struct metrics *metrics, struct prometheus_text *text)
 {
-    const struct view_times times = view_times(meter->sources->view);
+    const struct view_times times = view_times(metrics->sources->view);
     // A stage without a name is a further value of the label before it.
     const struct {
-        const struct metrics_histogram *histogram;
+        const struct prometheus_histogram *histogram;
         const char *name, *help, *label, *value;
     } stages[] = {
         {times.submit, "shoal_submit_answer_seconds",
@@ -416,45 +420,45 @@ static void write_stages(const struct meter *meter, struct metrics_text *text)
     };
     for (size_t i = 0; i < sizeof(stages) / sizeof(stages[0]); i++) {
         if (stages[i].name != NULL)
-            metrics_begin_histogram(text, stages[i].name, stages[i].help, stages[i].label);
-        metrics_add_histogram(text, stages[i].value, stages[i].histogram);
+            prometheus_begin_histogram(text, stages[i].name, stages[i].help, stages[i].label);
+        prometheus_add_histogram(text, stages[i].value, stages[i].histogram);
     }
 }
 
-static void write_traces(const struct exporter *exporter, struct metrics_text *text)
+static void write_traces(const struct exporter *exporter, struct prometheus_text *text)
 {
     struct exporter_counts counts =
         exporter == NULL ? (struct exporter_counts){0} : exporter_counts(exporter);
-    metrics_write(text, "shoal_traces_sent_total", "Traces that the collector has accepted.",
-                  (double)counts.sent);
-    metrics_write(text, "shoal_traces_dropped_total",
-                  "Traces dropped because the collector was slow, down, or refused them.",
-                  (double)counts.dropped);
+    prometheus_write(text, "shoal_traces_sent_total", "Traces that the collector has accepted.",
+                     (double)counts.sent);
+    prometheus_write(text, "shoal_traces_dropped_total",
+                     "Traces dropped because the collector was slow, down, or refused them.",
+                     (double)counts.dropped);
 }
 
-void meter_write(const struct meter *meter, const struct http_server_counts *http,
-                 struct buffer *out)
+void metrics_write(const struct metrics *metrics, const struct http_server_counts *http,
+                   struct buffer *out)
 {
-    struct metrics_text text = {.out = out};
-    meter_write_columns(meter->sources, &text);
-    write_alerts(meter->sources, &text);
-    write_miners(meter->sources, &text);
-    write_work(meter, &text);
-    write_chain(meter, &text);
-    meter_write_network(meter->sources, &text);
+    struct prometheus_text text = {.out = out};
+    metrics_write_columns(metrics->sources, &text);
+    write_alerts(metrics->sources, &text);
+    write_miners(metrics->sources, &text);
+    write_work(metrics, &text);
+    write_chain(metrics, &text);
+    metrics_write_network(metrics->sources, &text);
     write_web(http, &text);
-    write_process(meter, &text);
-    write_stages(meter, &text);
-    write_traces(meter->sources->exporter, &text);
-    if (meter->sources->pool->aux_chain != NULL)
-        write_aux(meter->sources, &text);
+    write_process(metrics, &text);
+    write_stages(metrics, &text);
+    write_traces(metrics->sources->exporter, &text);
+    if (metrics->sources->pool->aux_chain != NULL)
+        write_aux(metrics->sources, &text);
 }
 
-void meter_write_name(const struct meter *meter, bool is_private, struct buffer *out)
+void metrics_write_name(const struct metrics *metrics, bool is_private, struct buffer *out)
 {
-    struct metrics_text text = {.out = out};
+    struct prometheus_text text = {.out = out};
     char name[CONFIG_NODE_NAME_SIZE];
-    view_node_name(meter->sources->view, is_private, name);
-    metrics_begin(&text, "shoal_node_info", "1, with the name of the node as label.", "node");
-    metrics_add(&text, name, 1);
+    view_node_name(metrics->sources->view, is_private, name);
+    prometheus_begin(&text, "shoal_node_info", "1, with the name of the node as label.", "node");
+    prometheus_add(&text, name, 1);
 }

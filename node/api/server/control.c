@@ -17,12 +17,12 @@
 #define LINE_SIZE_MAX   4096
 #define INPUT_SIZE_MAX  (1u << 17) // a line, and one read of the connection
 #define CONNECTIONS_MAX 256
-#define UNREAD_MAX      (2u * REPORT_SIZE_MAX) // bytes of all answers that clients have not read
+#define UNREAD_MAX      (2u * DOCUMENT_SIZE_MAX) // bytes of all answers that clients have not read
 #define IDLE_MS         60000
 
 struct control {
-    struct node_operate *operate;
-    struct report_queue *queue;
+    struct node_actions *actions;
+    struct document_queue *queue;
     struct net_listener *listener;
     TAILQ_HEAD(control_clients, control_client) clients; // most recently active first
     size_t clients_count;
@@ -38,15 +38,15 @@ struct control_client {
     bool is_waiting; // for the answer of a task, or for the disk; input is not read meanwhile
     bool is_ended;   // closed by the node; ignore further input
     struct buffer input;
-    struct report_wait wait;
+    struct document_wait wait;
 };
 
 static void client_forget(struct control_client *client)
 {
     assert(client->control != NULL);
-    backup_end(client->control->operate, client->number);
-    report_queue_remove(client->control->queue, &client->wait);
-    report_progress_clear(&client->wait.progress);
+    backup_end(client->control->actions, client->number);
+    document_queue_remove(client->control->queue, &client->wait);
+    document_progress_clear(&client->wait.progress);
     TAILQ_REMOVE(&client->control->clients, client, link);
     client->control->clients_count--;
     client->control = NULL;
@@ -55,7 +55,7 @@ static void client_forget(struct control_client *client)
 static void client_is_active(struct control_client *client)
 {
     struct control *control = client->control;
-    struct now now = net_loop_now(control->operate->core->loop);
+    struct now now = net_loop_now(control->actions->core->loop);
     TAILQ_REMOVE(&control->clients, client, link);
     TAILQ_INSERT_HEAD(&control->clients, client, link);
     net_timer_start(client->idle, mono_after(now.mono, IDLE_MS));
@@ -137,9 +137,9 @@ static void on_answer(struct access_task *task)
 static bool answer_document(struct control_client *client)
 {
     struct buffer out;
-    buffer_init(&out, REPORT_SIZE_MAX);
+    buffer_init(&out, DOCUMENT_SIZE_MAX);
     bool is_answered =
-        control_documents_answer(client->control->operate->sources, client->input.data,
+        control_documents_answer(client->control->actions->sources, client->input.data,
                                  line_size(client), &client->wait.progress, &out) != FOUND_LATER;
     if (is_answered) {
         remove_line(client);
@@ -162,8 +162,8 @@ static void refuse_document(void *context, const struct api_problem *problem)
 {
     struct control_client *client = context;
     struct buffer out;
-    buffer_init(&out, REPORT_SIZE_MAX);
-    report_progress_clear(&client->wait.progress);
+    buffer_init(&out, DOCUMENT_SIZE_MAX);
+    document_progress_clear(&client->wait.progress);
     api_problem_write(problem->detail.text, &out);
     remove_line(client);
     client_is_active(client);
@@ -178,17 +178,17 @@ static void answer(struct control_client *client)
     struct api_problem problem;
     const struct access_caller caller = {
         .answer = on_answer, .context = control, .ticket = client->number};
-    client->is_waiting = operate_answer(control->operate, (const char *)client->input.data,
-                                        line_size(client), &caller);
+    client->is_waiting = action_answer(control->actions, (const char *)client->input.data,
+                                       line_size(client), &caller);
     if (client->is_waiting) {
         remove_line(client);
         return;
     }
-    client->wait = (struct report_wait){
+    client->wait = (struct document_wait){
         .repeat = repeat_document, .refuse = refuse_document, .context = client, .role = API_ADMIN};
     if (answer_document(client))
         return;
-    client->is_waiting = report_queue_add(control->queue, &client->wait, &problem);
+    client->is_waiting = document_queue_add(control->queue, &client->wait, &problem);
     assert(client->is_waiting);
 }
 
@@ -279,7 +279,7 @@ static void on_accepted(void *context, struct net_connection *connection)
     client->number = control->last_number;
     client->connection = connection;
     buffer_init(&client->input, INPUT_SIZE_MAX);
-    client->idle = net_timer_new(control->operate->core->loop, on_idle, client);
+    client->idle = net_timer_new(control->actions->core->loop, on_idle, client);
     if (control->clients_count >= CONNECTIONS_MAX)
         client_drop(TAILQ_LAST(&control->clients, control_clients));
     TAILQ_INSERT_HEAD(&control->clients, client, link);
@@ -288,24 +288,24 @@ static void on_accepted(void *context, struct net_connection *connection)
     net_connection_begin(connection, &client_events, client);
 }
 
-struct control *control_new(struct node_operate *operate, struct report_queue *queue,
+struct control *control_new(struct node_actions *actions, struct document_queue *queue,
                             struct error *error)
 {
     struct control *control = memory_new(1, sizeof(*control));
     char address[CONFIG_TEXT_SIZE + 32];
     struct error reason;
-    snprintf(address, sizeof(address), "unix:%s/control.sock", operate->config->data);
+    snprintf(address, sizeof(address), "unix:%s/control.sock", actions->config->data);
     struct net_listen_options options = {
         .address = address,
-        .send_bytes_max = REPORT_SIZE_MAX + LINE_SIZE_MAX,
+        .send_bytes_max = DOCUMENT_SIZE_MAX + LINE_SIZE_MAX,
         .accepted = on_accepted,
         .context = control,
-        .log = operate->core->log,
+        .log = actions->core->log,
     };
-    control->operate = operate;
+    control->actions = actions;
     control->queue = queue;
     TAILQ_INIT(&control->clients);
-    control->listener = net_listener_open(operate->core->loop, &options, &reason);
+    control->listener = net_listener_open(actions->core->loop, &options, &reason);
     if (control->listener != NULL)
         return control;
     error_set(error, "data: cannot open the control socket: %s", reason.text);

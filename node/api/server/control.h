@@ -8,11 +8,11 @@
 #include "node/base/error.h"
 
 struct control;
-struct node_operate;
-struct report_queue;
+struct node_actions;
+struct document_queue;
 
 // NULL with an error.
-struct control *control_new(struct node_operate *operate, struct report_queue *queue,
+struct control *control_new(struct node_actions *actions, struct document_queue *queue,
                             struct error *error);
 void control_free(struct control *control); // NULL is allowed
 

@@ -50,7 +50,7 @@ static const struct schema route_schema = SCHEMA(route_row, route_columns);
 
 static void put_routes(struct sink *sink, const void *parent)
 {
-    const struct report_sources *sources = sink->context;
+    const struct document_sources *sources = sink->context;
     const struct api_route *route;
     (void)parent;
     if (sources->config->http_listen[0] == '\0')
@@ -65,15 +65,15 @@ static void put_routes(struct sink *sink, const void *parent)
 static const struct column routes_columns[] = {
     LIST("routes", put_routes, route_schema, "Empty without an HTTP server."),
 };
-static const struct schema routes_schema = SCHEMA(report_call, routes_columns);
+static const struct schema routes_schema = SCHEMA(document_call, routes_columns);
 
 // It describes the server, so it is not in the table of the node's documents, which lies below it.
-static const struct report_document routes_document = {
+static const struct document routes_document = {
     .route = {.name = "routes", .summary = "What the HTTP API accepts.", .schema = &routes_schema},
 };
 
 // Sets a parameter from a member of the request.
-static bool set_member(struct report_call *call, struct json_value member)
+static bool set_member(struct document_call *call, struct json_value member)
 {
     const char *name_text, *text;
     size_t name_size, size;
@@ -83,17 +83,17 @@ static bool set_member(struct report_call *call, struct json_value member)
     if (strcmp(name, "command") == 0)
         return true;
     if (json_to_text(member, value, sizeof(value)))
-        return report_set(call, name, value, strlen(value));
+        return document_set(call, name, value, strlen(value));
     json_raw(member, &text, &size);
-    return report_set(call, name, text, size);
+    return document_set(call, name, text, size);
 }
 
 static void write_unknown(struct buffer *out)
 {
     char known[512] = "";
     size_t used = 0;
-    const struct report_document *document;
-    for (size_t i = 0; (document = report_get(i)) != NULL && used < sizeof(known); i++) {
+    const struct document *document;
+    for (size_t i = 0; (document = document_get(i)) != NULL && used < sizeof(known); i++) {
         if (document->write_csv != NULL)
             continue;
         int added = snprintf(known + used, sizeof(known) - used, "%s%s", i == 0 ? "" : ", ",
@@ -106,35 +106,35 @@ static void write_unknown(struct buffer *out)
     api_problem_write(text, out);
 }
 
-static enum found answer_root(const struct report_sources *sources, struct json_value root,
-                              struct report_progress *progress, struct buffer *out)
+static enum found answer_root(const struct document_sources *sources, struct json_value root,
+                              struct document_progress *progress, struct buffer *out)
 {
     char name[32];
-    struct report_call call;
+    struct document_call call;
     if (!json_is_object(root) || !json_to_text(json_get(root, "command"), name, sizeof(name))) {
         api_problem_write("invalid request: send an object such as {\"command\":\"status\"}", out);
         return FOUND_NO;
     }
-    const struct report_document *document =
-        strcmp(name, routes_document.route.name) == 0 ? &routes_document : report_find(name);
+    const struct document *document =
+        strcmp(name, routes_document.route.name) == 0 ? &routes_document : document_find(name);
     if (document == NULL || document->write_csv != NULL) {
         write_unknown(out);
         return FOUND_NO;
     }
     // The permissions of the socket admit only the owner of the node.
-    report_call_init(&call, document, API_ADMIN);
+    document_call_init(&call, document, API_ADMIN);
     struct json_value member = json_first(root);
     while (json_exists(member) && set_member(&call, member))
         member = json_next(member);
     enum found found =
-        json_exists(member) ? FOUND_NO : report_attempt(sources, &call, progress, out);
+        json_exists(member) ? FOUND_NO : document_attempt(sources, &call, progress, out);
     if (found == FOUND_NO)
         api_problem_write(call.detail.text, out);
     return found;
 }
 
-enum found control_documents_answer(const struct report_sources *sources, const void *request,
-                                    size_t size, struct report_progress *progress,
+enum found control_documents_answer(const struct document_sources *sources, const void *request,
+                                    size_t size, struct document_progress *progress,
                                     struct buffer *out)
 {
     struct json *json = json_parse(request, size, REQUEST_TOKENS_MAX);

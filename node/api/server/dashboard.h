@@ -9,10 +9,10 @@
 
 struct access;
 struct http_port;
-struct meter;
-struct node_operate;
-struct report_queue;
-struct report_sources;
+struct metrics;
+struct node_actions;
+struct document_queue;
+struct document_sources;
 
 struct node_dashboard {
     // Borrowed
@@ -21,11 +21,11 @@ struct node_dashboard {
     struct log *log;
     const struct env *env;
     struct access *access; // NULL in tests without accounts
-    struct meter *meter;
-    struct node_operate *operate;
+    struct metrics *metrics;
+    struct node_actions *actions;
     struct http_port *port; // opened and closed with the dashboard
-    struct report_sources *sources;
-    struct report_queue *queue;
+    struct document_sources *sources;
+    struct document_queue *queue;
     // State; the first three are NULL without http-listen
     struct web_server *server;
     struct web_login *login;

@@ -43,8 +43,8 @@ static void answer_action(void *context, const struct api_call *call, struct htt
 static void answer_operation(void *context, const struct api_call *call, struct http_reply *reply)
 {
     struct node_dashboard *dashboard = context;
-    const struct operate_action *action = (const struct operate_action *)call->route;
-    struct operation *operation = operation_new(dashboard->operate, action, &call->identity);
+    const struct action *action = (const struct action *)call->route;
+    struct operation *operation = operation_new(dashboard->actions, action, &call->identity);
     memcpy(operation->values, call->values, sizeof(operation->values));
     operation->request = call->request;
     operation->body = (struct text_span){call->request->body, call->request->body_size};
@@ -56,6 +56,6 @@ void web_actions_add(struct node_dashboard *dashboard, struct api_router *router
 {
     for (size_t i = 0; access_action_route(i) != NULL; i++)
         api_router_add(router, access_action_route(i), answer_action, dashboard);
-    for (size_t i = 0; operate_route(i) != NULL; i++)
-        api_router_add(router, operate_route(i), answer_operation, dashboard);
+    for (size_t i = 0; action_route(i) != NULL; i++)
+        api_router_add(router, action_route(i), answer_operation, dashboard);
 }

@@ -21,7 +21,7 @@ const struct api_route web_backup_route = {
 void web_backup_end(struct web_backup *backup)
 {
     if (backup->ticket != 0)
-        backup_end(backup->dashboard->operate, backup->ticket | WEB_TICKET);
+        backup_end(backup->dashboard->actions, backup->ticket | WEB_TICKET);
     backup->ticket = 0;
 }
 
@@ -64,7 +64,7 @@ static void on_next(struct access_task *task)
     const struct api_problem *problem = &task->change.problem;
     if (backup == NULL)
         return;
-    bool is_last = problem->status != 0 || !backup_has_more(backup->dashboard->operate);
+    bool is_last = problem->status != 0 || !backup_has_more(backup->dashboard->actions);
     if (problem->status != 0)
         log_event(backup->dashboard->log, LOG_ERROR, "operate", "download of a backup failed",
                   LOG_TEXT("reason", problem->detail.text));
@@ -82,7 +82,7 @@ static void ask(struct web_backup *backup, bool is_first)
     const struct access_caller caller = {.answer = is_first ? on_first : on_next,
                                          .context = backup->dashboard,
                                          .ticket = backup->ticket | WEB_TICKET};
-    backup_download(backup->dashboard->operate, &backup->who, &caller, is_first);
+    backup_download(backup->dashboard->actions, &backup->who, &caller, is_first);
 }
 
 void web_backup_answer(void *context, const struct api_call *call, struct http_reply *reply)

@@ -31,7 +31,7 @@ struct web_changes {
     struct web_held *held;
     // Not that of the documents, in which changes would wait behind a slow disk or a long
     // statement.
-    struct report_queue *queue;
+    struct document_queue *queue;
 };
 
 static const struct api_parameter changes_parameters[] = {
@@ -76,7 +76,7 @@ static bool write_next_change(struct changes_request *request)
 }
 
 // One costly document in each turn, because it can take milliseconds at a large site.
-static bool fill(void *state, struct report_progress *progress, struct http_reply *reply)
+static bool fill(void *state, struct document_progress *progress, struct http_reply *reply)
 {
     struct changes_request *request = state;
     for (bool was_costly = false; !was_costly && request->done < request->count;)
@@ -137,7 +137,7 @@ void web_changes_answer(void *context, const struct api_call *call, struct http_
     }
     request->documents = changes->documents;
     request->role = call->identity.role;
-    buffer_init(&request->text, REPORT_SIZE_MAX);
+    buffer_init(&request->text, DOCUMENT_SIZE_MAX);
     json_writer_init(&writer, &request->text);
     json_begin_object(&writer, NULL);
     write_session_mark(changes, &call->identity, &writer);
@@ -153,7 +153,7 @@ struct web_changes *web_changes_new(struct node_dashboard *dashboard,
     changes->dashboard = dashboard;
     changes->documents = documents;
     changes->held = held;
-    changes->queue = report_queue_new(dashboard->loop, dashboard->sources->store);
+    changes->queue = document_queue_new(dashboard->loop, dashboard->sources->store);
     return changes;
 }
 
@@ -161,6 +161,6 @@ void web_changes_free(struct web_changes *changes)
 {
     if (changes == NULL)
         return;
-    report_queue_free(changes->queue);
+    document_queue_free(changes->queue);
     free(changes);
 }

@@ -17,7 +17,7 @@
 
 // A cached answer.
 struct cached_document {
-    const struct report_document *document;
+    const struct document *document;
     enum api_role role;   // API_PUBLIC if the document is the same for all
     uint8_t question[16]; // a hash of the parameters' values
     struct http_body *body;
@@ -27,13 +27,13 @@ struct cached_document {
 
 struct document_request {
     struct web_documents *documents;
-    struct report_call call;
+    struct document_call call;
     bool has_missed_cache;
 };
 
 struct web_documents {
-    const struct report_sources *sources;
-    struct report_queue *queue;
+    const struct document_sources *sources;
+    struct document_queue *queue;
     struct web_held *held;
     struct web_versions *versions;
     struct cached_document cache[CACHE_MAX];
@@ -59,7 +59,7 @@ static void forget_old(struct web_documents *documents, struct mono_time now)
     }
 }
 
-static void hash_question(const struct report_call *call, uint8_t out[16])
+static void hash_question(const struct document_call *call, uint8_t out[16])
 {
     crypto_generichash_state state;
     crypto_generichash_init(&state, NULL, 0, 16);
@@ -96,12 +96,12 @@ static void keep(struct web_documents *documents, const struct cached_document *
 }
 
 // Writes the document, and adds it to the cache as `wanted`.
-static MUST_USE enum found make(struct web_documents *documents, struct report_call *call,
-                                struct report_progress *progress, struct cached_document *wanted,
+static MUST_USE enum found make(struct web_documents *documents, struct document_call *call,
+                                struct document_progress *progress, struct cached_document *wanted,
                                 struct http_reply *reply)
 {
-    const struct report_sources *sources = documents->sources;
-    enum found found = report_attempt(sources, call, progress, reply->text);
+    const struct document_sources *sources = documents->sources;
+    enum found found = document_attempt(sources, call, progress, reply->text);
     if (found == FOUND_NO) {
         http_reply_fail(reply, call->status, call->parameter, call->detail.text);
         reply->retry_after_s = call->status == 429 ? 1 : 0;
@@ -112,13 +112,13 @@ static MUST_USE enum found make(struct web_documents *documents, struct report_c
     wanted->notes_count = call->notes_count;
     buffer_reset(reply->text);
     wanted->good_until =
-        mono_after(view_now(sources->view).mono, report_life_ms(sources, call->document));
+        mono_after(view_now(sources->view).mono, document_life_ms(sources, call->document));
     keep(documents, wanted);
     return FOUND_YES;
 }
 
 // Whether a client without credentials would get the same answer, which then has no secret.
-static bool is_public(const struct web_documents *documents, const struct report_call *call)
+static bool is_public(const struct web_documents *documents, const struct document_call *call)
 {
     return call->role == API_PUBLIC ||
            (documents->sources->config->http_public && call->document->route.role == API_PUBLIC &&
@@ -126,12 +126,12 @@ static bool is_public(const struct web_documents *documents, const struct report
 }
 
 // Fills the reply with the document or a problem. False if the document is late.
-static bool fill(void *state, struct report_progress *progress, struct http_reply *reply)
+static bool fill(void *state, struct document_progress *progress, struct http_reply *reply)
 {
     struct document_request *request = state;
     struct web_documents *documents = request->documents;
-    struct report_call *call = &request->call;
-    const struct report_document *document = call->document;
+    struct document_call *call = &request->call;
+    const struct document *document = call->document;
     struct mono_time now = view_now(documents->sources->view).mono;
     struct cached_document wanted = {
         .document = document,
@@ -167,15 +167,15 @@ struct web_renewal web_documents_renew(struct web_documents *documents, const ch
         return renewal;
     struct buffer text;
     struct http_reply reply;
-    struct report_progress progress = {.state = NULL};
-    buffer_init(&text, REPORT_SIZE_MAX);
+    struct document_progress progress = {.state = NULL};
+    buffer_init(&text, DOCUMENT_SIZE_MAX);
     http_reply_init(&reply, &text);
     if (fill(&request, &progress, &reply))
         renewal.patch =
             web_versions_patch(documents->versions, version, &reply, &renewal.was_costly);
     renewal.was_costly |= request.has_missed_cache;
     renewal.is_public = is_public(documents, &request.call);
-    report_progress_clear(&progress);
+    document_progress_clear(&progress);
     http_body_unref(reply.body);
     buffer_clear(&text);
     return renewal;
@@ -185,17 +185,17 @@ static void answer_document(void *context, const struct api_call *call, struct h
 {
     struct web_documents *documents = context;
     struct document_request *request = memory_new(1, sizeof(*request));
-    struct report_call *report = &request->call;
+    struct document_call *report = &request->call;
     request->documents = documents;
-    report_call_init(report, (const struct report_document *)call->route, call->identity.role);
+    document_call_init(report, (const struct document *)call->route, call->identity.role);
     memcpy(report->values, call->values, sizeof(report->values));
     (void)ip_parse(call->identity.address, &report->client);
     const struct web_task task = {fill, free, request, documents->queue};
     web_held_answer(documents->held, &task, call, reply);
 }
 
-struct web_documents *web_documents_new(const struct report_sources *sources,
-                                        struct report_queue *queue, struct web_held *held,
+struct web_documents *web_documents_new(const struct document_sources *sources,
+                                        struct document_queue *queue, struct web_held *held,
                                         struct api_router *router)
 {
     struct web_documents *documents = memory_new(1, sizeof(*documents));
@@ -203,8 +203,8 @@ struct web_documents *web_documents_new(const struct report_sources *sources,
     documents->queue = queue;
     documents->held = held;
     documents->versions = web_versions_new();
-    for (size_t i = 0; report_route(i) != NULL; i++)
-        api_router_add(router, report_route(i), answer_document, documents);
+    for (size_t i = 0; document_route(i) != NULL; i++)
+        api_router_add(router, document_route(i), answer_document, documents);
     return documents;
 }
 

@@ -5,15 +5,15 @@
 
 #include "node/api/routing/route.h"
 
-struct report_queue;
-struct report_sources;
+struct document_queue;
+struct document_sources;
 struct web_held;
 struct web_patch;
 
 struct web_documents;
 // Adds the routes of all documents to the router.
-struct web_documents *web_documents_new(const struct report_sources *sources,
-                                        struct report_queue *queue, struct web_held *held,
+struct web_documents *web_documents_new(const struct document_sources *sources,
+                                        struct document_queue *queue, struct web_held *held,
                                         struct api_router *router);
 void web_documents_free(struct web_documents *documents);
 

@@ -202,7 +202,7 @@ static const struct column status_columns[] = {
     COLUMN("peers", status_event, peers_count, COUNT, "Connected nodes."),
     COLUMN("template_height", status_event, template_height, COUNT,
            "Height of the block that miners work on; null: no work.", .null = IF_NEGATIVE),
-    NESTED_BY("banner", report_put_banner, report_banner_schema,
+    NESTED_BY("banner", document_put_banner, document_banner_schema,
               "The most important problem; null: none.", .null = IF_UNSET),
 };
 static const struct schema status_schema = SCHEMA(
@@ -219,7 +219,7 @@ const struct schema *const web_event_schemas[API_EVENTS_COUNT] = {
 
 struct event_target {
     struct api_events *events;
-    const struct report_sources *sources;
+    const struct document_sources *sources;
 };
 
 // Asked first, so that an event over the rate limit costs nothing.
@@ -321,7 +321,7 @@ static void send_peer(const struct event_target *to, const struct hash256 *id, b
         send_row(to, kind, &row, sizeof(row));
 }
 
-void web_event_send(struct api_events *events, const struct report_sources *sources,
+void web_event_send(struct api_events *events, const struct document_sources *sources,
                     const struct event *event)
 {
     const struct event_target to = {events, sources};
@@ -359,7 +359,7 @@ void web_event_send(struct api_events *events, const struct report_sources *sour
     }
 }
 
-void web_event_send_daemon(struct api_events *events, const struct report_sources *sources,
+void web_event_send_daemon(struct api_events *events, const struct document_sources *sources,
                            const struct daemon_view *daemon)
 {
     const struct event_target to = {events, sources};
@@ -368,7 +368,7 @@ void web_event_send_daemon(struct api_events *events, const struct report_source
         send_row(&to, API_EVENT_DAEMON, &row, sizeof(row));
 }
 
-void web_event_send_status(struct api_events *events, const struct report_sources *sources,
+void web_event_send_status(struct api_events *events, const struct document_sources *sources,
                            const struct backend_view *daemons)
 {
     const struct event_target to = {events, sources};

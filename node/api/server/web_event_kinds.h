@@ -13,11 +13,11 @@ struct daemon_view;
 extern const struct schema *const web_event_schemas[API_EVENTS_COUNT];
 
 // Each sends one event, unless the rate limit of its kind is reached or the API has no such kind.
-void web_event_send(struct api_events *events, const struct report_sources *sources,
+void web_event_send(struct api_events *events, const struct document_sources *sources,
                     const struct event *event);
-void web_event_send_daemon(struct api_events *events, const struct report_sources *sources,
+void web_event_send_daemon(struct api_events *events, const struct document_sources *sources,
                            const struct daemon_view *daemon);
-void web_event_send_status(struct api_events *events, const struct report_sources *sources,
+void web_event_send_status(struct api_events *events, const struct document_sources *sources,
                            const struct backend_view *daemons);
 
 #endif

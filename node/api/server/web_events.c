@@ -72,7 +72,7 @@ static void send_daemons(struct web_events *events, const struct backend_view *v
 static void on_timer(void *context, struct now now)
 {
     struct web_events *events = context;
-    const struct report_sources *sources = events->dashboard->sources;
+    const struct document_sources *sources = events->dashboard->sources;
     struct view_daemons daemons;
     view_daemons(sources->view, COIN_AUX, &daemons);
     send_daemons(events, &daemons.backend, &events->aux_daemons);

@@ -7,7 +7,7 @@ struct held_request {
     struct web_held *held;
     LIST_ENTRY(held_request) link;
     struct web_task task;
-    struct report_wait wait;
+    struct document_wait wait;
     uint64_t ticket;
     struct http_reply reply; // with the header fields of the API
 };
@@ -19,8 +19,8 @@ struct web_held {
 
 static void request_free(struct held_request *request)
 {
-    report_queue_remove(request->task.queue, &request->wait);
-    report_progress_clear(&request->wait.progress);
+    document_queue_remove(request->task.queue, &request->wait);
+    document_progress_clear(&request->wait.progress);
     request->task.free(request->task.state);
     LIST_REMOVE(request, link);
     free(request);
@@ -31,7 +31,7 @@ static bool answer_late(struct held_request *request, const struct api_problem *
 {
     struct buffer text;
     struct http_reply reply = request->reply;
-    buffer_init(&text, REPORT_SIZE_MAX);
+    buffer_init(&text, DOCUMENT_SIZE_MAX);
     reply.text = &text;
     if (problem != NULL)
         api_problem_reply(problem, &reply);
@@ -72,7 +72,7 @@ void web_held_answer(struct web_held *held, const struct web_task *task,
                                      .reply = *reply};
     LIST_INSERT_HEAD(&held->requests, request, link);
     if (!task->fill(task->state, &request->wait.progress, reply)) {
-        reply->is_held = report_queue_add(task->queue, &request->wait, &problem);
+        reply->is_held = document_queue_add(task->queue, &request->wait, &problem);
         if (reply->is_held)
             return;
         api_problem_reply(&problem, reply);

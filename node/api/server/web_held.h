@@ -1,6 +1,6 @@
 // Requests of the HTTP API that may need several turns of the loop: documents and their changes.
-// Keeps each until it is answered or its client has left; a report_queue decides when it continues.
-// Created by web_server.c.
+// Keeps each until it is answered or its client has left; a document_queue decides when it
+// continues. Created by web_server.c.
 #ifndef SHOAL_NODE_API_SERVER_WEB_HELD_H
 #define SHOAL_NODE_API_SERVER_WEB_HELD_H
 
@@ -12,10 +12,10 @@ struct web_held;
 // The work on one request.
 struct web_task {
     // One attempt. Fills the reply, or leaves it unchanged and returns false to be called again.
-    bool (*fill)(void *state, struct report_progress *progress, struct http_reply *reply);
+    bool (*fill)(void *state, struct document_progress *progress, struct http_reply *reply);
     void (*free)(void *state);
     void *state;
-    struct report_queue *queue; // where the request waits between attempts
+    struct document_queue *queue; // where the request waits between attempts
 };
 
 struct web_held *web_held_new(void);

@@ -78,7 +78,7 @@ static void write_workers(struct json_writer *writer, const struct miner_book *b
 
 static void answer_client(void *context, const struct api_call *call, struct http_reply *reply)
 {
-    const struct report_sources *sources = context;
+    const struct document_sources *sources = context;
     const char *text = call->values[0].text;
     struct now now = call->now;
     struct error why;
@@ -97,7 +97,7 @@ static void answer_client(void *context, const struct api_call *call, struct htt
 }
 
 // The node does not know the workers of other nodes.
-static void write_blocks(struct json_writer *writer, const struct report_sources *sources)
+static void write_blocks(struct json_writer *writer, const struct document_sources *sources)
 {
     struct ledger_list blocks = ledger_blocks(sources->books->ledger, COIN_OWN);
     // Without a daemon, the ledger keeps any number of blocks.
@@ -123,7 +123,7 @@ static void write_blocks(struct json_writer *writer, const struct report_sources
 
 static void answer_pool(void *context, const struct api_call *call, struct http_reply *reply)
 {
-    const struct report_sources *sources = context;
+    const struct document_sources *sources = context;
     struct link_view tip;
     struct json_writer writer;
     sharechain_tip(sources->sharechain, &tip);
@@ -139,7 +139,7 @@ static void answer_pool(void *context, const struct api_call *call, struct http_
 
 static void answer_network(void *context, const struct api_call *call, struct http_reply *reply)
 {
-    const struct report_sources *sources = context;
+    const struct document_sources *sources = context;
     const struct chain_params *chain = sources->pool->chain;
     const struct block_template *work = view_work(sources->view).templates[COIN_OWN];
     struct json_writer writer;
@@ -172,7 +172,7 @@ static const struct api_route client_route = {.path = "client/{address}",
 static const struct api_route pool_route = {.path = "pool"};
 static const struct api_route network_route = {.path = "network"};
 
-struct api_router *web_public_pool_router_new(struct report_sources *sources)
+struct api_router *web_public_pool_router_new(struct document_sources *sources)
 {
     struct api_router *router = api_router_new(WEB_PUBLIC_POOL_PREFIX);
     api_router_add(router, &client_route, answer_client, sources);

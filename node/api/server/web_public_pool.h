@@ -6,11 +6,11 @@
 
 #include "node/api/routing/route.h"
 
-struct report_sources;
+struct document_sources;
 
 #define WEB_PUBLIC_POOL_PREFIX "/api/"
 
 // The sources are borrowed until the router is freed.
-struct api_router *web_public_pool_router_new(struct report_sources *sources);
+struct api_router *web_public_pool_router_new(struct document_sources *sources);
 
 #endif

@@ -20,8 +20,8 @@ static const struct api_route *single_route(size_t i)
 
 const struct api_route *web_route_get(size_t i)
 {
-    static api_route_list *const tables[] = {report_route, single_route, web_login_route,
-                                             access_action_route, operate_route};
+    static api_route_list *const tables[] = {document_route, single_route, web_login_route,
+                                             access_action_route, action_route};
     for (size_t table = 0; table < sizeof(tables) / sizeof(tables[0]); table++) {
         const struct api_route *route;
         for (size_t row = 0; (route = tables[table](row)) != NULL; row++) {

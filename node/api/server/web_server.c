@@ -58,7 +58,7 @@ void web_server_answer(const struct node_dashboard *dashboard, uint64_t ticket,
         return;
     struct buffer text;
     struct http_reply reply;
-    buffer_init(&text, REPORT_SIZE_MAX);
+    buffer_init(&text, DOCUMENT_SIZE_MAX);
     http_reply_init(&reply, &text);
     begin_api_reply(&reply);
     fill(context, &reply);
@@ -176,7 +176,7 @@ static void answer_health(const struct node_dashboard *dashboard, struct http_re
         json_write_text(&writer, NULL, reason);
     json_end_array(&writer);
     json_begin_array(&writer, "problems");
-    report_each_problem(dashboard->sources, write_problem, &writer);
+    document_each_problem(dashboard->sources, write_problem, &writer);
     json_end_array(&writer);
     json_end_object(&writer);
 }
@@ -185,8 +185,8 @@ static void write_metrics(const struct web_server *web, enum api_role role, stru
 {
     struct http_server_counts counts;
     http_server_counts(web->http, &counts);
-    meter_write(web->dashboard->meter, &counts, out);
-    meter_write_name(web->dashboard->meter, role >= API_VIEWER, out);
+    metrics_write(web->dashboard->metrics, &counts, out);
+    metrics_write_name(web->dashboard->metrics, role >= API_VIEWER, out);
 }
 
 static void answer_metrics(struct web_server *web, const struct http_request *request,
@@ -197,7 +197,7 @@ static void answer_metrics(struct web_server *web, const struct http_request *re
         .request = request, .route = &route, .now = net_loop_now(web->dashboard->loop)};
     if (!check_credentials(web, &call, reply) || !api_call_permitted(&call, role_min(web), reply))
         return;
-    reply->content_type = METER_CONTENT_TYPE;
+    reply->content_type = METRICS_CONTENT_TYPE;
     if (strcmp(request->path, "/metrics") == 0) {
         write_metrics(web, call.identity.role, reply->text);
         return;
@@ -303,8 +303,8 @@ static bool listen_at(struct web_server *web, struct error *error)
         .identity = web->dashboard->port->identity,
         .is_home_only = !is_secure && !config->http_plain,
         .body_size_max = API_BODY_SIZE_MAX,
-        .reply_size_max = REPORT_SIZE_MAX,
-        .held_ms = REPORT_ANSWER_MS,
+        .reply_size_max = DOCUMENT_SIZE_MAX,
+        .held_ms = DOCUMENT_ANSWER_MS,
         .handler = on_request,
         .abandoned = on_abandoned,
         .limiter = is_in_time,
@@ -330,30 +330,30 @@ static bool listen_at(struct web_server *web, struct error *error)
 
 static const char *refuse_restore(void *context)
 {
-    return operate_restart_refusal(context);
+    return action_restart_refusal(context);
 }
 
 static void restart_node(void *context)
 {
-    const struct node_operate *operate = context;
-    operate->restart(operate->context);
+    const struct node_actions *actions = context;
+    actions->restart(actions->context);
 }
 
 static void serve_restore(struct web_server *web)
 {
     struct node_dashboard *dashboard = web->dashboard;
-    struct node_operate *operate = dashboard->operate;
-    if (operate == NULL) // in tests without actions
+    struct node_actions *actions = dashboard->actions;
+    if (actions == NULL) // in tests without actions
         return;
     web->restore = web_restore_new(&(struct web_restore_options){.loop = dashboard->loop,
                                                                  .log = dashboard->log,
                                                                  .http = web->http,
                                                                  .config = dashboard->config,
-                                                                 .argc = operate->argc,
-                                                                 .argv = operate->argv,
+                                                                 .argc = actions->argc,
+                                                                 .argv = actions->argv,
                                                                  .refusal = refuse_restore,
                                                                  .restart = restart_node,
-                                                                 .context = operate});
+                                                                 .context = actions});
     api_router_add(web->router, &web_restore_route, web_restore_answer, web->restore);
 }
 

@@ -18,7 +18,7 @@ struct web_version {
     struct mono_time kept_until;
     struct http_body *body;
     struct web_patch patch; // the last one that a client has asked for
-    const struct report_document *document;
+    const struct document *document;
     enum api_role role;
     struct api_value values[];
 };
@@ -72,7 +72,7 @@ static void hash_text(crypto_generichash_state *state, const char *text)
 
 // A hash, so that a name means the same after a restart and at another node. It covers the
 // question, because two with the same answer now may have different ones later.
-static void write_name(const struct report_call *call, struct http_reply *reply)
+static void write_name(const struct document_call *call, struct http_reply *reply)
 {
     uint8_t hash[crypto_generichash_BYTES_MIN];
     crypto_generichash_state state;
@@ -87,15 +87,15 @@ static void write_name(const struct report_call *call, struct http_reply *reply)
     hex_encode(hash, HTTP_VERSION_SIZE / 2, reply->version);
 }
 
-static size_t values_size(const struct report_document *document)
+static size_t values_size(const struct document *document)
 {
     return document->route.parameters_count * sizeof(struct api_value);
 }
 
-void web_versions_add(struct web_versions *versions, const struct report_call *call,
+void web_versions_add(struct web_versions *versions, const struct document_call *call,
                       struct mono_time now, struct http_reply *reply)
 {
-    const struct report_document *document = call->document;
+    const struct document *document = call->document;
     // An answer that clients cannot share may depend on more than the role and the parameters.
     if (document->life_ms == 0 || document->write_csv != NULL || reply->body->size > BODY_SIZE_MAX)
         return;
@@ -107,7 +107,7 @@ void web_versions_add(struct web_versions *versions, const struct report_call *c
         version = memory_new(1, sizeof(*version) + values_size(document));
         memcpy(version->name, reply->version, sizeof(version->name));
         version->body = http_body_ref(reply->body);
-        buffer_init(&version->patch.text, REPORT_SIZE_MAX);
+        buffer_init(&version->patch.text, DOCUMENT_SIZE_MAX);
         version->document = document;
         version->role = call->role;
         memcpy(version->values, call->values, values_size(document));
@@ -123,12 +123,12 @@ void web_versions_add(struct web_versions *versions, const struct report_call *c
 }
 
 bool web_versions_find(const struct web_versions *versions, const char *name, enum api_role role,
-                       struct report_call *call)
+                       struct document_call *call)
 {
     const struct web_version *version = find(versions, name);
     if (version == NULL || version->role != role)
         return false;
-    report_call_init(call, version->document, role);
+    document_call_init(call, version->document, role);
     memcpy(call->values, version->values, values_size(version->document));
     return true;
 }
@@ -144,7 +144,7 @@ static void write_patch(struct web_version *version, const struct http_reply *re
     struct json *before = parse(version->body), *after = parse(reply->body);
     memcpy(patch->version, reply->version, sizeof(patch->version));
     buffer_clear(&patch->text);
-    buffer_init(&patch->text, REPORT_SIZE_MAX);
+    buffer_init(&patch->text, DOCUMENT_SIZE_MAX);
     if (before != NULL && after != NULL)
         patch->has_words = json_patch_write(&patch->text, json_root(before), json_root(after));
     json_free(before);

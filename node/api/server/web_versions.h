@@ -12,11 +12,11 @@ struct web_versions *web_versions_new(void);
 void web_versions_free(struct web_versions *versions);
 // Keeps reply->body as the answer to the call, and sets reply->version. Skips CSV files, large
 // documents and those that are never cached.
-void web_versions_add(struct web_versions *versions, const struct report_call *call,
+void web_versions_add(struct web_versions *versions, const struct document_call *call,
                       struct mono_time now, struct http_reply *reply);
 // Finds the call that produced the version `name`. False unless this role received that version.
 bool web_versions_find(const struct web_versions *versions, const char *name, enum api_role role,
-                       struct report_call *call);
+                       struct document_call *call);
 
 struct web_patch {
     char version[HTTP_VERSION_SIZE]; // the version after the patch

@@ -4,11 +4,11 @@
 
 #define FIRST_LIFE_MS 1000
 
-static struct http_body *make_part(const struct web_workers *workers, struct meter_place *place)
+static struct http_body *make_part(const struct web_workers *workers, struct metrics_place *place)
 {
     struct buffer text;
-    buffer_init(&text, METER_WORKERS_SIZE_MAX);
-    meter_write_workers(workers->sources, place, &text);
+    buffer_init(&text, METRICS_WORKERS_SIZE_MAX);
+    metrics_write_workers(workers->sources, place, &text);
     struct http_body *body = http_body_new_part(text.data, text.size);
     buffer_clear(&text);
     return body;
@@ -28,7 +28,7 @@ void web_workers_answer(struct web_workers *workers, uint64_t ticket, struct htt
     struct now now = view_now(workers->sources->view);
     if (workers->first == NULL || mono_is_due(workers->first_until, now)) {
         http_body_unref(workers->first);
-        workers->after_first = (struct meter_place){.metric = 0};
+        workers->after_first = (struct metrics_place){.metric = 0};
         workers->first = make_part(workers, &workers->after_first);
         workers->first_until = mono_after(now.mono, FIRST_LIFE_MS);
     }

@@ -10,13 +10,13 @@
 
 // Begins zeroed, except for the sources.
 struct web_workers {
-    const struct report_sources *sources;
+    const struct document_sources *sources;
     struct http_body *first; // NULL before the first request
     struct mono_time first_until;
-    struct meter_place after_first;
+    struct metrics_place after_first;
     struct web_scrape {
         uint64_t ticket; // 0: unused
-        struct meter_place place;
+        struct metrics_place place;
     } scrapes[WEB_WORKERS_SCRAPES_MAX];
 };
 

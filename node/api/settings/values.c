@@ -145,7 +145,7 @@ static bool edit_host_names(struct settings_change *change)
     struct config_list list = {.count = 0};
     if (!settings_member(change, "http_hosts", text))
         return true;
-    for (const char *rest = text; typed_next_word(&rest, word);) {
+    for (const char *remainder = text; typed_next_word(&remainder, word);) {
         if (list.count == CONFIG_LIST_MAX)
             return settings_fail(change, "http_hosts", "Enter eight at most.");
         if (!read_host(word))

@@ -84,9 +84,9 @@ bool ip_is_in(const struct ip *ip, const struct ip *network, unsigned bits)
     if (ip->family != network->family || ip->family == IP_NONE ||
         bits > (ip->family == IP_V4 ? 32u : 128u))
         return false;
-    unsigned whole = bits / 8, rest = bits % 8;
+    unsigned whole = bits / 8, remainder = bits % 8;
     return memcmp(ip->bytes, network->bytes, whole) == 0 &&
-           (rest == 0 || (ip->bytes[whole] ^ network->bytes[whole]) >> (8 - rest) == 0);
+           (remainder == 0 || (ip->bytes[whole] ^ network->bytes[whole]) >> (8 - remainder) == 0);
 }
 
 bool ip_is_loopback(const struct ip *ip)

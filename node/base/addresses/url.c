@@ -57,14 +57,15 @@ static struct url split(struct text_span text, const char *login_ends)
     const char *end = end_of(text), *mark = find_scheme_end(text);
     struct url url = {.has_scheme = mark != NULL};
     url.scheme = between(text.at, mark != NULL ? mark : text.at);
-    url.rest = between(mark != NULL ? mark + 3 : text.at, end);
+    url.remainder = between(mark != NULL ? mark + 3 : text.at, end);
 
-    const char *at = memrchr(url.rest.at, '@', (size_t)(find(url.rest, login_ends) - url.rest.at));
-    struct text_span login = between(url.rest.at, at != NULL ? at : url.rest.at);
+    const char *at = memrchr(url.remainder.at, '@',
+                             (size_t)(find(url.remainder, login_ends) - url.remainder.at));
+    struct text_span login = between(url.remainder.at, at != NULL ? at : url.remainder.at);
     url.has_login = at != NULL;
     divide(login, find(login, ":"), &url.user, &url.password);
 
-    const char *host = at != NULL ? at + 1 : url.rest.at;
+    const char *host = at != NULL ? at + 1 : url.remainder.at;
     url.address = between(host, find(between(host, end), "/?#"));
     url.tail = between(end_of(url.address), end);
     const char *colon = memrchr(host, ':', url.address.size);
@@ -204,7 +205,7 @@ bool url_write_target(const struct url *url, uint16_t default_port, char *out, s
     struct buffer target;
     uint16_t port = default_port;
     out[0] = '\0';
-    if (!is_name(url->scheme) || has_blank(url->rest) || !read_host(url->host, host, &zone) ||
+    if (!is_name(url->scheme) || has_blank(url->remainder) || !read_host(url->host, host, &zone) ||
         (url->port.size > 0 && !url_read_port(url, &port)))
         return false;
     buffer_init_fixed(&target, out, size);
@@ -227,12 +228,12 @@ bool url_write_target(const struct url *url, uint16_t default_port, char *out, s
 
 bool url_set_scheme(char *text, size_t size, const char *scheme)
 {
-    struct text_span rest = url_split(text).rest;
+    struct text_span remainder = url_split(text).remainder;
     size_t before = strlen(scheme) + 3;
-    if (before + rest.size >= size)
+    if (before + remainder.size >= size)
         return false;
-    memmove(text + before, rest.at, rest.size);
-    memset(text + before + rest.size, 0, size - before - rest.size);
+    memmove(text + before, remainder.at, remainder.size);
+    memset(text + before + remainder.size, 0, size - before - remainder.size);
     struct buffer start;
     buffer_init_fixed(&start, text, before);
     write_text(&start, scheme);
@@ -259,7 +260,7 @@ bool url_may_have_secret(struct text_span text, enum url_secrets secrets)
 void url_write_hidden(struct buffer *out, const char *text)
 {
     const struct url url = url_split_at_last_login(text_span_of(text));
-    write_format(out, "%.*s%s%s", (int)(url.rest.at - text), text, url.has_login ? "***@" : "",
+    write_format(out, "%.*s%s%s", (int)(url.remainder.at - text), text, url.has_login ? "***@" : "",
                  url.address.at);
 }
 

@@ -18,7 +18,7 @@
 struct url {
     bool has_scheme, has_login, has_port; // its separator is present; the part may still be empty
     struct text_span scheme;
-    struct text_span rest;           // all that follows the scheme and its ://
+    struct text_span remainder;      // all that follows the scheme and its ://
     struct text_span user, password; // the login, which ends at its last @
     struct text_span address;        // host and port
     struct text_span host, port;     // an IPv6 address keeps its brackets

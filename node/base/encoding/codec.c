@@ -349,12 +349,12 @@ void codec_end(struct codec *nested)
 bool codec_next(const struct codec *parent, const char *name, size_t *cursor, struct codec *item)
 {
     assert(parent->layout == CODEC_NAMED && codec_is_reading(parent));
-    struct reader rest = reader_init(parent->record.data, parent->record.size);
+    struct reader remainder = reader_init(parent->record.data, parent->record.size);
     struct bytes_view value;
-    (void)read_view(&rest, *cursor);
-    if (parent->in.failed || !seek_field(&rest, name, &value))
+    (void)read_view(&remainder, *cursor);
+    if (parent->in.failed || !seek_field(&remainder, name, &value))
         return false;
-    *cursor = parent->record.size - rest.left;
+    *cursor = parent->record.size - remainder.left;
     *item = codec_reader(CODEC_NAMED, value.data, value.size);
     return true;
 }

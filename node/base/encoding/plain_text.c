@@ -130,14 +130,14 @@ static struct text_span trim(struct text_span text, bool (*is_dropped)(uint32_t 
     return text;
 }
 
-struct text_span plain_text_line(struct text_span *rest)
+struct text_span plain_text_line(struct text_span *remainder)
 {
     size_t size = 0;
-    while (size < rest->size && rest->at[size] != '\n' && rest->at[size] != '\r')
+    while (size < remainder->size && remainder->at[size] != '\n' && remainder->at[size] != '\r')
         size++;
-    struct text_span line = {rest->at, size};
-    bool has_two = size + 1 < rest->size && memcmp(rest->at + size, "\r\n", 2) == 0;
-    *rest = drop_first(*rest, size + (has_two ? 2 : size < rest->size ? 1 : 0));
+    struct text_span line = {remainder->at, size};
+    bool has_two = size + 1 < remainder->size && memcmp(remainder->at + size, "\r\n", 2) == 0;
+    *remainder = drop_first(*remainder, size + (has_two ? 2 : size < remainder->size ? 1 : 0));
     return line;
 }
 
@@ -151,22 +151,23 @@ struct text_span plain_text_trim_item(struct text_span text)
     return trim(text, is_blank_or_quote);
 }
 
-struct text_span plain_text_next_word(const char **rest)
+struct text_span plain_text_next_word(const char **remainder)
 {
     static const char between[] = " \t\r\n,;=\"'";
-    struct text_span word = {*rest, 0};
-    while (word.size == 0 && *(*rest += strspn(*rest, between)) != '\0') {
-        size_t size = strcspn(*rest, between);
-        word = plain_text_trim_item((struct text_span){*rest, size});
-        *rest += size;
+    struct text_span word = {*remainder, 0};
+    while (word.size == 0 && *(*remainder += strspn(*remainder, between)) != '\0') {
+        size_t size = strcspn(*remainder, between);
+        word = plain_text_trim_item((struct text_span){*remainder, size});
+        *remainder += size;
     }
     return word;
 }
 
 static bool is_comment(struct text_span text)
 {
-    struct text_span rest = plain_text_trim(text);
-    return rest.size == 0 || (rest.at != text.at && (rest.at[0] == '#' || rest.at[0] == ';'));
+    struct text_span remainder = plain_text_trim(text);
+    return remainder.size == 0 ||
+           (remainder.at != text.at && (remainder.at[0] == '#' || remainder.at[0] == ';'));
 }
 
 // Size up to and including the closing quote; 0 if the value does not begin with a quote or has no
@@ -175,11 +176,11 @@ static size_t quoted_size(struct text_span text)
 {
     struct text_span value = plain_text_trim(text);
     char quote = value.size > 0 ? quote_of(first_of(value).code) : '\0';
-    struct text_span rest = value;
-    while (quote != '\0' && rest.size > first_of(rest).size) {
-        rest = drop_first(rest, first_of(rest).size);
-        struct text_span behind = drop_first(rest, first_of(rest).size);
-        if (quote_of(first_of(rest).code) == quote && is_comment(behind))
+    struct text_span remainder = value;
+    while (quote != '\0' && remainder.size > first_of(remainder).size) {
+        remainder = drop_first(remainder, first_of(remainder).size);
+        struct text_span behind = drop_first(remainder, first_of(remainder).size);
+        if (quote_of(first_of(remainder).code) == quote && is_comment(behind))
             return (size_t)(behind.at - text.at);
     }
     return 0;

@@ -103,11 +103,11 @@ struct u256 u256_shift_left(const struct u256 *value, unsigned bits)
     if (bits >= 256)
         return result;
     unsigned limbs = bits / 64;
-    unsigned rest = bits % 64;
+    unsigned left_over = bits % 64;
     for (unsigned i = limbs; i < 4; i++) {
-        result.limbs[i] = value->limbs[i - limbs] << rest;
-        if (rest > 0 && i > limbs)
-            result.limbs[i] |= value->limbs[i - limbs - 1] >> (64 - rest);
+        result.limbs[i] = value->limbs[i - limbs] << left_over;
+        if (left_over > 0 && i > limbs)
+            result.limbs[i] |= value->limbs[i - limbs - 1] >> (64 - left_over);
     }
     return result;
 }
@@ -118,11 +118,11 @@ struct u256 u256_shift_right(const struct u256 *value, unsigned bits)
     if (bits >= 256)
         return result;
     unsigned limbs = bits / 64;
-    unsigned rest = bits % 64;
+    unsigned left_over = bits % 64;
     for (unsigned i = 0; i + limbs < 4; i++) {
-        result.limbs[i] = value->limbs[i + limbs] >> rest;
-        if (rest > 0 && i + limbs < 3)
-            result.limbs[i] |= value->limbs[i + limbs + 1] << (64 - rest);
+        result.limbs[i] = value->limbs[i + limbs] >> left_over;
+        if (left_over > 0 && i + limbs < 3)
+            result.limbs[i] |= value->limbs[i + limbs + 1] << (64 - left_over);
     }
     return result;
 }
@@ -152,13 +152,13 @@ struct u256 u256_multiply_u64(const struct u256 *a, uint64_t b, bool *overflowed
 static struct u256 divide_by_limb(const struct u256 *a, uint64_t b, uint64_t *remainder)
 {
     struct u256 quotient;
-    uint64_t rest = 0;
+    uint64_t left_over = 0;
     for (int i = 3; i >= 0; i--) {
-        u128 part = (u128)rest << 64 | a->limbs[i];
+        u128 part = (u128)left_over << 64 | a->limbs[i];
         quotient.limbs[i] = (uint64_t)(part / b);
-        rest = (uint64_t)(part % b);
+        left_over = (uint64_t)(part % b);
     }
-    *remainder = rest;
+    *remainder = left_over;
     return quotient;
 }
 
@@ -169,10 +169,10 @@ static uint64_t estimate_digit(const uint64_t *top, uint64_t divisor_high, uint6
     u128 part = (u128)top[0] << 64 | top[-1];
     // Limited to the largest digit; the remainder shows whether the next limb can still correct it.
     uint64_t digit = top[0] >= divisor_high ? UINT64_MAX : (uint64_t)(part / divisor_high);
-    u128 rest = part - (u128)digit * divisor_high;
-    while (rest >> 64 == 0 && (u128)digit * divisor_next > (rest << 64 | top[-2])) {
+    u128 left_over = part - (u128)digit * divisor_high;
+    while (left_over >> 64 == 0 && (u128)digit * divisor_next > (left_over << 64 | top[-2])) {
         digit--;
-        rest += divisor_high;
+        left_over += divisor_high;
     }
     return digit;
 }
@@ -224,25 +224,25 @@ static struct u256 divide_long(const struct u256 *a, const struct u256 *b, struc
         }
         quotient.limbs[i] = digit;
     }
-    struct u256 rest = {{dividend[0], dividend[1], dividend[2], dividend[3]}};
-    *remainder = u256_shift_right(&rest, shift);
+    struct u256 left_over = {{dividend[0], dividend[1], dividend[2], dividend[3]}};
+    *remainder = u256_shift_right(&left_over, shift);
     return quotient;
 }
 
 struct u256 u256_divide(const struct u256 *a, const struct u256 *b, struct u256 *remainder)
 {
     assert(!u256_is_zero(b));
-    struct u256 rest = *a;
+    struct u256 left_over = *a;
     struct u256 quotient = {{0}};
     if (limbs_used(b) == 1) {
         uint64_t small;
         quotient = divide_by_limb(a, b->limbs[0], &small);
-        rest = u256_from_u64(small);
+        left_over = u256_from_u64(small);
     } else if (u256_compare(a, b) >= 0) {
-        quotient = divide_long(a, b, &rest);
+        quotient = divide_long(a, b, &left_over);
     }
     if (remainder != NULL)
-        *remainder = rest;
+        *remainder = left_over;
     return quotient;
 }
 
@@ -278,11 +278,11 @@ double u256_to_double(const struct u256 *value)
 void u256_to_decimal(const struct u256 *value, char out[80])
 {
     char *end = out + 79, *at = end; // 2^256 has 78 digits
-    struct u256 rest = *value;
+    struct u256 left_over = *value;
     for (bool is_last = false; !is_last;) {
         uint64_t group;
-        rest = divide_by_limb(&rest, TEN_TO_19, &group);
-        is_last = u256_is_zero(&rest);
+        left_over = divide_by_limb(&left_over, TEN_TO_19, &group);
+        is_last = u256_is_zero(&left_over);
         // The most significant group has no leading zeros.
         for (int digits = is_last ? 1 : 19; digits > 0 || group > 0; digits--, group /= 10)
             *--at = (char)('0' + group % 10);

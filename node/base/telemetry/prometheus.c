@@ -8,7 +8,7 @@
 
 #define NUMBER_TEXT_SIZE 32
 
-const double metrics_bounds[METRICS_BOUNDS_COUNT] = {
+const double prometheus_bounds[PROMETHEUS_BOUNDS_COUNT] = {
     0.00005, 0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025,
     0.05,    0.1,    0.25,    0.5,    1,     2.5,    5,     10};
 
@@ -25,7 +25,7 @@ static void write_escaped(struct buffer *out, const char *text, bool is_quoted)
     }
 }
 
-void metrics_write_label(struct buffer *out, const char *value)
+void prometheus_write_label(struct buffer *out, const char *value)
 {
     write_escaped(out, value, true);
 }
@@ -48,8 +48,8 @@ static void number_to_text(double number, char out[NUMBER_TEXT_SIZE])
     }
 }
 
-static void begin(struct metrics_text *text, const char *kind, const char *name, const char *help,
-                  const char *label)
+static void begin(struct prometheus_text *text, const char *kind, const char *name,
+                  const char *help, const char *label)
 {
     assert(name[0] >= 'a' && name[0] <= 'z' && help[0] != '\0');
     assert(strspn(name, "abcdefghijklmnopqrstuvwxyz_0123456789") == strlen(name));
@@ -61,7 +61,7 @@ static void begin(struct metrics_text *text, const char *kind, const char *name,
 }
 
 // Writes name_suffix{label="value",le="bound"} without absent parts.
-static void write_series(const struct metrics_text *text, const char *suffix, const char *value,
+static void write_series(const struct prometheus_text *text, const char *suffix, const char *value,
                          const char *bound)
 {
     struct buffer *out = text->out;
@@ -81,14 +81,15 @@ static void write_series(const struct metrics_text *text, const char *suffix, co
     write_u8(out, '}');
 }
 
-void metrics_begin(struct metrics_text *text, const char *name, const char *help, const char *label)
+void prometheus_begin(struct prometheus_text *text, const char *name, const char *help,
+                      const char *label)
 {
     size_t size = strlen(name);
     bool is_counter = size > 6 && strcmp(name + size - 6, "_total") == 0;
     begin(text, is_counter ? "counter" : "gauge", name, help, label);
 }
 
-void metrics_add(struct metrics_text *text, const char *value, double number)
+void prometheus_add(struct prometheus_text *text, const char *value, double number)
 {
     char digits[NUMBER_TEXT_SIZE];
     number_to_text(number, digits);
@@ -96,44 +97,46 @@ void metrics_add(struct metrics_text *text, const char *value, double number)
     write_format(text->out, " %s\n", digits);
 }
 
-void metrics_write(struct metrics_text *text, const char *name, const char *help, double number)
+void prometheus_write(struct prometheus_text *text, const char *name, const char *help,
+                      double number)
 {
-    metrics_begin(text, name, help, NULL);
-    metrics_add(text, NULL, number);
+    prometheus_begin(text, name, help, NULL);
+    prometheus_add(text, NULL, number);
 }
 
-void metrics_write_info(struct metrics_text *text, const char *name, const char *help,
-                        const struct metrics_label *labels, size_t count)
+void prometheus_write_info(struct prometheus_text *text, const char *name, const char *help,
+                           const struct prometheus_label *labels, size_t count)
 {
-    metrics_begin(text, name, help, NULL);
-    metrics_add_info(text, labels, count);
+    prometheus_begin(text, name, help, NULL);
+    prometheus_add_info(text, labels, count);
 }
 
-void metrics_add_info(struct metrics_text *text, const struct metrics_label *labels, size_t count)
+void prometheus_add_info(struct prometheus_text *text, const struct prometheus_label *labels,
+                         size_t count)
 {
     write_format(text->out, "%s{", text->name);
     for (size_t i = 0; i < count; i++) {
         write_format(text->out, "%s%s=\"", i > 0 ? "," : "", labels[i].name);
-        metrics_write_label(text->out, labels[i].value);
+        prometheus_write_label(text->out, labels[i].value);
         write_u8(text->out, '"');
     }
     write_text(text->out, "} 1\n");
 }
 
-void metrics_begin_histogram(struct metrics_text *text, const char *name, const char *help,
-                             const char *label)
+void prometheus_begin_histogram(struct prometheus_text *text, const char *name, const char *help,
+                                const char *label)
 {
     begin(text, "histogram", name, help, label);
 }
 
-void metrics_add_histogram(const struct metrics_text *text, const char *value,
-                           const struct metrics_histogram *histogram)
+void prometheus_add_histogram(const struct prometheus_text *text, const char *value,
+                              const struct prometheus_histogram *histogram)
 {
     char digits[NUMBER_TEXT_SIZE];
     uint64_t count = 0;
-    for (size_t i = 0; i <= METRICS_BOUNDS_COUNT; i++) {
+    for (size_t i = 0; i <= PROMETHEUS_BOUNDS_COUNT; i++) {
         count += histogram->counts[i];
-        number_to_text(i < METRICS_BOUNDS_COUNT ? metrics_bounds[i] : INFINITY, digits);
+        number_to_text(i < PROMETHEUS_BOUNDS_COUNT ? prometheus_bounds[i] : INFINITY, digits);
         write_series(text, "_bucket", value, digits);
         write_format(text->out, " %" PRIu64 "\n", count);
     }

@@ -7,41 +7,44 @@
 #include <stdint.h>
 #include "node/base/bytes.h"
 
-struct metrics_text {
+struct prometheus_text {
     struct buffer *out;
     const char *name, *label; // set by the last call that began a metric
 };
 
-struct metrics_label {
+struct prometheus_label {
     const char *name, *value;
 };
 
 // Writes a metric without a label. name: "shoal_shares_total", with the base unit; counters, and no
 // others, end with "_total". help: one sentence. number: NaN if unknown.
-void metrics_write(struct metrics_text *text, const char *name, const char *help, double number);
-// Begins a metric with a label. One call of metrics_add follows for each value of the label.
-void metrics_begin(struct metrics_text *text, const char *name, const char *help,
-                   const char *label);
-void metrics_add(struct metrics_text *text, const char *value, double number);
+void prometheus_write(struct prometheus_text *text, const char *name, const char *help,
+                      double number);
+// Begins a metric with a label. One call of prometheus_add follows for each value of the label.
+void prometheus_begin(struct prometheus_text *text, const char *name, const char *help,
+                      const char *label);
+void prometheus_add(struct prometheus_text *text, const char *value, double number);
 // Writes a metric that is always 1, and has its facts in several labels.
-void metrics_write_info(struct metrics_text *text, const char *name, const char *help,
-                        const struct metrics_label *labels, size_t count);
+void prometheus_write_info(struct prometheus_text *text, const char *name, const char *help,
+                           const struct prometheus_label *labels, size_t count);
 // Adds an info series to the metric that was begun last.
-void metrics_add_info(struct metrics_text *text, const struct metrics_label *labels, size_t count);
+void prometheus_add_info(struct prometheus_text *text, const struct prometheus_label *labels,
+                         size_t count);
 // Appends the value of a label without its quotes.
-void metrics_write_label(struct buffer *out, const char *value);
+void prometheus_write_label(struct buffer *out, const char *value);
 
-// Durations in seconds. Bucket i has those up to metrics_bounds[i], the last one all longer ones.
-#define METRICS_BOUNDS_COUNT 17
-extern const double metrics_bounds[METRICS_BOUNDS_COUNT];
-struct metrics_histogram {
+// Durations in seconds. Bucket i has those up to prometheus_bounds[i], the last one all longer
+// ones.
+#define PROMETHEUS_BOUNDS_COUNT 17
+extern const double prometheus_bounds[PROMETHEUS_BOUNDS_COUNT];
+struct prometheus_histogram {
     double sum;
-    uint64_t counts[METRICS_BOUNDS_COUNT + 1];
+    uint64_t counts[PROMETHEUS_BOUNDS_COUNT + 1];
 };
-// label: NULL for none; then also pass NULL as `value` to metrics_add_histogram.
-void metrics_begin_histogram(struct metrics_text *text, const char *name, const char *help,
-                             const char *label);
-void metrics_add_histogram(const struct metrics_text *text, const char *value,
-                           const struct metrics_histogram *histogram);
+// label: NULL for none; then also pass NULL as `value` to prometheus_add_histogram.
+void prometheus_begin_histogram(struct prometheus_text *text, const char *name, const char *help,
+                                const char *label);
+void prometheus_add_histogram(const struct prometheus_text *text, const char *value,
+                              const struct prometheus_histogram *histogram);
 
 #endif

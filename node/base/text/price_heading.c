@@ -36,18 +36,19 @@ static const char *const other_names[] = {
     "pricedate*", "kursander*", "preisander*", "kursdatum", "schlusszeit*", NULL};
 
 // Removes the next cell from *rest, which becomes NULL after the last one.
-static struct text_span take_cell(const char **rest, char separator)
+static struct text_span take_cell(const char **remainder, char separator)
 {
-    const char *begin = *rest, *at = begin;
+    const char *begin = *remainder, *at = begin;
     for (bool is_quoted = false; *at != '\0' && (is_quoted || *at != separator); at++)
         is_quoted = is_quoted != (*at == '"');
-    *rest = *at == '\0' ? NULL : at + 1;
+    *remainder = *at == '\0' ? NULL : at + 1;
     return plain_text_trim_item((struct text_span){begin, (size_t)(at - begin)});
 }
 
-struct text_span price_heading_take_cell(const struct price_heading *heading, const char **rest)
+struct text_span price_heading_take_cell(const struct price_heading *heading,
+                                         const char **remainder)
 {
-    return take_cell(rest, heading->separator);
+    return take_cell(remainder, heading->separator);
 }
 
 struct text_span price_heading_cell(const struct price_heading *heading, const char *line,

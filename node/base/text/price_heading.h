@@ -28,7 +28,8 @@ bool price_heading_names_price(struct text_span cell);
 struct text_span price_heading_cell(const struct price_heading *heading, const char *line,
                                     size_t index);
 // Returns the first cell of *rest and advances *rest, which becomes NULL after the last cell.
-struct text_span price_heading_take_cell(const struct price_heading *heading, const char **rest);
+struct text_span price_heading_take_cell(const struct price_heading *heading,
+                                         const char **remainder);
 // The number of cells. *filled is set to the number without the empty ones at the end.
 size_t price_heading_count(const struct price_heading *heading, const char *line, size_t *filled);
 

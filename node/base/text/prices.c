@@ -394,12 +394,12 @@ static bool read_table(struct reading *reading, struct text_span lines)
 // characters. The caller frees it.
 static char *copy_lines(const char *text, size_t *size)
 {
-    struct text_span rest = plain_text_trim(text_span_of(text));
+    struct text_span remainder = plain_text_trim(text_span_of(text));
     // Empty lines at the beginning count for the numbers in messages.
-    rest = (struct text_span){text, rest.size + (size_t)(rest.at - text)};
-    char *lines = memory_new(rest.size + 2, 1);
-    for (*size = 0; rest.size > 0; (*size)++) {
-        struct text_span line = plain_text_line(&rest);
+    remainder = (struct text_span){text, remainder.size + (size_t)(remainder.at - text)};
+    char *lines = memory_new(remainder.size + 2, 1);
+    for (*size = 0; remainder.size > 0; (*size)++) {
+        struct text_span line = plain_text_line(&remainder);
         for (size_t i = 0, step; i < line.size; i += step) {
             uint32_t code;
             step = utf8_read(line.at + i, line.size - i, &code);

@@ -49,8 +49,10 @@ static struct text_span without_currency(struct text_span text)
         return plain_text_trim((struct text_span){text.at + size, text.size - size});
     while (end > 0 && (text.at[end - 1] < '0' || text.at[end - 1] > '9'))
         end--;
-    struct text_span rest = plain_text_trim((struct text_span){text.at + end, text.size - end});
-    return typed_price_currency_size(rest) == rest.size ? (struct text_span){text.at, end} : text;
+    struct text_span remainder =
+        plain_text_trim((struct text_span){text.at + end, text.size - end});
+    return typed_price_currency_size(remainder) == remainder.size ? (struct text_span){text.at, end}
+                                                                  : text;
 }
 
 enum typed_number typed_price_read(struct text_span text, char out[TYPED_NUMBER_SIZE])
@@ -72,6 +74,7 @@ bool typed_price_currency(struct text_span text, char out[TYPED_CURRENCY_SIZE])
         snprintf(out, TYPED_CURRENCY_SIZE, "%s", code);
     // Other signs of Windows-1252 are left out, because the result is shown as UTF-8.
     uint32_t sign;
-    const char *rest = out + strspn(out, "ABCDEFGHIJKLMNOPQRSTUVWXYZ");
-    return name.size > 0 && (*rest == '\0' || utf8_read(rest, strlen(rest), &sign) > 0);
+    const char *remainder = out + strspn(out, "ABCDEFGHIJKLMNOPQRSTUVWXYZ");
+    return name.size > 0 &&
+           (*remainder == '\0' || utf8_read(remainder, strlen(remainder), &sign) > 0);
 }

@@ -100,13 +100,13 @@ static bool skip_abbreviation(const char **text)
 // "2", "-1" or "2:45:00".
 static bool read_time(const char **text, int32_t *seconds)
 {
-    int32_t hours, minutes = 0, rest = 0;
+    int32_t hours, minutes = 0, remainder = 0;
     bool is_negative = !skip(text, '+') && skip(text, '-');
     if (!read_number(text, 0, HOURS_MAX, &hours) ||
         (skip(text, ':') && !read_number(text, 0, 59, &minutes)) ||
-        (skip(text, ':') && !read_number(text, 0, 59, &rest)))
+        (skip(text, ':') && !read_number(text, 0, 59, &remainder)))
         return false;
-    *seconds = (is_negative ? -1 : 1) * (hours * HOUR_S + minutes * 60 + rest);
+    *seconds = (is_negative ? -1 : 1) * (hours * HOUR_S + minutes * 60 + remainder);
     return true;
 }
 

@@ -122,7 +122,7 @@ static bool merge_day(void *context, struct bytes_view key, struct bytes_view va
 }
 
 // A day that has a record is merged already, with its rest.
-static bool merge_rest(void *context, struct bytes_view key, struct bytes_view value)
+static bool merge_remainder(void *context, struct bytes_view key, struct bytes_view value)
 {
     const struct days_merge *days = context;
     struct buffer record;
@@ -166,7 +166,7 @@ void miners_merge(struct pool_merge *merge, const struct env *env, bool is_separ
             continue;
         pool_merge_each(merge, days_of(days.coin.from), merge_day, &days);
         if (days.coin.from == COIN_OWN)
-            work_records_each_rest(days.earlier->records, merge_rest, &days);
+            work_records_each_remainder(days.earlier->records, merge_remainder, &days);
     }
     work_days_free(days.earlier);
 }

@@ -111,10 +111,10 @@ void steps_add(struct steps **list, uint32_t number, struct bucket more)
     write_step(&out, before - number, more);
     if (has_next && walk.number < number)
         write_step(&out, number - walk.number, walk.bucket);
-    size_t rest = walk.codec.in.left, grown = at + out.size + rest;
+    size_t remainder = walk.codec.in.left, grown = at + out.size + remainder;
     if (*list == NULL || room_for(grown) > room_for(size))
         *list = memory_resize(*list, 1, room_for(grown));
-    memmove((*list)->bytes + at + out.size, (*list)->bytes + size - rest, rest);
+    memmove((*list)->bytes + at + out.size, (*list)->bytes + size - remainder, remainder);
     memcpy((*list)->bytes + at, bytes, out.size);
     (*list)->size = (uint16_t)grown;
     if (at == 0)

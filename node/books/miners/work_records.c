@@ -10,7 +10,7 @@
 #define RECORD_WEIGHT   1024  // a record takes as long as so many bytes
 #define REMOVED_AT_ONCE 64
 
-struct work_rest {
+struct work_remainder {
     struct day_key key;
     struct work_list work;
     uint64_t mark;
@@ -19,9 +19,9 @@ struct work_rest {
 
 struct work_records {
     struct store *store;
-    struct map *rests; // SHA-256 of the key -> struct work_rest
-    bool has_failed;   // a read at the start
-                       // The record of a day that is being read in parts; a key of size 0: none.
+    struct map *remainders; // SHA-256 of the key -> struct work_remainder
+    bool has_failed;        // a read at the start
+                     // The record of a day that is being read in parts; a key of size 0: none.
     struct day_key copied;
     struct buffer copy;
 };
@@ -58,22 +58,22 @@ static struct hash256 hash_of(const struct day_key *key)
     return hash;
 }
 
-static struct work_rest *get_rest(struct work_records *records, const struct day_key *key)
+static struct work_remainder *get_remainder(struct work_records *records, const struct day_key *key)
 {
     struct hash256 hash = hash_of(key);
-    struct work_rest *rest = map_find(records->rests, &hash);
-    if (rest != NULL)
-        return rest;
-    rest = memory_new(1, sizeof(*rest));
-    rest->key = *key;
-    map_set(records->rests, &hash, rest);
-    return rest;
+    struct work_remainder *remainder = map_find(records->remainders, &hash);
+    if (remainder != NULL)
+        return remainder;
+    remainder = memory_new(1, sizeof(*remainder));
+    remainder->key = *key;
+    map_set(records->remainders, &hash, remainder);
+    return remainder;
 }
 
-static void rest_free(struct work_rest *rest)
+static void remainder_free(struct work_remainder *remainder)
 {
-    work_list_clear(&rest->work);
-    free(rest);
+    work_list_clear(&remainder->work);
+    free(remainder);
 }
 
 static bool read_mark(const struct work_records *records, struct bytes_view key, uint64_t *mark)
@@ -94,18 +94,18 @@ bool work_records_read_mark(const struct work_records *records, const struct wor
     return read_mark(records, view_of(&key), mark);
 }
 
-static bool load_rest(void *context, struct bytes_view stored, struct bytes_view value)
+static bool load_remainder(void *context, struct bytes_view stored, struct bytes_view value)
 {
     struct work_records *records = context;
     struct day_key key;
     if (!copy_key(stored, &key))
         return true;
-    struct work_rest *rest = get_rest(records, &key);
-    rest->is_stored = true;
-    records->has_failed |= !read_mark(records, stored, &rest->mark);
-    if (rest->mark == 0) {
-        work_list_decode(&rest->work, value);
-        rest->mark = 1;
+    struct work_remainder *remainder = get_remainder(records, &key);
+    remainder->is_stored = true;
+    records->has_failed |= !read_mark(records, stored, &remainder->mark);
+    if (remainder->mark == 0) {
+        work_list_decode(&remainder->work, value);
+        remainder->mark = 1;
     }
     return true;
 }
@@ -113,9 +113,9 @@ static bool load_rest(void *context, struct bytes_view stored, struct bytes_view
 struct work_records *work_records_new(const struct env *env, struct store *store)
 {
     struct work_records *records = memory_new(1, sizeof(*records));
-    *records = (struct work_records){.store = store, .rests = map_new(env)};
+    *records = (struct work_records){.store = store, .remainders = map_new(env)};
     const struct record_walk walk = {
-        .kind = RECORD_WORK_REST, .visitor = load_rest, .context = records};
+        .kind = RECORD_WORK_REMAINDER, .visitor = load_remainder, .context = records};
     if (record_each(store, &walk) != FOUND_LATER && !records->has_failed)
         return records;
     work_records_free(records);
@@ -138,12 +138,12 @@ void work_records_free(struct work_records *records)
 {
     size_t cursor = 0;
     struct hash256 hash;
-    void *rest;
+    void *remainder;
     if (records == NULL)
         return;
-    while (map_next(records->rests, &cursor, &hash, &rest))
-        rest_free(rest);
-    map_free(records->rests);
+    while (map_next(records->remainders, &cursor, &hash, &remainder))
+        remainder_free(remainder);
+    map_free(records->remainders);
     drop_copy(records);
     free(records);
 }
@@ -172,13 +172,13 @@ enum found work_records_read(struct work_records *records, const struct script *
 {
     struct day_key key = work_key_encode(payout, day);
     enum found found = read_record(records, &key, part, list);
-    if (found == FOUND_LATER || map_count(records->rests) == 0)
+    if (found == FOUND_LATER || map_count(records->remainders) == 0)
         return found;
     struct hash256 hash = hash_of(&key);
-    const struct work_rest *rest = map_find(records->rests, &hash);
-    if (rest == NULL)
+    const struct work_remainder *remainder = map_find(records->remainders, &hash);
+    if (remainder == NULL)
         return found;
-    work_list_add(list, &rest->work);
+    work_list_add(list, &remainder->work);
     work_list_cut(list, part);
     return FOUND_YES;
 }
@@ -187,26 +187,26 @@ void work_records_add(struct work_records *records, const struct work_key *day,
                       struct work_list *work, uint64_t mark)
 {
     struct day_key key = work_key_encode(&day->payout, day->day);
-    struct work_rest *rest = get_rest(records, &key);
-    work_list_take(&rest->work, work);
-    rest->mark = mark;
+    struct work_remainder *remainder = get_remainder(records, &key);
+    work_list_take(&remainder->work, work);
+    remainder->mark = mark;
 }
 
 // Returns the size of the record.
-static size_t put_day(struct work_records *records, const struct work_rest *rest,
+static size_t put_day(struct work_records *records, const struct work_remainder *remainder,
                       struct bytes_view stored)
 {
     struct buffer value;
     buffer_init(&value, VALUE_SIZE_MAX);
-    work_list_encode(&rest->work, stored, rest->mark, &value);
+    work_list_encode(&remainder->work, stored, remainder->mark, &value);
     size_t size = value.size;
-    if (is_copied(records, &rest->key))
+    if (is_copied(records, &remainder->key))
         drop_copy(records);
     if (!value.failed)
-        record_put(records->store, RECORD_WORK_DAY, view_of(&rest->key),
+        record_put(records->store, RECORD_WORK_DAY, view_of(&remainder->key),
                    (struct bytes_view){value.data, value.size});
-    if (rest->is_stored)
-        record_remove(records->store, RECORD_WORK_REST, view_of(&rest->key));
+    if (remainder->is_stored)
+        record_remove(records->store, RECORD_WORK_REMAINDER, view_of(&remainder->key));
     buffer_clear(&value);
     return size;
 }
@@ -217,16 +217,18 @@ bool work_records_settle(struct work_records *records)
     struct hash256 hash;
     void *item;
     bool is_read = true;
-    for (size_t done = 0; done < SETTLED_AT_ONCE && map_next(records->rests, &cursor, &hash, &item);
+    for (size_t done = 0;
+         done < SETTLED_AT_ONCE && map_next(records->remainders, &cursor, &hash, &item);
          done += RECORD_WEIGHT) {
-        const struct work_rest *rest = item;
+        const struct work_remainder *remainder = item;
         struct buffer day;
         buffer_init(&day, VALUE_SIZE_MAX);
-        if (record_get(records->store, RECORD_WORK_DAY, view_of(&rest->key), &day) == FOUND_LATER) {
+        if (record_get(records->store, RECORD_WORK_DAY, view_of(&remainder->key), &day) ==
+            FOUND_LATER) {
             is_read = false;
         } else {
-            done += put_day(records, rest, (struct bytes_view){day.data, day.size});
-            rest_free(map_remove(records->rests, &hash));
+            done += put_day(records, remainder, (struct bytes_view){day.data, day.size});
+            remainder_free(map_remove(records->remainders, &hash));
         }
         buffer_clear(&day);
     }
@@ -235,16 +237,16 @@ bool work_records_settle(struct work_records *records)
 
 bool work_records_is_settled(const struct work_records *records)
 {
-    return map_count(records->rests) == 0;
+    return map_count(records->remainders) == 0;
 }
 
-void work_records_each_rest(const struct work_records *records, record_visitor *visitor,
-                            void *context)
+void work_records_each_remainder(const struct work_records *records, record_visitor *visitor,
+                                 void *context)
 {
     struct hash256 hash;
-    void *rest;
-    for (size_t cursor = 0; map_next(records->rests, &cursor, &hash, &rest);)
-        visitor(context, view_of(&((struct work_rest *)rest)->key), RECORD_NO_KEY);
+    void *remainder;
+    for (size_t cursor = 0; map_next(records->remainders, &cursor, &hash, &remainder);)
+        visitor(context, view_of(&((struct work_remainder *)remainder)->key), RECORD_NO_KEY);
 }
 
 struct old_keys {
@@ -332,6 +334,6 @@ bool work_records_narrow(const struct work_records *records, const struct work_k
                          struct work_key *next)
 {
     struct key_search search = {after, next};
-    work_records_each_rest(records, narrow_stored, &search);
+    work_records_each_remainder(records, narrow_stored, &search);
     return work_key_narrow_stored(records->store, RECORD_WORK_DAY, after, next);
 }

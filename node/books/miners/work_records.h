@@ -5,8 +5,8 @@
 // memory as a *remainder*, and the log keeps its rows. The work of a day is its record plus its
 // remainder.
 //
-// Earlier releases stored their remainders (RECORD_WORK_REST). A day with a mark includes such a
-// remainder.
+// Earlier releases stored their remainders (RECORD_WORK_REMAINDER). A day with a mark includes such
+// a remainder.
 #ifndef SHOAL_NODE_BOOKS_MINERS_WORK_RECORDS_H
 #define SHOAL_NODE_BOOKS_MINERS_WORK_RECORDS_H
 
@@ -58,8 +58,8 @@ bool work_records_narrow(const struct work_records *records, const struct work_k
 bool work_records_settle(struct work_records *records);
 bool work_records_is_settled(const struct work_records *records);
 // Visits the key of each remainder, without a value.
-void work_records_each_rest(const struct work_records *records, record_visitor *visitor,
-                            void *context);
+void work_records_each_remainder(const struct work_records *records, record_visitor *visitor,
+                                 void *context);
 // False if the bytes are not the key of a record.
 bool work_key_decode(struct bytes_view stored, struct work_key *key);
 // Removes a few records of days before this one. Call it regularly.

@@ -135,11 +135,11 @@ bool ledger_has_late_payments(const struct ledger *ledger);
 
 // tip: that of the coin's daemon; NULL while none works. With a new tip, all states that can
 // change are checked again.
-void ledger_set_tip(struct ledger *ledger, enum coin coin, const struct watch_tip *tip);
+void ledger_set_tip(struct ledger *ledger, enum coin coin, const struct chain_query_tip *tip);
 // Writes up to `max` questions for the daemon and returns their number. They are repeated until
 // they are answered.
-size_t ledger_questions(struct ledger *ledger, enum coin coin, struct watch_question *questions,
-                        size_t max);
+size_t ledger_questions(struct ledger *ledger, enum coin coin,
+                        struct chain_query_question *questions, size_t max);
 
 // Called for each block found here that an answer is about. is_above_chain: the daemon's chain ends
 // below it.
@@ -147,7 +147,7 @@ typedef void ledger_checked(void *context, struct ledger_block *block, enum bloc
                             bool is_above_chain);
 
 struct ledger_answer {
-    const struct watch_question *question;
+    const struct chain_query_question *question;
     const struct hash256 *id; // NULL: the daemon has no such block
     ledger_checked *checked;  // may be NULL
     void *context;

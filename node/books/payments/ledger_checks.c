@@ -24,7 +24,7 @@ void ledger_save_fate(struct ledger *ledger, struct ledger_block *block)
     store_flush(ledger->store);
 }
 
-void ledger_set_tip(struct ledger *ledger, enum coin coin, const struct watch_tip *tip)
+void ledger_set_tip(struct ledger *ledger, enum coin coin, const struct chain_query_tip *tip)
 {
     struct coin_book *book = &ledger->books[coin];
     bool is_new = tip != NULL && (!book->has_tip || !hash_equal(&tip->id, &book->tip.id) ||
@@ -70,8 +70,8 @@ bool ledger_is_unseen(const struct ledger_block *block)
     return may_be_unseen(block) && block->upkeep.misses >= MISSES_MAX;
 }
 
-size_t ledger_questions(struct ledger *ledger, enum coin coin, struct watch_question *questions,
-                        size_t max)
+size_t ledger_questions(struct ledger *ledger, enum coin coin,
+                        struct chain_query_question *questions, size_t max)
 {
     struct coin_book *book = &ledger->books[coin];
     size_t count = 0, paying = 0;
@@ -82,12 +82,12 @@ size_t ledger_questions(struct ledger *ledger, enum coin coin, struct watch_ques
         struct ledger_block *block = book->blocks.items[i - 1];
         struct block_upkeep *upkeep = &block->upkeep;
         if (is_due(book, block, &has_met_mature)) {
-            questions[count++] = (struct watch_question){.height = block->height};
+            questions[count++] = (struct chain_query_question){.height = block->height};
             upkeep->asked = book->serial;
             paying += upkeep->payments == PAYMENTS_CURRENT ? 0 : 1;
         } else if (may_be_unseen(block) && upkeep->misses < MISSES_MAX &&
                    upkeep->missed_at != book->serial) {
-            questions[count++] = (struct watch_question){.is_by_id = true, .id = block->id};
+            questions[count++] = (struct chain_query_question){.is_by_id = true, .id = block->id};
         }
     }
     book->has_questions = count > 0;
@@ -165,7 +165,7 @@ static void check(struct ledger *ledger, struct ledger_block *block,
 void ledger_receive(struct ledger *ledger, enum coin coin, const struct ledger_answer *answer)
 {
     struct coin_book *book = &ledger->books[coin];
-    const struct watch_question *question = answer->question;
+    const struct chain_query_question *question = answer->question;
     if (question->is_by_id) {
         struct ledger_block *block = ledger_find(ledger, coin, &question->id);
         if (block == NULL)

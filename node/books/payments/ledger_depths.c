@@ -6,7 +6,7 @@ struct pace ledger_pace(const struct ledger *ledger, enum coin coin)
 {
     if (coin != COIN_OWN)
         return PACE_USUAL;
-    const struct watch_tip *tip = &ledger->books[coin].tip;
+    const struct chain_query_tip *tip = &ledger->books[coin].tip;
     const struct header_chain *headers = sharechain_headers(ledger->chain);
     const struct header_node *best = header_chain_best(headers);
     const struct header_node *known = header_chain_find(headers, &tip->id);
@@ -20,12 +20,12 @@ struct pace ledger_pace(const struct ledger *ledger, enum coin coin)
 
 struct pace ledger_depth_pace(const struct ledger *ledger, enum coin coin)
 {
-    enum watch_pace of_daemon =
-        coin == COIN_OWN ? ledger->books[coin].tip.pace : WATCH_PACE_OF_POOL;
+    enum chain_query_pace of_daemon =
+        coin == COIN_OWN ? ledger->books[coin].tip.pace : CHAIN_QUERY_PACE_OF_POOL;
     // The height of an early change is unknown. If all blocks count as fast, none matures too soon.
-    if (of_daemon == WATCH_PACE_ALREADY_FAST)
+    if (of_daemon == CHAIN_QUERY_PACE_ALREADY_FAST)
         return (struct pace){.fast_above = 1};
-    return of_daemon == WATCH_PACE_STILL_SLOW ? PACE_USUAL : ledger_pace(ledger, coin);
+    return of_daemon == CHAIN_QUERY_PACE_STILL_SLOW ? PACE_USUAL : ledger_pace(ledger, coin);
 }
 
 int64_t ledger_height_above(const struct ledger *ledger, enum coin coin, int64_t height,

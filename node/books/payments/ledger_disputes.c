@@ -97,22 +97,23 @@ static void review(struct ledger *ledger, struct coin_book *book, struct ledger_
 void ledger_review_disputes(struct ledger *ledger, enum coin coin, bool is_cut_off)
 {
     struct coin_book *book = &ledger->books[coin];
-    struct dispute_watch *watch = &book->disputes;
+    struct dispute_tracker *tracker = &book->disputes;
     const struct header_node *best = find_best(ledger, coin);
     const struct hash256 best_id = best != NULL ? best->id : (struct hash256){{0}};
-    if (watch->is_current && is_cut_off == watch->is_cut_off && hash_equal(&best_id, &watch->best))
+    if (tracker->is_current && is_cut_off == tracker->is_cut_off &&
+        hash_equal(&best_id, &tracker->best))
         return;
-    *watch = (struct dispute_watch){.is_current = true,
-                                    .is_cut_off = is_cut_off,
-                                    .best = best_id,
-                                    .since_s = fork_time(ledger, book)};
+    *tracker = (struct dispute_tracker){.is_current = true,
+                                        .is_cut_off = is_cut_off,
+                                        .best = best_id,
+                                        .since_s = fork_time(ledger, book)};
     for (size_t i = book->blocks.count; i > 0; i--) {
         struct ledger_block *block = book->blocks.items[i - 1];
         review(ledger, book, block);
         if (!block_is_disputed(block))
             continue;
-        watch->lowest = block->height;
-        if (watch->since_s == 0 || block->time < watch->since_s)
-            watch->since_s = block->time;
+        tracker->lowest = block->height;
+        if (tracker->since_s == 0 || block->time < tracker->since_s)
+            tracker->since_s = block->time;
     }
 }

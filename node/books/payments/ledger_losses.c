@@ -60,7 +60,7 @@ enum block_place { PLACE_OPEN, PLACE_IN_CHAIN, PLACE_REPLACED };
 struct loss_pass {
     struct ledger *ledger;
     struct coin_book *book;
-    struct loss_watch *watch;
+    struct loss_tracker *tracker;
     const struct header_node *best; // NULL with COIN_AUX
     struct now now;
     bool is_on_dead_tip; // miners work on the template of a daemon that is behind
@@ -109,14 +109,15 @@ static bool has_passed(const struct loss_pass *pass, struct mono_time since, int
     struct mono_time due = mono_after(since, ms);
     if (mono_is_due(due, pass->now))
         return true;
-    pass->watch->pass_at = mono_min(pass->watch->pass_at, due);
+    pass->tracker->pass_at = mono_min(pass->tracker->pass_at, due);
     return false;
 }
 
 // The wait for the result of a find begins anew after a restart, which submits the block again.
 static bool has_waited(const struct loss_pass *pass, const struct ledger_block *block, int64_t ms)
 {
-    return has_passed(pass, block->loss.seen_at, ms) && has_passed(pass, pass->watch->began_at, ms);
+    return has_passed(pass, block->loss.seen_at, ms) &&
+           has_passed(pass, pass->tracker->began_at, ms);
 }
 
 // On testnet4, anyone can make a block of the lowest difficulty by dating it ahead. Daemons hold
@@ -145,7 +146,7 @@ static enum block_place place_by_headers(const struct loss_pass *pass,
 // later leaps to the coin's chain.
 static bool looks_cut_off(const struct loss_pass *pass, const struct trail_tip *tip)
 {
-    const struct trail_tip *next = tip_trail_find(&pass->watch->trail, tip->height + 1);
+    const struct trail_tip *next = tip_trail_find(&pass->tracker->trail, tip->height + 1);
     if (next != NULL)
         return next->height - tip->height >= LEAP_HEIGHTS &&
                next->seen_at.ms - tip->seen_at.ms >= RACE_MS;
@@ -156,7 +157,7 @@ static bool looks_cut_off(const struct loss_pass *pass, const struct trail_tip *
 static enum block_place place_by_lender(const struct loss_pass *pass,
                                         const struct ledger_block *block)
 {
-    const struct trail_tip *tip = tip_trail_find(&pass->watch->trail, block->height);
+    const struct trail_tip *tip = tip_trail_find(&pass->tracker->trail, block->height);
     if (tip == NULL || tip->height != block->height)
         return PLACE_OPEN;
     if (!hash_equal(&tip->id, &block->id))
@@ -182,13 +183,13 @@ static enum block_place place_of(const struct loss_pass *pass, const struct ledg
     // A find that was orphaned while the node was in another pool has no verdict in this store.
     bool lacks_verdict =
         block->state == BLOCK_ORPHANED && block_is_found_here(block) && !block_is_lost(block);
-    if (pass->watch->witness == WITNESS_HEADERS &&
-        (block->state == BLOCK_PENDING || lacks_verdict || pass->watch->is_daemon_behind ||
+    if (pass->tracker->witness == WITNESS_HEADERS &&
+        (block->state == BLOCK_PENDING || lacks_verdict || pass->tracker->is_daemon_behind ||
          is_answer_outdated(pass, block)))
         return place_by_headers(pass, block);
     if (block->state == BLOCK_PENDING)
-        return pass->watch->witness == WITNESS_LENDER ? place_by_lender(pass, block) : PLACE_OPEN;
-    if (pass->watch->witness != WITNESS_DAEMON)
+        return pass->tracker->witness == WITNESS_LENDER ? place_by_lender(pass, block) : PLACE_OPEN;
+    if (pass->tracker->witness != WITNESS_DAEMON)
         return PLACE_OPEN;
     // Only a new answer of the daemon ends a verdict.
     if (block_is_paying(block) && block_is_lost(block) &&
@@ -215,9 +216,9 @@ static void begin_watching(const struct loss_pass *pass, struct ledger_block *bl
 
 static void read_reports(const struct loss_pass *pass)
 {
-    struct loss_watch *watch = pass->watch;
-    for (size_t i = 0; i < watch->reports_ring.count; i++) {
-        const struct peer_block_report *report = &watch->reports[i];
+    struct loss_tracker *tracker = pass->tracker;
+    for (size_t i = 0; i < tracker->reports_ring.count; i++) {
+        const struct peer_block_report *report = &tracker->reports[i];
         struct ledger_block *block = map_find(pass->book->by_id, &report->id);
         if (block == NULL)
             continue;
@@ -231,13 +232,13 @@ static void read_reports(const struct loss_pass *pass)
 
 static bool meets_templates(const struct loss_pass *pass, const struct ledger_block *block)
 {
-    return !hash_is_zero(&block->pow) && tip_trail_is_met(&pass->watch->trail, &block->pow);
+    return !hash_is_zero(&block->pow) && tip_trail_is_met(&pass->tracker->trail, &block->pow);
 }
 
 // The signs of a block above the chain.
 static unsigned observe_wait(const struct loss_pass *pass, const struct ledger_block *block)
 {
-    const struct tip_trail *trail = &pass->watch->trail;
+    const struct tip_trail *trail = &pass->tracker->trail;
     const struct trail_tip *tip = &trail->tips[trail->count - 1];
     if (ledger_is_unseen(block) && has_passed(pass, block->loss.seen_at, ABOVE_MS) &&
         tip->seen_at.ms - trail->tips[0].seen_at.ms >= ABOVE_MS)
@@ -262,14 +263,14 @@ static unsigned observe_rival(const struct loss_pass *pass, const struct ledger_
     if (late_ms > 1000 * STALE_S)
         return is_own || is_mined_late ? SIGN_STALE : 0;
     // The first tip only shows when the node began to watch.
-    return tip != &pass->watch->trail.tips[0] && -late_ms <= RACE_MS ? SIGN_CONTESTED : 0;
+    return tip != &pass->tracker->trail.tips[0] && -late_ms <= RACE_MS ? SIGN_CONTESTED : 0;
 }
 
 // True if the daemon has just caught up with the auxiliary chain, which has no headers to show it.
 static bool has_leapt(const struct loss_pass *pass)
 {
-    const struct tip_trail *trail = &pass->watch->trail;
-    if (pass->best != NULL || pass->watch->witness != WITNESS_DAEMON || trail->count < 2)
+    const struct tip_trail *trail = &pass->tracker->trail;
+    if (pass->best != NULL || pass->tracker->witness != WITNESS_DAEMON || trail->count < 2)
         return false;
     const struct trail_tip *tip = &trail->tips[trail->count - 1], *before = tip - 1;
     return tip->height - before->height >= LEAP_HEIGHTS &&
@@ -295,13 +296,13 @@ static unsigned observe_replacement(const struct loss_pass *pass, const struct l
     bool has_just_left = is_new && has_sign(block, SIGN_WAS_IN_CHAIN);
     // A daemon that has merely stopped may have missed the end of a race.
     bool is_on_dead_tip = has_sign(block, SIGN_DEAD_TIP) ||
-                          (is_new && block_is_paying(block) && pass->watch->is_daemon_behind) ||
+                          (is_new && block_is_paying(block) && pass->tracker->is_daemon_behind) ||
                           (has_just_left && is_of_own_template(block) && has_leapt(pass));
     return SIGN_REPLACED | (is_on_dead_tip || is_dated_late(pass, block) ? SIGN_STALE : 0);
 }
 
 // True for an auxiliary find that only a lender's word supports.
-static bool rests_on_lender(const struct ledger_block *block)
+static bool relies_on_lender(const struct ledger_block *block)
 {
     return block->coin == COIN_AUX && block_is_found_here(block) && !block->find.is_kept &&
            block->state == BLOCK_PENDING && block_is_taken(block);
@@ -311,22 +312,22 @@ static bool rests_on_lender(const struct ledger_block *block)
 // The signs of a find from another pool have stayed in that pool's store.
 static bool is_doubted(const struct loss_pass *pass, const struct ledger_block *block)
 {
-    const struct trail_tip *tip = tip_trail_find(&pass->watch->trail, block->height);
-    if (pass->watch->witness == WITNESS_DAEMON || !rests_on_lender(block) ||
+    const struct trail_tip *tip = tip_trail_find(&pass->tracker->trail, block->height);
+    if (pass->tracker->witness == WITNESS_DAEMON || !relies_on_lender(block) ||
         has_sign(block, SIGN_REPLACED))
         return false;
     if (has_sign(block, SIGN_WAS_IN_CHAIN))
         return tip != NULL && tip->height == block->height && looks_cut_off(pass, tip);
     return !block->find.is_carried && has_waited(pass, block, RESULT_MS) &&
-           pass->watch->began_at.ms - block->loss.seen_at.ms < DOUBT_MS;
+           pass->tracker->began_at.ms - block->loss.seen_at.ms < DOUBT_MS;
 }
 
 static unsigned observe(const struct loss_pass *pass, const struct ledger_block *block,
                         enum block_place place)
 {
-    const struct loss_watch *watch = pass->watch;
-    const struct trail_tip *reached = tip_trail_find(&watch->trail, block->height);
-    bool is_own = block_is_found_here(block), has_daemon = watch->witness == WITNESS_DAEMON;
+    const struct loss_tracker *tracker = pass->tracker;
+    const struct trail_tip *reached = tip_trail_find(&tracker->trail, block->height);
+    bool is_own = block_is_found_here(block), has_daemon = tracker->witness == WITNESS_DAEMON;
     unsigned signs = place == PLACE_REPLACED ? observe_replacement(pass, block) : 0;
     if (has_daemon && meets_templates(pass, block))
         signs |= SIGN_WORK;
@@ -339,10 +340,10 @@ static unsigned observe(const struct loss_pass *pass, const struct ledger_block 
     if (is_own && !block->find.is_kept && !block_is_taken(block) &&
         has_waited(pass, block, GIVEN_UP_MS))
         signs |= SIGN_GIVEN_UP;
-    if (watch->trail.count == 0 || !(is_own || has_daemon))
+    if (tracker->trail.count == 0 || !(is_own || has_daemon))
         return signs;
     // The block was the tip itself, so its rival became known with a later one.
-    const struct trail_tip *next = tip_trail_find(&watch->trail, block->height + 1);
+    const struct trail_tip *next = tip_trail_find(&tracker->trail, block->height + 1);
     if (place == PLACE_REPLACED && next != NULL && hash_equal(&reached->id, &block->id))
         reached = next;
     return signs |
@@ -387,7 +388,7 @@ static bool is_false_claim(const struct loss_pass *pass, const struct ledger_blo
 {
     if (block->coin == COIN_OWN || block->upkeep.is_stored || meets_templates(pass, block))
         return false;
-    return pass->watch->witness == WITNESS_DAEMON || !block_is_lost(block);
+    return pass->tracker->witness == WITNESS_DAEMON || !block_is_lost(block);
 }
 
 static enum block_loss judge_foreign(const struct loss_pass *pass, const struct ledger_block *block)
@@ -438,7 +439,7 @@ static void set_verdict(const struct loss_pass *pass, struct ledger_block *block
 static bool needs_record(const struct ledger_block *block)
 {
     bool is_cleared = block_is_found_here(block) && block->state == BLOCK_PENDING &&
-                      (!block_is_taken(block) || rests_on_lender(block)) &&
+                      (!block_is_taken(block) || relies_on_lender(block)) &&
                       has_sign(block, SIGN_WAS_IN_CHAIN);
     return block_is_lost(block) || is_cleared || has_sign(block, SIGN_HANDED | SIGN_DISPUTED) ||
            (has_sign(block, SIGN_OVERDUE | SIGN_REJECTED | SIGN_DEAD_TIP) &&
@@ -471,7 +472,7 @@ static void examine(const struct loss_pass *pass, struct ledger_block *block)
 // True if the witness or its tip is new.
 static bool follow_witness(const struct loss_pass *pass, const struct ledger_sight *sight)
 {
-    struct loss_watch *watch = pass->watch;
+    struct loss_tracker *tracker = pass->tracker;
     const struct block_template *block_template = sight->block_template;
     enum chain_witness witness = pass->best != NULL ? WITNESS_HEADERS : WITNESS_NONE;
     struct trail_tip tip = {.seen_at = pass->now.mono};
@@ -479,11 +480,12 @@ static bool follow_witness(const struct loss_pass *pass, const struct ledger_sig
         witness = WITNESS_DAEMON;
     else if (block_template != NULL && pass->best == NULL)
         witness = WITNESS_LENDER;
-    bool is_new = witness != watch->witness || sight->is_daemon_behind != watch->is_daemon_behind;
-    if (witness != watch->witness)
-        watch->trail = (struct tip_trail){.count = 0};
-    watch->witness = witness;
-    watch->is_daemon_behind = sight->is_daemon_behind;
+    bool is_new =
+        witness != tracker->witness || sight->is_daemon_behind != tracker->is_daemon_behind;
+    if (witness != tracker->witness)
+        tracker->trail = (struct tip_trail){.count = 0};
+    tracker->witness = witness;
+    tracker->is_daemon_behind = sight->is_daemon_behind;
     if (witness == WITNESS_NONE)
         return is_new;
     if (witness == WITNESS_HEADERS) {
@@ -497,46 +499,47 @@ static bool follow_witness(const struct loss_pass *pass, const struct ledger_sig
         tip.bits = is_cheap ? 0 : block_template->bits;
         tip.time = block_template->time;
     }
-    return tip_trail_add(&watch->trail, &tip) || is_new;
+    return tip_trail_add(&tracker->trail, &tip) || is_new;
 }
 
 struct mono_time ledger_find_losses(struct ledger *ledger, enum coin coin,
                                     const struct ledger_sight *sight, struct now now)
 {
     struct coin_book *book = &ledger->books[coin];
-    struct loss_watch *watch = &book->losses;
+    struct loss_tracker *tracker = &book->losses;
     const struct header_node *best = header_chain_best(sharechain_headers(ledger->chain));
     const struct loss_pass pass = {.ledger = ledger,
                                    .book = book,
-                                   .watch = watch,
+                                   .tracker = tracker,
                                    .best = coin == COIN_OWN ? best : NULL,
                                    .now = now,
                                    .is_on_dead_tip =
                                        sight->is_daemon_behind && !sight->is_borrowing};
-    if (!follow_witness(&pass, sight) && !watch->has_news && !mono_is_due(watch->pass_at, now))
-        return watch->pass_at;
-    if (watch->began_at.ms == 0)
-        watch->began_at = now.mono;
-    watch->has_news = false;
-    watch->pass_at = MONO_NEVER;
+    if (!follow_witness(&pass, sight) && !tracker->has_news && !mono_is_due(tracker->pass_at, now))
+        return tracker->pass_at;
+    if (tracker->began_at.ms == 0)
+        tracker->began_at = now.mono;
+    tracker->has_news = false;
+    tracker->pass_at = MONO_NEVER;
     read_reports(&pass);
     for (size_t i = 0; i < book->blocks.count; i++)
         examine(&pass, book->blocks.items[i]);
-    return watch->pass_at;
+    return tracker->pass_at;
 }
 
 void ledger_note_report(struct ledger *ledger, enum coin coin, const struct block_report *report,
                         bool is_handed)
 {
-    struct loss_watch *watch = &ledger->books[coin].losses;
+    struct loss_tracker *tracker = &ledger->books[coin].losses;
     if (report->fate != BLOCK_REJECTED && !block_fate_is_taken(report->fate))
         return;
-    struct peer_block_report *noted = &watch->reports[ring_push(&watch->reports_ring, REPORTS_MAX)];
+    struct peer_block_report *noted =
+        &tracker->reports[ring_push(&tracker->reports_ring, REPORTS_MAX)];
     noted->id = report->hash;
     noted->is_handed = is_handed;
     noted->is_rejected = report->fate == BLOCK_REJECTED;
     snprintf(noted->reason, sizeof(noted->reason), "%s", report->reason);
-    watch->has_news = true;
+    tracker->has_news = true;
 }
 
 bool ledger_loss_is_settled(const struct ledger *ledger, const struct ledger_block *block)

@@ -280,8 +280,8 @@ static uint32_t find_true_bits(const struct tip_trail *trail, const struct new_s
 
 void ledger_note_share(struct ledger *ledger, const struct new_share *news)
 {
-    const struct loss_watch *watch = &ledger->books[COIN_AUX].losses;
-    uint32_t bits = watch->witness == WITNESS_DAEMON ? find_true_bits(&watch->trail, news) : 0;
+    const struct loss_tracker *tracker = &ledger->books[COIN_AUX].losses;
+    uint32_t bits = tracker->witness == WITNESS_DAEMON ? find_true_bits(&tracker->trail, news) : 0;
     if (bits != 0)
         ledger->suspects[ring_push(&ledger->suspects_ring, SUSPECTS_MAX)] =
             (struct suspect_share){news->id, bits};

@@ -60,7 +60,7 @@ struct solo_backlog {
 enum chain_witness { WITNESS_NONE, WITNESS_DAEMON, WITNESS_HEADERS, WITNESS_LENDER };
 
 // The state of ledger_losses.c.
-struct loss_watch {
+struct loss_tracker {
     enum chain_witness witness;
     struct tip_trail trail; // the recent tips of that witness
     bool is_daemon_behind;
@@ -77,7 +77,7 @@ struct loss_watch {
 };
 
 // The state of ledger_disputes.c, as of its last pass.
-struct dispute_watch {
+struct dispute_tracker {
     bool is_current; // no tip, answer or verdict has come since
     // The daemon seems to get no blocks from the coin's network.
     bool is_cut_off;
@@ -97,8 +97,8 @@ struct coin_book {
     bool wants_trim;           // ledger_trim may have a block to remove
     bool waits_for_disk;       // at least one block has late payments
 
-    struct watch_tip tip; // the last tip that a daemon has reported
-    bool has_tip;         // a daemon works
+    struct chain_query_tip tip; // the last tip that a daemon has reported
+    bool has_tip;               // a daemon works
     // Each new tip gets the next number. The check of a block is valid for one number.
     uint64_t serial;
     bool has_questions; // false once all blocks are checked at this tip
@@ -109,8 +109,8 @@ struct coin_book {
     // All pending blocks have been compared with this best header. Zero requests a new comparison.
     struct hash256 header;
 
-    struct loss_watch losses;
-    struct dispute_watch disputes;
+    struct loss_tracker losses;
+    struct dispute_tracker disputes;
     struct scan scan;
     struct unread unread;
     struct solo_backlog backlog;

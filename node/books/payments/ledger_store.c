@@ -215,9 +215,9 @@ void ledger_store_state(struct ledger *ledger, struct ledger_block *block)
 
 static struct record_key loss_key(const struct ledger_block *block)
 {
-    const struct record_key rest = block_key(block);
-    struct record_key key = {{(uint8_t)block->coin}, 1 + rest.size};
-    memcpy(key.bytes + 1, rest.bytes, rest.size);
+    const struct record_key remainder = block_key(block);
+    struct record_key key = {{(uint8_t)block->coin}, 1 + remainder.size};
+    memcpy(key.bytes + 1, remainder.bytes, remainder.size);
     return key;
 }
 

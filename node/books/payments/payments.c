@@ -200,12 +200,13 @@ struct script_keys {
 static bool read_script(void *context, struct bytes_view key, struct bytes_view value)
 {
     struct script_keys *keys = context;
-    struct reader rest = reader_init(key.data, key.size);
+    struct reader remainder = reader_init(key.data, key.size);
     (void)value;
-    read_view(&rest, keys->prefix.size);
-    uint8_t size = read_u8(&rest);
-    keys->script = (struct script){.size = size <= SCRIPT_SIZE_MAX && size <= rest.left ? size : 0};
-    read_bytes(&rest, keys->script.bytes, keys->script.size);
+    read_view(&remainder, keys->prefix.size);
+    uint8_t size = read_u8(&remainder);
+    keys->script =
+        (struct script){.size = size <= SCRIPT_SIZE_MAX && size <= remainder.left ? size : 0};
+    read_bytes(&remainder, keys->script.bytes, keys->script.size);
     return false;
 }
 

@@ -207,7 +207,7 @@ static bool source_open(struct backup_source *source, const struct config *confi
     *source = (struct backup_source){.client = node_client_open(config->data, error)};
     buffer_init(&source->config, LIMIT_CONFIG_FILE_SIZE * 2);
     buffer_init(&source->pool, LIMIT_POOL_FILE_SIZE * 2);
-    buffer_init(&source->part, REPORT_SIZE_MAX);
+    buffer_init(&source->part, DOCUMENT_SIZE_MAX);
     return source->client != NULL ? read_node(source, "backup/begin", error)
                                   : open_files(source, config, error);
 }

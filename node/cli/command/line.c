@@ -29,7 +29,7 @@ struct gathering {
     const char *flags[FLAGS_MAX + 2]; // of the configuration; room for --config
     int flags_count;
     size_t arguments_count;
-    bool is_rest; // after "--": no more flags
+    bool is_remainder; // after "--": no more flags
 };
 
 int command_fail(int status, const char *format, ...)
@@ -349,14 +349,14 @@ static bool gather(struct gathering *gathering)
     while (gathering->at < gathering->line->argc) {
         const char *text = gathering->line->argv[gathering->at++];
         bool is_good;
-        if (!gathering->is_rest && strcmp(text, "--") == 0) {
-            gathering->is_rest = true;
+        if (!gathering->is_remainder && strcmp(text, "--") == 0) {
+            gathering->is_remainder = true;
             continue;
         }
         // "-" alone is a file name, not a flag.
-        if (!gathering->is_rest && strncmp(text, "--", 2) == 0)
+        if (!gathering->is_remainder && strncmp(text, "--", 2) == 0)
             is_good = add_flag(gathering, text);
-        else if (!gathering->is_rest && text[0] == '-' && text[1] != '\0')
+        else if (!gathering->is_remainder && text[0] == '-' && text[1] != '\0')
             is_good =
                 !explain_daemon_flag(gathering->line, text) &&
                 refuse(gathering->line, "\"%.100s\" is not a flag; flags begin with --", text);

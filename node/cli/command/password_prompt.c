@@ -39,8 +39,8 @@ static bool read_line(char out[PASSWORD_PROMPT_SIZE])
     if (is_read)
         plain_text_decode(bytes, size, &plain);
     explicit_bzero(bytes, sizeof(bytes));
-    struct text_span rest = {out, plain.size};
-    out[plain_text_line(&rest).size] = '\0';
+    struct text_span remainder = {out, plain.size};
+    out[plain_text_line(&remainder).size] = '\0';
     return is_read && !plain.failed && strchr(out, BREAK) == NULL;
 }
 

@@ -36,7 +36,7 @@ static int print_csv(const struct command_line *line, struct json_value statemen
     bool is_incomplete;
     struct csv csv = {.form = csv_form(command_line_value(line, "format"))};
     buffer_init(&text, TEXT_SIZE_MAX);
-    csv_begin(&csv, schema_get(report_find("statement")->route.schema, "workers")->schema, &text);
+    csv_begin(&csv, schema_get(document_find("statement")->route.schema, "workers")->schema, &text);
     struct json_value workers = json_get(statement, "workers");
     for (struct json_value v = json_first(workers); json_exists(v); v = json_next(v))
         csv_add_json(&csv, v);

@@ -35,7 +35,7 @@ static struct json *get_page(const struct command_line *line, struct node_client
 static int print_file(const struct command_line *line, struct node_client *client,
                       const struct command_period *period)
 {
-    const struct schema *schema = schema_get(report_find("work")->route.schema, "work")->schema;
+    const struct schema *schema = schema_get(document_find("work")->route.schema, "work")->schema;
     struct csv csv = {.form = csv_form(command_line_value(line, "format"))};
     char after[API_TEXT_SIZE] = "";
     struct buffer text;
@@ -46,7 +46,7 @@ static int print_file(const struct command_line *line, struct node_client *clien
         if (json == NULL)
             return command_fail(EXIT_FAILED, "%s", error.text);
         struct json_value page = json_root(json);
-        buffer_init(&text, REPORT_SIZE_MAX);
+        buffer_init(&text, DOCUMENT_SIZE_MAX);
         if (after[0] == '\0')
             csv_begin(&csv, schema, &text);
         for (struct json_value v = json_first(json_get(page, "work")); json_exists(v);

@@ -62,7 +62,7 @@ bool command_worker_read(struct node_client *client, const char *typed,
     if (begins_with_address(client, typed)) {
         struct address_typed address;
         address_typed_read(NULL, typed, strlen(typed), &address);
-        set_worker(worker, address.text, address.separator == 0 ? "" : typed + address.rest);
+        set_worker(worker, address.text, address.separator == 0 ? "" : typed + address.remainder);
         return true;
     }
     set_worker(worker, "", typed);

@@ -189,7 +189,7 @@ struct show_text show_get_payee(struct json_value object)
 
 const struct schema *show_schema(const char *document, const char *path)
 {
-    const struct schema *schema = report_find(document)->route.schema;
+    const struct schema *schema = document_find(document)->route.schema;
     return path == NULL ? schema : schema_get(schema, path)->schema;
 }
 

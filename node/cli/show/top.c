@@ -71,7 +71,7 @@ const char *top_wants(const struct top *top, size_t i)
     return i < view->documents_count ? document_names[view->documents[i]] : NULL;
 }
 
-static struct json_value root_of(const struct top *top, enum document document)
+static struct json_value root_of(const struct top *top, enum top_document document)
 {
     struct json_value none = {0};
     return top->documents[document] == NULL ? none : json_root(top->documents[document]);
@@ -389,10 +389,11 @@ static void add_problem(struct drawing *drawing)
     if (!safe.failed)
         text_wrap(&lines, (const char *)safe.data, 0, top->columns);
     write_u8(&lines, '\0');
-    char *rest = lines.failed ? NULL : (char *)lines.data;
-    for (char *end; rest != NULL && (end = strchr(rest, '\n')) != NULL; rest = end + 1) {
+    char *remainder = lines.failed ? NULL : (char *)lines.data;
+    for (char *end; remainder != NULL && (end = strchr(remainder, '\n')) != NULL;
+         remainder = end + 1) {
         *end = '\0';
-        add_bar(drawing, top->has_colours ? "1;31" : "1", rest);
+        add_bar(drawing, top->has_colours ? "1;31" : "1", remainder);
     }
     buffer_clear(&safe);
     buffer_clear(&lines);

@@ -11,7 +11,7 @@
 #define WANTS_MAX 2
 #define UNSORTED  SIZE_MAX
 
-enum document { STATUS, MINERS, PEERS, BLOCKS, PAYOUTS, WORKERS };
+enum top_document { STATUS, MINERS, PEERS, BLOCKS, PAYOUTS, WORKERS };
 #define DOCUMENTS_COUNT 6
 
 enum top_screen {
@@ -28,7 +28,7 @@ enum top_screen {
 struct view_row {
     const char *name;
     char key; // the number of the view works as well
-    enum document documents[WANTS_MAX];
+    enum top_document documents[WANTS_MAX];
     size_t documents_count;
     size_t sort; // initial sort column; UNSORTED: keep the document's order
 };

@@ -60,8 +60,8 @@ struct u256 target_work(const struct u256 *target)
         return one;
     // 2^256 does not fit into 256 bits, but 2^256 = (2^256 - 1 - target) + (target + 1), and the
     // first part does.
-    struct u256 rest = u256_not(target);
-    struct u256 quotient = u256_divide(&rest, &divisor, NULL);
+    struct u256 left_over = u256_not(target);
+    struct u256 quotient = u256_divide(&left_over, &divisor, NULL);
     return u256_add(&quotient, &one);
 }
 
@@ -112,8 +112,8 @@ static struct u256 scaled_quotient(uint64_t value, unsigned shift, uint64_t divi
     // For a quotient of 148 bits or more last_shift is at most 108, so the remainder fits.
     quotient = u256_shift_left(&quotient, last_shift);
     remainder = u256_shift_left(&remainder, last_shift);
-    struct u256 rest = u256_divide_u64(&remainder, divisor);
-    return u256_add(&quotient, &rest);
+    struct u256 left_over = u256_divide_u64(&remainder, divisor);
+    return u256_add(&quotient, &left_over);
 }
 
 struct u256 target_from_difficulty(double difficulty, const struct pow_algorithm *algorithm)

@@ -31,11 +31,11 @@ void data_path_write(const char *path, const char *data, struct buffer *out)
     write_format(out, "%s%s", is_inside ? "." : "", is_inside ? whole + size : whole);
 }
 
-static char *join(const char *folder, const char *rest)
+static char *join(const char *folder, const char *remainder)
 {
-    size_t size = strlen(folder) + strlen(rest) + 1;
+    size_t size = strlen(folder) + strlen(remainder) + 1;
     char *path = memory_new(size, 1);
-    snprintf(path, size, "%s%s", folder, rest);
+    snprintf(path, size, "%s%s", folder, remainder);
     return path;
 }
 

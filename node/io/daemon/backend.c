@@ -73,8 +73,8 @@ void backend_leave_active(struct backend *backend)
     templates_end_session(backend);
     backend->active = NO_DAEMON;
     headers_interrupt(backend);
-    many_cancel(&backend->watch.many);
-    daemon_call_cancel(&backend->watch.block.call);
+    many_cancel(&backend->query.many);
+    daemon_call_cancel(&backend->query.block.call);
     backend_wake(backend);
 }
 
@@ -241,8 +241,8 @@ static void init_parts(struct backend *backend)
     call_slot_init(&templates->longpoll);
     call_slot_init(&templates->poll);
     many_init(&backend->headers.many);
-    many_init(&backend->watch.many);
-    call_slot_init(&backend->watch.block);
+    many_init(&backend->query.many);
+    call_slot_init(&backend->query.block);
     backend->headers.retry_at = MONO_NEVER;
     backend->headers.first = -1;
     templates->refresh_at = MONO_NEVER;
@@ -313,8 +313,8 @@ void backend_free(struct backend *backend)
     submit_clear(backend);
     templates_clear(backend);
     many_clear(&backend->headers.many);
-    many_clear(&backend->watch.many);
-    call_slot_clear(&backend->watch.block);
+    many_clear(&backend->query.many);
+    call_slot_clear(&backend->query.block);
     for (size_t i = 0; i < LIMIT_DAEMONS; i++) {
         call_slot_clear(&backend->daemons[i].probe);
         call_slot_clear(&backend->daemons[i].version_call);
@@ -353,7 +353,7 @@ void backend_take_over(struct backend *backend, struct backend *old)
     backend_wake(old);
 }
 
-void backend_set_watch(struct backend *backend, int64_t poll_ms, int64_t unsafe_after_ms)
+void backend_set_chain_query(struct backend *backend, int64_t poll_ms, int64_t unsafe_after_ms)
 {
     struct templates_state *templates = &backend->templates;
     struct mono_time now = net_loop_now(backend->loop).mono;

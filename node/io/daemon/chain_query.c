@@ -16,9 +16,9 @@
 // A block can be larger than any answer that the node accepts, and only its coinbase is needed.
 #define BLOCK_ANSWER_SIZE (2 * BLOCK_PAYOUTS_SIZE_MAX + 1024)
 
-_Static_assert(WATCH_QUESTIONS_MAX < MANY_CALLS_MAX, "the question for the anchor fits, too");
+_Static_assert(CHAIN_QUERY_QUESTIONS_MAX < MANY_CALLS_MAX, "the question for the anchor fits, too");
 
-const struct block_template *watch_template(const struct backend *backend)
+const struct block_template *chain_query_template(const struct backend *backend)
 {
     const struct templates_state *templates = &backend->templates;
     return backend->active == NO_DAEMON || templates->is_doubted ? NULL : templates->current;
@@ -26,40 +26,41 @@ const struct block_template *watch_template(const struct backend *backend)
 
 // The subsidy tells the pace. Only exactly the usual one shows slow blocks: four halvings by height
 // take it below that of fast ones.
-static enum watch_pace read_pace(const struct backend *backend,
-                                 const struct block_template *current)
+static enum chain_query_pace read_pace(const struct backend *backend,
+                                       const struct block_template *current)
 {
     const struct chain_params *params = backend->config.params;
     if (params->fast_time == 0)
-        return WATCH_PACE_OF_POOL;
+        return CHAIN_QUERY_PACE_OF_POOL;
     uint64_t subsidy = block_template_subsidy(current);
     uint64_t usual = chain_subsidy(params, PACE_USUAL, current->height);
     bool disagrees = activation_disagrees(&backend->daemons[backend->active]);
     if (current->min_time <= params->fast_time)
-        return subsidy < usual || disagrees ? WATCH_PACE_ALREADY_FAST : WATCH_PACE_OF_POOL;
-    return disagrees && subsidy == usual ? WATCH_PACE_STILL_SLOW : WATCH_PACE_OF_POOL;
+        return subsidy < usual || disagrees ? CHAIN_QUERY_PACE_ALREADY_FAST
+                                            : CHAIN_QUERY_PACE_OF_POOL;
+    return disagrees && subsidy == usual ? CHAIN_QUERY_PACE_STILL_SLOW : CHAIN_QUERY_PACE_OF_POOL;
 }
 
-bool watch_tip(const struct backend *backend, struct watch_tip *tip)
+bool chain_query_tip(const struct backend *backend, struct chain_query_tip *tip)
 {
-    const struct block_template *current = watch_template(backend);
+    const struct block_template *current = chain_query_template(backend);
     if (current == NULL)
         return false;
-    *tip = (struct watch_tip){current->prev, current->height - 1,
-                              current->min_time > 0 ? current->min_time - 1 : 0,
-                              read_pace(backend, current)};
+    *tip = (struct chain_query_tip){current->prev, current->height - 1,
+                                    current->min_time > 0 ? current->min_time - 1 : 0,
+                                    read_pace(backend, current)};
     return true;
 }
 
-bool watch_is_busy(const struct backend *backend)
+bool chain_query_is_busy(const struct backend *backend)
 {
-    return backend->watch.many.is_running || daemon_call_is_pending(&backend->watch.block.call);
+    return backend->query.many.is_running || daemon_call_is_pending(&backend->query.block.call);
 }
 
 static void write_call(void *context, size_t i, struct json_writer *writer)
 {
     const struct backend *backend = context;
-    const struct watch_question *question = &backend->watch.questions[i];
+    const struct chain_query_question *question = &backend->query.questions[i];
     char text[65];
     if (question->is_by_id) {
         hash_to_display(&question->id, text);
@@ -76,14 +77,14 @@ static void write_call(void *context, size_t i, struct json_writer *writer)
 static bool receive_reply(void *context, size_t i, const struct rpc_reply *reply)
 {
     struct backend *backend = context;
-    const struct watch_question *question = &backend->watch.questions[i];
-    struct watch_answer *answer = &backend->watch.answers[i];
-    struct watch_tip tip;
+    const struct chain_query_question *question = &backend->query.questions[i];
+    struct chain_query_answer *answer = &backend->query.answers[i];
+    struct chain_query_tip tip;
     char text[65] = "";
     if (reply->is_error) {
         // Daemons differ in their codes. An error about a block of the chain says nothing about it.
         bool is_absent =
-            question->is_by_id || (watch_tip(backend, &tip) && question->height > tip.height);
+            question->is_by_id || (chain_query_tip(backend, &tip) && question->height > tip.height);
         answer->is_given = is_absent && reply->code != RPC_WARMING_UP;
         return true;
     }
@@ -98,34 +99,35 @@ static bool receive_reply(void *context, size_t i, const struct rpc_reply *reply
 static void on_ended(void *context, const char *error)
 {
     struct backend *backend = context;
-    const struct watch_state *watch = &backend->watch;
-    const struct watch_answer *anchor = &watch->answers[watch->count];
+    const struct chain_query_state *query = &backend->query;
+    const struct chain_query_answer *anchor = &query->answers[query->count];
     (void)error;
     if (!hash_equal(&anchor->id, &backend->config.anchor)) {
         if (anchor->has_block)
             probe_doubt(backend_active(backend));
         return;
     }
-    for (size_t i = 0; i < watch->count; i++) {
-        const struct watch_answer *answer = &watch->answers[i];
+    for (size_t i = 0; i < query->count; i++) {
+        const struct chain_query_answer *answer = &query->answers[i];
         if (answer->is_given)
-            watch->events.answered(watch->events.context, &watch->questions[i],
+            query->events.answered(query->events.context, &query->questions[i],
                                    answer->has_block ? &answer->id : NULL);
     }
 }
 
-void watch_ask(struct backend *backend, const struct watch_question *questions, size_t count,
-               const struct watch_events *events)
+void chain_query_ask(struct backend *backend, const struct chain_query_question *questions,
+                     size_t count, const struct chain_query_events *events)
 {
     struct coin_daemon *daemon = backend_active(backend);
-    struct watch_state *watch = &backend->watch;
+    struct chain_query_state *query = &backend->query;
     struct error error;
-    watch->events = *events;
-    watch->count = count;
-    memcpy(watch->questions, questions, count * sizeof(*questions));
-    memset(watch->answers, 0, (count + 1) * sizeof(*watch->answers));
+    query->events = *events;
+    query->count = count;
+    memcpy(query->questions, questions, count * sizeof(*questions));
+    memset(query->answers, 0, (count + 1) * sizeof(*query->answers));
     if (!hash_is_zero(&backend->config.anchor))
-        watch->questions[count++] = (struct watch_question){.height = backend->config.header_floor};
+        query->questions[count++] =
+            (struct chain_query_question){.height = backend->config.header_floor};
     const struct many_spec spec = {.client = &daemon->client,
                                    .has_batch = &daemon->has_batch,
                                    .count = count,
@@ -134,7 +136,7 @@ void watch_ask(struct backend *backend, const struct watch_question *questions, 
                                    .take = receive_reply,
                                    .ended = on_ended,
                                    .context = backend};
-    many_start(&watch->many, &spec, &error);
+    many_start(&query->many, &spec, &error);
 }
 
 // The beginning of the text in the member "result"; size 0 if that is no text. The answer for a
@@ -160,7 +162,7 @@ static struct bytes_view find_result(const struct buffer *body)
 static void on_block(void *context, const struct daemon_answer *answer)
 {
     struct coin_daemon *daemon = context;
-    const struct watch_events *events = &daemon->backend->watch.events;
+    const struct chain_query_events *events = &daemon->backend->query.events;
     if (answer->body == NULL) {
         if (answer->status == HTTP_FORBIDDEN)
             events->block_arrived(events->context, NULL, 0, answer->error->text);
@@ -187,7 +189,7 @@ static bool can_supply(const struct backend *backend, unsigned excluded, size_t 
            (daemon == backend->active || backend->daemons[daemon].state == DAEMON_READY);
 }
 
-bool watch_choose_daemon(const struct backend *backend, unsigned excluded, size_t *daemon)
+bool chain_query_choose_daemon(const struct backend *backend, unsigned excluded, size_t *daemon)
 {
     if (!can_supply(backend, excluded, *daemon))
         *daemon = backend->active;
@@ -197,7 +199,7 @@ bool watch_choose_daemon(const struct backend *backend, unsigned excluded, size_
     return can_supply(backend, excluded, *daemon);
 }
 
-uint64_t watch_arrivals(const struct backend *backend)
+uint64_t chain_query_arrivals(const struct backend *backend)
 {
     uint64_t sum = 0;
     for (size_t i = 0; i < backend->config.daemons_count; i++)
@@ -205,20 +207,20 @@ uint64_t watch_arrivals(const struct backend *backend)
     return sum;
 }
 
-void watch_request_block(struct backend *backend, size_t daemon, const struct hash256 *id,
-                         const struct watch_events *events)
+void chain_query_request_block(struct backend *backend, size_t daemon, const struct hash256 *id,
+                               const struct chain_query_events *events)
 {
     char text[65];
     hash_to_display(id, text);
-    backend->watch.events = *events;
-    struct json_writer *writer = call_slot_begin(&backend->watch.block, "getblock");
+    backend->query.events = *events;
+    struct json_writer *writer = call_slot_begin(&backend->query.block, "getblock");
     json_write_text(writer, NULL, text);
     // Early releases of Dogecoin Core 1.14 accept only a boolean here, btcd only a number.
     if (backend->config.is_aux)
         json_write_bool(writer, NULL, false);
     else
         json_write_i64(writer, NULL, 0);
-    backend->watch.block.cut_size = BLOCK_ANSWER_SIZE;
-    call_slot_send(&backend->watch.block, &backend->daemons[daemon],
+    backend->query.block.cut_size = BLOCK_ANSWER_SIZE;
+    call_slot_send(&backend->query.block, &backend->daemons[daemon],
                    backend->config.template_timeout_ms, on_block, false);
 }

@@ -7,31 +7,35 @@
 
 #include "node/io/daemon/backend.h"
 
-#define WATCH_QUESTIONS_MAX 255
+#define CHAIN_QUERY_QUESTIONS_MAX 255
 
 // How a daemon's next block differs from the pool's rules for fast blocks.
-enum watch_pace { WATCH_PACE_OF_POOL, WATCH_PACE_ALREADY_FAST, WATCH_PACE_STILL_SLOW };
+enum chain_query_pace {
+    CHAIN_QUERY_PACE_OF_POOL,
+    CHAIN_QUERY_PACE_ALREADY_FAST,
+    CHAIN_QUERY_PACE_STILL_SLOW
+};
 
-struct watch_tip {
+struct chain_query_tip {
     struct hash256 id;
     int64_t height;
     uint32_t median_time; // an overestimate if the daemon does not report it
-    enum watch_pace pace;
+    enum chain_query_pace pace;
 };
 
 // Which block has this height in the best chain? With `is_by_id`: does the daemon have this block,
 // on any branch?
-struct watch_question {
+struct chain_query_question {
     bool is_by_id;
     int64_t height;
     struct hash256 id;
 };
 
 // Called from a later turn of the loop. Arguments are borrowed.
-struct watch_events {
+struct chain_query_events {
     void *context;
     // id: NULL if the daemon has no such block.
-    void (*answered)(void *context, const struct watch_question *question,
+    void (*answered)(void *context, const struct chain_query_question *question,
                      const struct hash256 *id);
     // The first BLOCK_PAYOUTS_SIZE_MAX bytes of the block, its header at least. If the daemon
     // refuses to supply it, they are NULL and `error` says why.
@@ -39,22 +43,22 @@ struct watch_events {
 };
 
 // The current template. NULL while no daemon works, or if the template may be of another chain.
-const struct block_template *watch_template(const struct backend *backend);
+const struct block_template *chain_query_template(const struct backend *backend);
 // The block that the current template builds on; false without a template.
-bool watch_tip(const struct backend *backend, struct watch_tip *tip);
-bool watch_is_busy(const struct backend *backend);
-// These need a tip and a backend that is not busy. count: 1 to WATCH_QUESTIONS_MAX.
-void watch_ask(struct backend *backend, const struct watch_question *questions, size_t count,
-               const struct watch_events *events);
-// daemon: from watch_choose_daemon.
-void watch_request_block(struct backend *backend, size_t daemon, const struct hash256 *id,
-                         const struct watch_events *events);
+bool chain_query_tip(const struct backend *backend, struct chain_query_tip *tip);
+bool chain_query_is_busy(const struct backend *backend);
+// These need a tip and a backend that is not busy. count: 1 to CHAIN_QUERY_QUESTIONS_MAX.
+void chain_query_ask(struct backend *backend, const struct chain_query_question *questions,
+                     size_t count, const struct chain_query_events *events);
+// daemon: from chain_query_choose_daemon.
+void chain_query_request_block(struct backend *backend, size_t daemon, const struct hash256 *id,
+                               const struct chain_query_events *events);
 
 // Any daemon that works can supply a block, and one may have what another has pruned. Keeps *daemon
 // if it works and its bit is not in `excluded`, else chooses a daemon that meets both conditions,
 // preferably the active one. False if there is none.
-bool watch_choose_daemon(const struct backend *backend, unsigned excluded, size_t *daemon);
+bool chain_query_choose_daemon(const struct backend *backend, unsigned excluded, size_t *daemon);
 // A number that rises when a daemon begins to work, also after a restart.
-uint64_t watch_arrivals(const struct backend *backend);
+uint64_t chain_query_arrivals(const struct backend *backend);
 
 #endif

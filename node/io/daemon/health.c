@@ -35,8 +35,8 @@
 
 // One header always arrives before its block. These are blocks and not levels: the rule measures
 // its time with LAG_MS, and work on a tip that is two fast blocks old is lost just the same.
-#define LAG_BLOCKS 2
-#define LAG_MS     60000
+#define BACKLOG_BLOCKS 2
+#define BACKLOG_MS     60000
 // How far the time in a header is usually ahead of the clock at most.
 #define HEADER_AHEAD_S 60
 // Each return to a slow daemon can delay a block, so it is rare.
@@ -253,30 +253,30 @@ bool coin_daemon_excuse(struct coin_daemon *daemon, const struct call_slot *slot
 
 bool coin_daemon_has_headers_ahead(const struct coin_daemon *daemon)
 {
-    return daemon->headers_height - daemon->height >= LAG_BLOCKS &&
-           daemon->headers_height != daemon->lag.dead_end;
+    return daemon->headers_height - daemon->height >= BACKLOG_BLOCKS &&
+           daemon->headers_height != daemon->backlog.dead_end;
 }
 
 // The rule measures time and not only the distance, because on a fast test chain a daemon is
 // always some blocks behind.
-static void judge_lag(struct coin_daemon *daemon, struct now now)
+static void judge_backlog(struct coin_daemon *daemon, struct now now)
 {
-    struct daemon_lag *lag = &daemon->lag;
+    struct block_backlog *backlog = &daemon->backlog;
     if (!coin_daemon_has_headers_ahead(daemon)) {
-        *lag = (struct daemon_lag){.dead_end = lag->dead_end};
+        *backlog = (struct block_backlog){.dead_end = backlog->dead_end};
         return;
     }
-    bool is_overdue = now.mono.ms - lag->since.mono.ms > LAG_MS;
-    bool has_arrived = lag->awaited - daemon->height < LAG_BLOCKS;
-    if (lag->is_lagging)
-        lag->is_lagging = !has_arrived || is_overdue;
+    bool is_overdue = now.mono.ms - backlog->since.mono.ms > BACKLOG_MS;
+    bool has_arrived = backlog->awaited - daemon->height < BACKLOG_BLOCKS;
+    if (backlog->is_too_long)
+        backlog->is_too_long = !has_arrived || is_overdue;
     else // a daemon that gives no work yet gets no time to catch up
-        lag->is_lagging = daemon->state != DAEMON_READY || (!has_arrived && is_overdue);
+        backlog->is_too_long = daemon->state != DAEMON_READY || (!has_arrived && is_overdue);
     if (!has_arrived)
         return;
-    lag->awaited = daemon->headers_height;
-    lag->since = now;
-    lag->dated_tip = daemon->tip;
+    backlog->awaited = daemon->headers_height;
+    backlog->since = now;
+    backlog->dated_tip = daemon->tip;
 }
 
 // Headers can lead to blocks that are withheld or invalid, and Dogecoin Core keeps reporting those
@@ -284,15 +284,15 @@ static void judge_lag(struct coin_daemon *daemon, struct now now)
 // network builds on another branch and the daemon follows it.
 void coin_daemon_dated_tip(struct coin_daemon *daemon, int64_t time_s)
 {
-    struct daemon_lag *lag = &daemon->lag;
-    lag->dated_tip = daemon->tip;
-    if (time_s > wall_seconds(lag->since.wall) + HEADER_AHEAD_S)
+    struct block_backlog *backlog = &daemon->backlog;
+    backlog->dated_tip = daemon->tip;
+    if (time_s > wall_seconds(backlog->since.wall) + HEADER_AHEAD_S)
         coin_daemon_ignore_headers(daemon);
 }
 
 void coin_daemon_ignore_headers(struct coin_daemon *daemon)
 {
-    daemon->lag.dead_end = daemon->headers_height;
+    daemon->backlog.dead_end = daemon->headers_height;
     log_event(daemon->backend->env->log, LOG_WARN, "backend",
               "coin daemon has headers of another branch, ignoring them",
               LOG_TEXT("daemon", daemon->client.shown), LOG_I64("height", daemon->height),
@@ -314,7 +314,7 @@ static void report_sync(struct coin_daemon *daemon, struct now now)
     struct error error;
     error_set(&error, "%s at %s is still downloading the chain, ", config->params->daemon_product,
               daemon->client.shown);
-    if (daemon->lag.is_lagging)
+    if (daemon->backlog.is_too_long)
         error_append(&error, "%lld blocks behind its headers (block %lld of %lld)",
                      (long long)(daemon->headers_height - daemon->height),
                      (long long)daemon->height, (long long)daemon->headers_height);
@@ -331,8 +331,8 @@ static void report_sync(struct coin_daemon *daemon, struct now now)
 
 void coin_daemon_probed(struct coin_daemon *daemon, struct now now)
 {
-    judge_lag(daemon, now);
-    if (daemon->lag.is_lagging || is_below_anchor(daemon)) {
+    judge_backlog(daemon, now);
+    if (daemon->backlog.is_too_long || is_below_anchor(daemon)) {
         report_sync(daemon, now);
         return;
     }

@@ -30,8 +30,8 @@ struct call_slot {
 };
 
 // How a daemon keeps up with its own headers.
-struct daemon_lag {
-    bool is_lagging;
+struct block_backlog {
+    bool is_too_long;
     int64_t awaited;          // height of headers that were well ahead of its tip; 0: none
     struct now since;         // when the daemon reported those headers
     struct hash256 dated_tip; // its tip then, or the last one whose time was requested
@@ -83,7 +83,7 @@ struct coin_daemon {
     struct mono_time slow_until;
     // Until then, the daemon may be checking a proposal, even a cancelled one, and answer nothing.
     struct mono_time proposal_until;
-    struct daemon_lag lag;
+    struct block_backlog backlog;
     struct daemon_branches branches;
     struct daemon_activation activation;
     bool excludes_early_upgrade; // according to its "upgrade_status"
@@ -193,16 +193,16 @@ struct headers_state {
     uint8_t chunk[HEADERS_CHUNK_MAX * HEADER_SIZE];
 };
 
-struct watch_answer {
+struct chain_query_answer {
     bool is_given, has_block;
     struct hash256 id;
 };
 
-struct watch_state {
-    struct watch_events events; // callbacks of the current request
-    size_t count;               // number of the caller's questions; one for the anchor follows them
-    struct watch_question questions[WATCH_QUESTIONS_MAX + 1];
-    struct watch_answer answers[WATCH_QUESTIONS_MAX + 1];
+struct chain_query_state {
+    struct chain_query_events events; // callbacks of the current request
+    size_t count; // number of the caller's questions; one for the anchor follows them
+    struct chain_query_question questions[CHAIN_QUERY_QUESTIONS_MAX + 1];
+    struct chain_query_answer answers[CHAIN_QUERY_QUESTIONS_MAX + 1];
     struct many many;
     struct call_slot block;
 };
@@ -220,7 +220,7 @@ struct backend {
     struct mono_time started_at;
     struct templates_state templates;
     struct headers_state headers;
-    struct watch_state watch;
+    struct chain_query_state query;
     LIST_HEAD(, submission) submissions;
     bool is_woken; // backend_tick is scheduled for the next turn
     bool is_left;  // replaced by another backend: only submits blocks

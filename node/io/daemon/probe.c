@@ -56,7 +56,7 @@ static void on_tip_header(void *context, const struct daemon_answer *answer)
 static void ask_for_tip_time(struct coin_daemon *daemon)
 {
     char id[65];
-    if (!daemon->lag.is_lagging || hash_equal(&daemon->tip, &daemon->lag.dated_tip))
+    if (!daemon->backlog.is_too_long || hash_equal(&daemon->tip, &daemon->backlog.dated_tip))
         return;
     hash_to_display(&daemon->tip, id);
     struct json_writer *writer = call_slot_begin(&daemon->probe, "getblockheader");

@@ -252,11 +252,11 @@ static void apply_template(struct backend *backend, struct template_job *job)
     plan_longpoll(backend, fresh);
     // One late template is usually a pause. The next one then ends the daemon's mark as slow.
     int64_t took_ms = job->arrived_at.ms - job->asked_at.ms;
-    int64_t rest_ms =
+    int64_t pause_ms =
         REFRESH_FACTOR * (took_ms < templates->took_ms ? took_ms : templates->took_ms);
     templates->took_ms = took_ms;
     templates->refresh_at = mono_after(
-        now, rest_ms > backend->config.refresh_ms ? rest_ms : backend->config.refresh_ms);
+        now, pause_ms > backend->config.refresh_ms ? pause_ms : backend->config.refresh_ms);
     if (is_step_back(backend, fresh))
         return;
     bool is_new_block = templates->current == NULL || templates->current->is_provisional ||
@@ -512,7 +512,7 @@ static bool is_outdated(const struct backend *backend)
         backend->active != NO_DAEMON)
         return false;
     const struct coin_daemon *daemon = &backend->daemons[templates->daemon];
-    return daemon->lag.is_lagging && templates->current->height < daemon->headers_height;
+    return daemon->backlog.is_too_long && templates->current->height < daemon->headers_height;
 }
 
 static void watch_safety(struct backend *backend, struct now now)
@@ -536,7 +536,7 @@ static void watch_safety(struct backend *backend, struct now now)
     backend->events.work_unsafe(backend->events.context, reason.text);
 }
 
-static void watch_lateness(struct backend *backend, struct now now)
+static void note_slow_template(struct backend *backend, struct now now)
 {
     struct templates_state *templates = &backend->templates;
     if (!daemon_call_is_pending(&templates->get.call) || !mono_is_due(templates->late_at, now))
@@ -550,7 +550,7 @@ void templates_tick(struct backend *backend, struct now now)
 {
     struct templates_state *templates = &backend->templates;
     watch_safety(backend, now);
-    watch_lateness(backend, now);
+    note_slow_template(backend, now);
     bool wants_template = templates->wants_template || mono_is_due(templates->refresh_at, now);
     // While the daemon creates a template it answers nothing else, so the header goes first.
     if (backend->active != NO_DAEMON && wants_template && backend->headers.phase != HEADERS_BACK &&

@@ -128,11 +128,11 @@ static bool check_origin(const struct http_request *request,
     char origin_shown[SHOWN_SIZE], host_shown[SHOWN_SIZE];
     const char *origin = request->fields[HTTP_ORIGIN], *host = request->fields[HTTP_HOST];
     const struct url url = url_split(origin);
-    if (origin[0] == '\0' || (url.has_scheme && strcasecmp(url.rest.at, host) == 0))
+    if (origin[0] == '\0' || (url.has_scheme && strcasecmp(url.remainder.at, host) == 0))
         return true;
     if (url.has_scheme && request->fields[HTTP_BASE][0] != '\0')
-        return is_own_site(request, options, url.rest.at) ||
-               refuse_name("Origin", url.rest.at, reason);
+        return is_own_site(request, options, url.remainder.at) ||
+               refuse_name("Origin", url.remainder.at, reason);
     return error_set(
         reason,
         "The header field Origin contains another site: Origin is %s, but Host is %s. A "

@@ -39,7 +39,7 @@ struct http_stream {
     // Bytes sent to it at its start, which do not count against the limit
     size_t allowance;
     struct mono_time sent_at;     // time of the last message or ping
-    struct buffer rest;           // server-sent events: bytes that the library has not read yet
+    struct buffer remainder;      // server-sent events: bytes that the library has not read yet
     struct http_socket *socket;   // NULL: server-sent events, or not taken over yet
     struct mono_time received_at; // the following fields are used by WebSockets only
     size_t received_bytes;        // bytes received since sent_at

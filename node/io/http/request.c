@@ -82,8 +82,8 @@ static char *read_authority(struct http_request *request, char *target)
     const struct url url = url_split(target);
     if (!url_is_http(&url))
         return target;
-    char *host = target + (url.rest.at - target) - 1;
-    size_t size = url.rest.size - url.tail.size;
+    char *host = target + (url.remainder.at - target) - 1;
+    size_t size = url.remainder.size - url.tail.size;
     memmove(host, host + 1, size);
     host[size] = '\0';
     request->fields[HTTP_HOST] = host;

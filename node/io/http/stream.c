@@ -60,21 +60,21 @@ static ssize_t give_events(void *context, uint64_t position, char *out, size_t s
     (void)position;
     if (stream == NULL)
         return MHD_CONTENT_READER_END_WITH_ERROR;
-    while (stream->ring.count > 0 && stream->rest.size < size) {
+    while (stream->ring.count > 0 && stream->remainder.size < size) {
         struct http_message *message = take_message(stream);
-        http_message_write_event(message, &stream->rest);
+        http_message_write_event(message, &stream->remainder);
         http_message_unref(message);
     }
-    if (stream->rest.failed)
+    if (stream->remainder.failed)
         return MHD_CONTENT_READER_END_WITH_ERROR;
-    if (stream->rest.size == 0) {
-        buffer_clear(&stream->rest);
+    if (stream->remainder.size == 0) {
+        buffer_clear(&stream->remainder);
         http_connection_suspend(connection);
         return 0;
     }
-    size_t given = stream->rest.size < size ? stream->rest.size : size;
-    memcpy(out, stream->rest.data, given);
-    buffer_consume(&stream->rest, given);
+    size_t given = stream->remainder.size < size ? stream->remainder.size : size;
+    memcpy(out, stream->remainder.data, given);
+    buffer_consume(&stream->remainder, given);
     stream->sent_at = net_loop_now(connection->core->loop).mono;
     return (ssize_t)given;
 }
@@ -93,7 +93,7 @@ static struct MHD_Response *make_events(struct http_connection *connection)
     MHD_add_response_header(response, "cross-origin-resource-policy", "same-origin");
     MHD_add_response_header(response, "x-accel-buffering", "no");
     http_add_origin(connection, response);
-    write_text(&connection->stream->rest, "retry: 2000\n\n");
+    write_text(&connection->stream->remainder, "retry: 2000\n\n");
     return response;
 }
 
@@ -277,7 +277,7 @@ bool http_stream_begin(struct http_connection *connection, const struct http_rep
     struct http_stream *stream = memory_new(1, sizeof(*stream));
     stream->kinds = reply->stream_kinds;
     stream->sent_at = stream->received_at = net_loop_now(connection->core->loop).mono;
-    buffer_init(&stream->rest, EVENTS_PIECE_SIZE + 2 * HTTP_MESSAGE_SIZE_MAX);
+    buffer_init(&stream->remainder, EVENTS_PIECE_SIZE + 2 * HTTP_MESSAGE_SIZE_MAX);
     connection->stream = stream;
     connection->state = HTTP_STREAMING;
     connection->core->counts.streams++;
@@ -311,7 +311,7 @@ void http_stream_end(struct http_connection *connection)
     }
     while (stream->ring.count > 0)
         http_message_unref(take_message(stream));
-    buffer_clear(&stream->rest);
+    buffer_clear(&stream->remainder);
     free(stream->queue);
     free(stream);
     http_connection_wait(connection, HTTP_CLOSING, CLOSING_MS);
@@ -342,7 +342,7 @@ void http_stream_sweep(struct http_connection *connection, struct now now)
     if (stream->socket == NULL) {
         // The library closes connections whose client reads nothing.
         if (connection->is_suspended && silent_ms > QUIET_MS) {
-            write_text(&stream->rest, ":\n\n");
+            write_text(&stream->remainder, ":\n\n");
             http_connection_resume(connection);
         }
         return;

@@ -60,15 +60,16 @@ static void on_received(void *context, struct net_connection *connection, const 
         return;
     if (proxied->size < proxied->header_size)
         return;
-    size_t rest = proxied->size - proxied->header_size;
+    size_t remainder = proxied->size - proxied->header_size;
     free_proxied(proxied);
     // Pass the connection on as if it had just been accepted, then the bytes after the header.
     net_connection_pause(connection, true);
     connection->events = NULL;
     connection->context = NULL;
     net_listener_hand_on(connection);
-    if (rest > 0 && connection->state == CONNECTION_OPEN)
-        connection->events->received(connection->context, connection, data + size - rest, rest);
+    if (remainder > 0 && connection->state == CONNECTION_OPEN)
+        connection->events->received(connection->context, connection, data + size - remainder,
+                                     remainder);
 }
 
 void net_proxied_begin(struct net_connection *connection)

@@ -47,7 +47,7 @@ struct net_proxy {
     struct proxy_url url;
     uint8_t isolation_key[32];
     struct mono_time tried_at; // the end of the latest handshake
-    struct log *log;           // NULL unless a net_proxy_watch exists
+    struct log *log;           // NULL unless a net_proxy_monitor exists
     struct log_budget log_budget;
 };
 
@@ -74,9 +74,9 @@ void net_proxy_login(const struct net_proxy *proxy, const char *group,
 // Keeps the state current while the loop makes no connections, by handshakes without a target, and
 // logs its changes. The first handshake begins in the next turn; `tried` follows each of them, may
 // be NULL, and may stop the loop. NULL without a proxy.
-struct net_proxy_watch;
-struct net_proxy_watch *net_proxy_watch_new(struct net_loop *loop, struct log *log,
-                                            void (*tried)(void *context), void *context);
-void net_proxy_watch_free(struct net_proxy_watch *watch);
+struct net_proxy_monitor;
+struct net_proxy_monitor *net_proxy_monitor_new(struct net_loop *loop, struct log *log,
+                                                void (*tried)(void *context), void *context);
+void net_proxy_monitor_free(struct net_proxy_monitor *monitor);
 
 #endif

@@ -76,7 +76,7 @@ static void on_connected(void *context, struct net_connection *connection)
 }
 
 // Passes the connection to its owner, and then the bytes that followed the reply.
-static void pass_on(struct handshake *handshake, struct reader *rest)
+static void pass_on(struct handshake *handshake, struct reader *remainder)
 {
     struct net_connection *connection = handshake->connection;
     const struct net_connection_events *events = handshake->events;
@@ -87,9 +87,9 @@ static void pass_on(struct handshake *handshake, struct reader *rest)
     net_connection_hand_over(connection, events, context);
     if (events->connected != NULL)
         events->connected(context, connection);
-    size_t size = rest->left;
+    size_t size = remainder->left;
     if (size > 0 && !net_connection_is_ending(connection))
-        events->received(context, connection, read_view(rest, size), size);
+        events->received(context, connection, read_view(remainder, size), size);
 }
 
 static enum socks_result take_answer(struct handshake *handshake, struct reader *in)

@@ -68,7 +68,7 @@ static int set_gate(const struct net_readers *readers, int operation, bool is_op
     return epoll_ctl(readers->watched, operation, readers->epoll, &event);
 }
 
-static void on_rest_over(uv_timer_t *timer)
+static void on_pause_over(uv_timer_t *timer)
 {
     set_gate(timer->data, EPOLL_CTL_MOD, true);
 }
@@ -88,11 +88,11 @@ static void on_preferred_ready(uv_poll_t *poll, int status, int events)
     turn->batch_bytes = reads.bytes;
     if (turn->batch_ended == NULL)
         return;
-    const struct net_rest rest = turn->batch_ended(turn->batch_context);
-    unsigned rest_ms = reads.has_more || rest.ms < rest.least_ms ? rest.least_ms : rest.ms;
-    if (rest_ms > 0) {
+    const struct net_pause pause = turn->batch_ended(turn->batch_context);
+    unsigned pause_ms = reads.has_more || pause.ms < pause.least_ms ? pause.least_ms : pause.ms;
+    if (pause_ms > 0) {
         set_gate(&turn->preferred, EPOLL_CTL_MOD, false);
-        uv_timer_start(&turn->rest, on_rest_over, rest_ms, 0);
+        uv_timer_start(&turn->pause, on_pause_over, pause_ms, 0);
     }
 }
 
@@ -179,8 +179,8 @@ static int open_readers(struct net_loop *loop, struct net_readers *readers, uv_p
 int net_turn_open(struct net_loop *loop)
 {
     struct net_turn *turn = &loop->turn;
-    uv_timer_init(&loop->uv, &turn->rest);
-    turn->rest.data = &turn->preferred;
+    uv_timer_init(&loop->uv, &turn->pause);
+    turn->pause.data = &turn->preferred;
     turn->others.epoll = turn->others.watched = epoll_create1(EPOLL_CLOEXEC);
     turn->preferred.epoll = epoll_create1(EPOLL_CLOEXEC);
     turn->preferred.watched = epoll_create1(EPOLL_CLOEXEC);
@@ -203,7 +203,7 @@ static void close_readers(struct net_readers *readers)
 
 void net_turn_close(struct net_loop *loop)
 {
-    uv_close((uv_handle_t *)&loop->turn.rest, NULL);
+    uv_close((uv_handle_t *)&loop->turn.pause, NULL);
     close_readers(&loop->turn.preferred);
     close_readers(&loop->turn.others);
 }

@@ -10,12 +10,12 @@
 #define NET_TURN_READ_BYTES 64
 
 // The time until the next batch.
-struct net_rest {
+struct net_pause {
     unsigned least_ms; // minimum pause, for more urgent work of the owner
     unsigned ms;       // pause if no unread bytes are left, so that more can arrive
 };
 
-typedef struct net_rest net_batch_ended(void *context);
+typedef struct net_pause net_batch_ended(void *context);
 // Registers `ended` to be called when the current batch ends, and before that whenever a peer ends
 // its stream. Only its last result counts. False outside a batch, or if another context is
 // registered.

@@ -32,7 +32,7 @@ struct net_readers {
 // See turn.c.
 struct net_turn {
     struct net_readers preferred, others;
-    uv_timer_t rest;   // pause between two batches
+    uv_timer_t pause;  // pause between two batches
     bool has_accepted; // a patient connection was accepted in this turn
     bool are_others_ready;
     bool is_in_batch;

@@ -23,9 +23,9 @@ static bool has_invitation(const struct buffer *file)
     bool is_found = false;
     buffer_init(&text, 2 * LIMIT_POOL_FILE_SIZE);
     plain_text_decode(file->data, file->size, &text);
-    for (struct text_span rest = {(const char *)text.data, text.size};
-         rest.size > 0 && !is_found;) {
-        struct text_span line = plain_text_trim(plain_text_line(&rest));
+    for (struct text_span remainder = {(const char *)text.data, text.size};
+         remainder.size > 0 && !is_found;) {
+        struct text_span line = plain_text_trim(plain_text_line(&remainder));
         is_found = line.size >= strlen(beginning) &&
                    strncasecmp(line.at, beginning, strlen(beginning)) == 0;
     }

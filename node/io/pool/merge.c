@@ -97,8 +97,8 @@ static bool visit(void *context, struct bytes_view key, struct bytes_view value)
         walk->next.size = key.size;
         return false;
     }
-    const struct bytes_view rest = {key.data + skipped, key.size - skipped};
-    bool goes_on = walk->visitor(walk->context, rest, value);
+    const struct bytes_view remainder = {key.data + skipped, key.size - skipped};
+    bool goes_on = walk->visitor(walk->context, remainder, value);
     if (walk->store == merge->from)
         count_read(merge, key.size + value.size);
     return goes_on && merge->result == POOL_MERGE_OK;

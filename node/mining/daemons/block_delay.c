@@ -4,28 +4,28 @@
 
 // A full list keeps the lowest blocks: the source adopts them first, and a share can name any
 // auxiliary height.
-void lateness_note(struct lateness *lateness, const struct seen_block *block, double total)
+void block_delay_note(struct block_delay *block_delay, const struct seen_block *block, double total)
 {
-    struct awaited_block *awaited = lateness->awaited, *highest = awaited;
-    if (hash_is_zero(&lateness->tip.id) || block->height <= lateness->tip.height)
+    struct awaited_block *awaited = block_delay->awaited, *highest = awaited;
+    if (hash_is_zero(&block_delay->tip.id) || block->height <= block_delay->tip.height)
         return;
-    for (size_t i = 0; i < lateness->count; i++) {
+    for (size_t i = 0; i < block_delay->count; i++) {
         if (awaited[i].place.height == block->height &&
             hash_equal(&awaited[i].place.id, &block->id))
             return;
         if (awaited[i].place.height > highest->place.height)
             highest = &awaited[i];
     }
-    if (lateness->count < LATENESS_AWAITED_MAX)
-        awaited[lateness->count++] = (struct awaited_block){*block, total};
+    if (block_delay->count < BLOCK_DELAY_AWAITED_MAX)
+        awaited[block_delay->count++] = (struct awaited_block){*block, total};
     else if (block->height < highest->place.height)
         *highest = (struct awaited_block){*block, total};
 }
 
-double lateness_follow(struct lateness *lateness, const struct seen_block *tip,
-                       const struct header_chain *headers, double total)
+double block_delay_follow(struct block_delay *block_delay, const struct seen_block *tip,
+                          const struct header_chain *headers, double total)
 {
-    if (hash_equal(&lateness->tip.id, &tip->id))
+    if (hash_equal(&block_delay->tip.id, &tip->id))
         return 0;
     const struct header_node *header =
         headers == NULL ? NULL : header_chain_find(headers, &tip->id);
@@ -33,25 +33,25 @@ double lateness_follow(struct lateness *lateness, const struct seen_block *tip,
         return 0; // it is still being fetched
     double since = total;
     size_t kept = 0;
-    for (size_t i = 0; i < lateness->count; i++) {
-        const struct seen_block *block = &lateness->awaited[i].place;
+    for (size_t i = 0; i < block_delay->count; i++) {
+        const struct seen_block *block = &block_delay->awaited[i].place;
         if (block->height > tip->height)
-            lateness->awaited[kept++] = lateness->awaited[i];
+            block_delay->awaited[kept++] = block_delay->awaited[i];
         else if (header == NULL ? hash_equal(&block->id, &tip->id)
                                 : header_chain_is_on_branch(headers, header, block->height,
                                                             &block->id) == FOUND_YES)
-            since = fmin(since, lateness->awaited[i].total);
+            since = fmin(since, block_delay->awaited[i].total);
     }
-    lateness->count = kept;
-    lateness->tip = *tip;
-    double late = total - fmax(since, lateness->settled);
+    block_delay->count = kept;
+    block_delay->tip = *tip;
+    double late = total - fmax(since, block_delay->settled);
     if (late > 0)
-        lateness->settled = total;
+        block_delay->settled = total;
     return late;
 }
 
-void lateness_interrupt(struct lateness *lateness)
+void block_delay_interrupt(struct block_delay *block_delay)
 {
-    lateness->count = 0;
-    lateness->tip = (struct seen_block){.height = 0};
+    block_delay->count = 0;
+    block_delay->tip = (struct seen_block){.height = 0};
 }

@@ -8,7 +8,7 @@
 
 #include "node/base/encoding/hash.h"
 
-#define LATENESS_AWAITED_MAX 32
+#define BLOCK_DELAY_AWAITED_MAX 32
 
 struct header_chain;
 
@@ -18,24 +18,25 @@ struct seen_block {
 };
 
 // Starts zeroed.
-struct lateness {
+struct block_delay {
     struct seen_block tip; // the source's tip
     double settled;        // the total up to which delays have been counted
     size_t count;
     struct awaited_block {
         struct seen_block place;
         double total; // the total when the node first saw the block
-    } awaited[LATENESS_AWAITED_MAX];
+    } awaited[BLOCK_DELAY_AWAITED_MAX];
 };
 
 // Notes that the node has seen this block. Repeats, and blocks that the source has, are ignored.
-void lateness_note(struct lateness *lateness, const struct seen_block *block, double total);
+void block_delay_note(struct block_delay *block_delay, const struct seen_block *block,
+                      double total);
 // Sets the source's tip. Returns how much of the total's latest growth was spent on an outdated
 // block. `headers` is NULL for the auxiliary chain, where a tip proves only itself and not its
 // ancestors.
-double lateness_follow(struct lateness *lateness, const struct seen_block *tip,
-                       const struct header_chain *headers, double total);
+double block_delay_follow(struct block_delay *block_delay, const struct seen_block *tip,
+                          const struct header_chain *headers, double total);
 // The source has no tip. Nothing counts until it has one again.
-void lateness_interrupt(struct lateness *lateness);
+void block_delay_interrupt(struct block_delay *block_delay);
 
 #endif

@@ -277,10 +277,11 @@ void blocks_find_losses(struct node_blocks *blocks, const struct block_template 
 {
     const struct node_daemons *daemons = blocks->daemons;
     bool has_daemon = daemons->backend != NULL && !daemons_fail(daemons);
-    struct ledger_sight sight = {.is_daemon_behind = has_daemon && daemons->lag.state == LAG_BEHIND,
+    struct ledger_sight sight = {.is_daemon_behind =
+                                     has_daemon && daemons->behind.state == BEHIND_PROVEN,
                                  .is_borrowing = block_template_is_borrowed(in_work)};
     if (has_daemon && !sight.is_daemon_behind)
-        sight.block_template = watch_template(daemons->backend);
+        sight.block_template = chain_query_template(daemons->backend);
     if (sight.block_template == NULL && sight.is_borrowing)
         sight.block_template = in_work;
     net_timer_start(blocks->timer,

@@ -27,11 +27,11 @@
 
 struct ledger;
 
-enum lag_state { LAG_UNKNOWN, LAG_NONE, LAG_SUSPECTED, LAG_BEHIND };
+enum behind_state { BEHIND_UNKNOWN, BEHIND_NO, BEHIND_SUSPECTED, BEHIND_PROVEN };
 
 // Starts zeroed.
-struct chain_lag {
-    enum lag_state state;
+struct chain_behind {
+    enum behind_state state;
     struct mono_time since; // when the headers took the lead, or the auxiliary tip last changed
     struct hash256 tip;     // of the daemon; zero before its first template
     int64_t height;         // of that tip
@@ -44,7 +44,7 @@ struct chain_lag {
     struct hash256 dead_end; // a best header of a test chain that the daemon's peers do not follow
 };
 
-struct lag_evidence {
+struct behind_evidence {
     const struct node_core *core;
     struct ledger *ledger;
     struct backend *backend;
@@ -54,18 +54,19 @@ struct lag_evidence {
 };
 
 // Call it at each turn of the loop in which the daemon has a template.
-void chain_lag_judge(struct chain_lag *lag, const struct lag_evidence *evidence, struct now now);
+void chain_behind_judge(struct chain_behind *behind, const struct behind_evidence *evidence,
+                        struct now now);
 // True if the daemon seems to get no blocks from the coin's network. This only delays payments, so
-// it needs less evidence than LAG_BEHIND, which moves miners.
-bool chain_lag_is_cut_off(const struct chain_lag *lag, enum coin coin, struct now now);
-// True if chain_lag_is_cut_off, or if the daemon's chain lacks blocks that the headers have.
-bool chain_lag_lacks_blocks(const struct chain_lag *lag, enum coin coin, struct now now);
+// it needs less evidence than BEHIND_PROVEN, which moves miners.
+bool chain_behind_is_cut_off(const struct chain_behind *behind, enum coin coin, struct now now);
+// True if chain_behind_is_cut_off, or if the daemon's chain lacks blocks that the headers have.
+bool chain_behind_lacks_blocks(const struct chain_behind *behind, enum coin coin, struct now now);
 // Call when the daemon's template expires. If the next template shows a lag, the time in between
 // counts towards it.
-void chain_lag_interrupt(struct chain_lag *lag);
+void chain_behind_interrupt(struct chain_behind *behind);
 // Writes or reads the state for a live upgrade.
-void chain_lag_fields(struct codec *codec, struct chain_lag *lag);
+void chain_behind_fields(struct codec *codec, struct chain_behind *behind);
 // Notes the auxiliary tip of a share.
-void chain_lag_note_share(struct chain_lag *lag, const struct new_share *news);
+void chain_behind_note_share(struct chain_behind *behind, const struct new_share *news);
 
 #endif

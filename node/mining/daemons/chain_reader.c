@@ -47,7 +47,7 @@ const char *chain_reader_name(const struct chain_reader *reader)
     return reader->coin == COIN_AUX ? pool->aux_chain->params.name : pool->chain->name;
 }
 
-void chain_reader_answered(void *context, const struct watch_question *question,
+void chain_reader_answered(void *context, const struct chain_query_question *question,
                            const struct hash256 *id)
 {
     struct chain_reader *reader = context;
@@ -96,7 +96,7 @@ static void on_block_arrived(void *context, const uint8_t *bytes, size_t size, c
     reader->tries = 0;
     if (bytes == NULL) {
         reader->refusers |= 1u << reader->daemon;
-        if (watch_choose_daemon(reader->daemons->backend, reader->refusers, &reader->daemon))
+        if (chain_query_choose_daemon(reader->daemons->backend, reader->refusers, &reader->daemon))
             return;
     } else if (reader->need != NEED_SCAN) {
         reader->old_daemon = reader->daemon;
@@ -119,7 +119,7 @@ static void on_block_arrived(void *context, const uint8_t *bytes, size_t size, c
 // A daemon that has just begun to work may be another one, with all blocks.
 static void retry_if_due(struct chain_reader *reader, struct now now)
 {
-    uint64_t arrivals = watch_arrivals(reader->daemons->backend);
+    uint64_t arrivals = chain_query_arrivals(reader->daemons->backend);
     bool has_new_daemon = arrivals > reader->arrivals;
     reader->arrivals = arrivals;
     if (!reader->has_refused || !(has_new_daemon || mono_is_due(reader->retry_at, now)))
@@ -131,18 +131,19 @@ static void retry_if_due(struct chain_reader *reader, struct now now)
 static void follow_tip(struct chain_reader *reader, struct now now)
 {
     struct ledger *ledger = reader->books->ledger;
-    struct watch_tip tip;
+    struct chain_query_tip tip;
     bool has_daemon = reader->daemons->backend != NULL;
-    bool has_tip = has_daemon && watch_tip(reader->daemons->backend, &tip);
+    bool has_tip = has_daemon && chain_query_tip(reader->daemons->backend, &tip);
     if (has_tip && !hash_equal(&tip.id, &reader->tip.id)) {
         reader->tip = tip;
         reader->tip_at = now.mono;
     }
     ledger_set_tip(ledger, reader->coin, has_tip ? &tip : NULL);
-    const struct chain_lag *lag = &reader->daemons->lag;
-    ledger_review_disputes(ledger, reader->coin, chain_lag_is_cut_off(lag, reader->coin, now));
+    const struct chain_behind *behind = &reader->daemons->behind;
+    ledger_review_disputes(ledger, reader->coin,
+                           chain_behind_is_cut_off(behind, reader->coin, now));
     bool is_behind = ledger_scan_is_behind(ledger, reader->coin) ||
-                     chain_lag_lacks_blocks(lag, reader->coin, now);
+                     chain_behind_lacks_blocks(behind, reader->coin, now);
     if (!is_behind || reader->behind_since.ms == 0)
         reader->behind_since.ms = is_behind ? now.mono.ms : 0;
     ledger_set_stalled(ledger, reader->coin,
@@ -180,9 +181,9 @@ static bool choose_block(struct chain_reader *reader)
     }
     // If the daemons that were left to ask have failed since, those that refused get another
     // chance.
-    if (!watch_choose_daemon(reader->daemons->backend, reader->refusers, &reader->daemon))
+    if (!chain_query_choose_daemon(reader->daemons->backend, reader->refusers, &reader->daemon))
         reader->refusers = 0;
-    return watch_choose_daemon(reader->daemons->backend, reader->refusers, &reader->daemon);
+    return chain_query_choose_daemon(reader->daemons->backend, reader->refusers, &reader->daemon);
 }
 
 // Returns when the next block is due; MONO_NEVER: there is none.
@@ -201,25 +202,26 @@ static struct mono_time plan_scan(struct chain_reader *reader)
 // Sends the next request, the ledger's questions first. Returns when to call again.
 static struct mono_time request(struct chain_reader *reader, struct now now)
 {
-    const struct watch_events events = {reader, chain_reader_answered, on_block_arrived};
-    struct watch_question questions[WATCH_QUESTIONS_MAX];
+    const struct chain_query_events events = {reader, chain_reader_answered, on_block_arrived};
+    struct chain_query_question questions[CHAIN_QUERY_QUESTIONS_MAX];
     struct mono_time scan_at = plan_scan(reader);
     bool is_scan_due = mono_is_due(scan_at, now);
-    size_t count =
-        ledger_questions(reader->books->ledger, reader->coin, questions, WATCH_QUESTIONS_MAX - 1);
+    size_t count = ledger_questions(reader->books->ledger, reader->coin, questions,
+                                    CHAIN_QUERY_QUESTIONS_MAX - 1);
     if (is_scan_due && hash_is_zero(&reader->wanted))
-        questions[count++] = (struct watch_question){.height = reader->wanted_height};
+        questions[count++] = (struct chain_query_question){.height = reader->wanted_height};
     if (count == 0 && !is_scan_due)
         return scan_at;
     reader->ask_at = mono_after(now.mono, RETRY_MS); // unless all is answered
     reader->unanswered = count;
     reader->requested_at = now.mono;
     if (count > 0) {
-        watch_ask(reader->daemons->backend, questions, count, &events);
+        chain_query_ask(reader->daemons->backend, questions, count, &events);
         return reader->ask_at;
     }
     if (reader->tries++ < TRIES_MAX)
-        watch_request_block(reader->daemons->backend, reader->daemon, &reader->wanted, &events);
+        chain_query_request_block(reader->daemons->backend, reader->daemon, &reader->wanted,
+                                  &events);
     else
         on_block_arrived(reader, NULL, 0, "no usable answer to getblock");
     // Each try begins with the question for the block's id. A daemon that is down does not answer
@@ -233,7 +235,7 @@ void chain_reader_turn_ended(struct chain_reader *reader, struct now now)
     if (reader->coin == COIN_AUX && reader->core->pool->aux_chain == NULL)
         return;
     follow_tip(reader, now);
-    if (reader->daemons->backend == NULL || watch_is_busy(reader->daemons->backend))
+    if (reader->daemons->backend == NULL || chain_query_is_busy(reader->daemons->backend))
         return;
     retry_if_due(reader, now);
     struct mono_time seek_at = seek_txid(reader, now);

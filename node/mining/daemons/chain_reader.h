@@ -33,7 +33,7 @@ struct chain_reader {
     void *context;
     // State
     struct net_timer *timer;
-    struct watch_tip tip;
+    struct chain_query_tip tip;
     struct mono_time tip_at;       // when it was first seen
     struct mono_time behind_since; // when the ledger's scan fell behind; 0: it is not behind
     struct mono_time ask_at;       // the earliest time of the next request
@@ -49,7 +49,7 @@ struct chain_reader {
     // Old blocks
     size_t old_daemon;        // supplied the last old block, so it is asked first
     struct mono_time seek_at; // the earliest time of the next step for transaction ids
-    uint64_t arrivals;        // watch_arrivals at the last check
+    uint64_t arrivals;        // chain_query_arrivals at the last check
     bool has_refused;         // a block was refused since the last retry
     int64_t retry_ms;
     struct mono_time retry_at;
@@ -64,7 +64,7 @@ const char *chain_reader_name(const struct chain_reader *reader);
 // Call at the end of each turn of the loop.
 void chain_reader_turn_ended(struct chain_reader *reader, struct now now);
 // An event of the daemons; the context is the struct chain_reader.
-void chain_reader_answered(void *context, const struct watch_question *question,
+void chain_reader_answered(void *context, const struct chain_query_question *question,
                            const struct hash256 *id);
 
 #endif

@@ -134,9 +134,9 @@ bool daemons_adopt(struct node_daemons *daemons)
     return true;
 }
 
-void daemons_continue(struct node_daemons *daemons, const struct chain_lag *lag)
+void daemons_continue(struct node_daemons *daemons, const struct chain_behind *behind)
 {
-    daemons->lag = *lag;
+    daemons->behind = *behind;
 }
 
 size_t daemons_count(const struct node_daemons *daemons)
@@ -154,14 +154,14 @@ bool daemons_fail(const struct node_daemons *daemons)
 
 bool daemons_are_current(const struct node_daemons *daemons)
 {
-    return !daemons_fail(daemons) && daemons->lag.state != LAG_SUSPECTED &&
-           daemons->lag.state != LAG_BEHIND;
+    return !daemons_fail(daemons) && daemons->behind.state != BEHIND_SUSPECTED &&
+           daemons->behind.state != BEHIND_PROVEN;
 }
 
 void daemons_configure(const struct node_daemons *daemons)
 {
-    backend_set_watch(daemons->backend, daemons_poll_ms(daemons->core->config),
-                      daemons_unsafe_after_ms(daemons->core->config));
+    backend_set_chain_query(daemons->backend, daemons_poll_ms(daemons->core->config),
+                            daemons_unsafe_after_ms(daemons->core->config));
 }
 
 void daemons_submit_block(const struct node_daemons *daemons, const struct hash256 *id,

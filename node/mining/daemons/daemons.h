@@ -33,8 +33,8 @@ struct node_daemons {
         struct mono_time until;
     } left[NODE_DAEMONS_LEFT_MAX]; // replaced daemons, oldest first
     size_t left_count;
-    bool has_had_url;     // a URL was configured at some time in this process
-    struct chain_lag lag; // of the daemon with the newest template; updated by sources.c
+    bool has_had_url;           // a URL was configured at some time in this process
+    struct chain_behind behind; // of the daemon with the newest template; updated by sources.c
 };
 
 // Opens the configured daemons, in place of those in use; if it fails, they stay. Without the key
@@ -44,7 +44,7 @@ bool daemons_open(struct node_daemons *daemons, struct error *error);
 // sought.
 bool daemons_adopt(struct node_daemons *daemons);
 // Restores the lag that the previous process measured before a live upgrade.
-void daemons_continue(struct node_daemons *daemons, const struct chain_lag *lag);
+void daemons_continue(struct node_daemons *daemons, const struct chain_behind *behind);
 // The number of daemons in use. Without a configured one, it is the one on this machine.
 size_t daemons_count(const struct node_daemons *daemons);
 // True if the coin has no daemon, or if all have failed or are syncing.

@@ -42,19 +42,19 @@ struct reply_value {
     size_t count;
 };
 
-// Reads the number or list of numbers behind the next `name`, and moves `rest` past that name.
+// Reads the number or list of numbers behind the next `name`, and moves `remainder` past that name.
 // False if there is no such name.
-static bool read_next(struct bytes_view *rest, const char *name, struct reply_value *value)
+static bool read_next(struct bytes_view *remainder, const char *name, struct reply_value *value)
 {
     char text[VALUE_SIZE] = "";
     size_t name_size = strlen(name);
-    const uint8_t *found = memmem(rest->data, rest->size, name, name_size);
+    const uint8_t *found = memmem(remainder->data, remainder->size, name, name_size);
     value->count = 0;
     if (found == NULL)
         return false;
-    rest->size -= (size_t)(found - rest->data) + name_size;
-    rest->data = found + name_size;
-    memcpy(text, rest->data, rest->size < VALUE_SIZE ? rest->size : VALUE_SIZE - 1);
+    remainder->size -= (size_t)(found - remainder->data) + name_size;
+    remainder->data = found + name_size;
+    memcpy(text, remainder->data, remainder->size < VALUE_SIZE ? remainder->size : VALUE_SIZE - 1);
     char *at = text, *end;
     if (strchr(":[", name[name_size - 1]) == NULL)
         at += strcspn(at, ":") + (strchr(at, ':') != NULL); // the name goes on with a board
@@ -79,7 +79,7 @@ static double find_highest(struct bytes_view reply, const char *const *names, do
     double highest = NAN;
     for (; *names != NULL && isnan(highest); names++) {
         struct reply_value value;
-        for (struct bytes_view rest = reply; read_next(&rest, *names, &value);) {
+        for (struct bytes_view remainder = reply; read_next(&remainder, *names, &value);) {
             for (size_t i = 0; i < value.count; i++)
                 highest = fmax(highest, plausible(value.numbers[i], most));
         }
@@ -93,9 +93,9 @@ static double find_highest(struct bytes_view reply, const char *const *names, do
 static double find_avalon_power(struct bytes_view reply)
 {
     struct reply_value supply;
-    struct bytes_view rest = reply;
+    struct bytes_view remainder = reply;
     // MPO is the limit of the work mode, also while the device sleeps.
-    if (!read_next(&rest, " PS[", &supply) || supply.count < 6)
+    if (!read_next(&remainder, " PS[", &supply) || supply.count < 6)
         return find_highest(reply, (const char *const[]){" MPO[", NULL}, WATTS_MAX);
     bool is_nano_3 = supply.numbers[1] == 0 && supply.numbers[2] == 0;
     return plausible(supply.numbers[is_nano_3 ? 5 : supply.count > 6 ? 6 : 4], WATTS_MAX);

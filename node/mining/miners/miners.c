@@ -51,11 +51,11 @@ struct net_connection *miners_connection(const struct node_miners *miners,
     return socket == NULL ? NULL : socket->connection;
 }
 
-static struct net_rest on_batch_ended(void *context)
+static struct net_pause on_batch_ended(void *context)
 {
     const struct node_miners *miners = context;
     unsigned ms = gather_end(miners->stratum, net_loop_now(miners->core->loop));
-    return (struct net_rest){.least_ms = gather_yield_ms(miners->stratum), .ms = ms};
+    return (struct net_pause){.least_ms = gather_yield_ms(miners->stratum), .ms = ms};
 }
 
 static void on_received(void *context, struct net_connection *connection, const uint8_t *data,

@@ -58,10 +58,10 @@ bool v2_keys_decode_secret(const struct buffer *bytes, uint8_t secret[CURVE_SECR
     struct curve_x key;
     buffer_init_fixed(&text, decoded, sizeof(decoded));
     plain_text_decode(bytes->data, bytes->size, &text);
-    struct text_span rest = {(const char *)decoded, text.size};
+    struct text_span remainder = {(const char *)decoded, text.size};
     struct text_span line = {.size = 0};
-    while (line.size == 0 && rest.size > 0)
-        line = plain_text_trim_item(plain_text_line(&rest));
+    while (line.size == 0 && remainder.size > 0)
+        line = plain_text_trim_item(plain_text_line(&remainder));
     bool is_good = !text.failed && line.size > 0 &&
                    base58check_decode(line.at, line.size, secret, CURVE_SECRET_SIZE) == BASE58_OK &&
                    curve_public(secret, &key);

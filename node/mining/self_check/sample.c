@@ -19,11 +19,11 @@ struct self_check_sample *self_check_sample_new(const struct stratum_share *shar
     if (base->aux_template != NULL)
         block_template_hold(base->aux_template);
     struct buffer *bytes = &sample->base.prefix;
-    buffer_init(bytes, (size_t)prefix->head_size + prefix->rest_size);
+    buffer_init(bytes, (size_t)prefix->head_size + prefix->remainder_size);
     write_bytes(bytes, prefix->head, prefix->head_size);
-    write_bytes(bytes, prefix->rest, prefix->rest_size);
+    write_bytes(bytes, prefix->remainder, prefix->remainder_size);
     sample->prefix.head = bytes->data;
-    sample->prefix.rest = bytes->data + prefix->head_size;
+    sample->prefix.remainder = bytes->data + prefix->head_size;
     snprintf(sample->user, sizeof(sample->user), "%s", share->user);
     sample->share.user = sample->user;
     sample->share.owner = &sample->base;
@@ -42,7 +42,7 @@ static void choose_prefix(const struct node_workbase *base, const struct buffer 
     *prefix = shared;
     if (own->size > 0)
         coinbase_prefix_init(prefix, own->data, own->size, false);
-    if (prefix->rest_size == 0)
+    if (prefix->remainder_size == 0)
         coinbase_prefix_join(prefix, own->data, &shared);
 }
 

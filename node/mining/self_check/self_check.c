@@ -252,7 +252,7 @@ static void take_refused(struct self_check *check, const struct self_check_resul
     check->fresh_at = mono_after(now.mono, STOPPED_EVERY_MS);
 }
 
-static void rest_if_slow(struct self_check *check, struct now now)
+static void pause_if_slow(struct self_check *check, struct now now)
 {
     if (check->step == STEP_ASKING && mono_is_due(mono_after(check->asked_at, SLOW_MS), now))
         check->rest_until = mono_after(now.mono, RETRY_MOST_MS);
@@ -260,7 +260,7 @@ static void rest_if_slow(struct self_check *check, struct now now)
 
 static void take_inconclusive(struct self_check *check, const char *reason, struct now now)
 {
-    rest_if_slow(check, now);
+    pause_if_slow(check, now);
     check->result->inconclusive_count++;
     log_event(check->core->log, LOG_INFO, "check", "block check without a result, trying again",
               LOG_TEXT("chain", chain_name(check)), LOG_TEXT("daemon", check->daemon),
@@ -466,7 +466,7 @@ static void drop_if_overtaken(struct self_check *check, struct now now)
         return;
     if (check->daemons->backend != NULL)
         check->fresh_at = mono_min(check->fresh_at, mono_after(now.mono, PATIENCE_MS));
-    rest_if_slow(check, now);
+    pause_if_slow(check, now);
     end_attempt(check);
 }
 

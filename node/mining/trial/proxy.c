@@ -12,10 +12,10 @@ bool trial_proxy(const char *url, struct net_proxy_view *view)
     if (loop == NULL)
         return false;
     net_proxy_set(loop, url);
-    struct net_proxy_watch *watch = net_proxy_watch_new(loop, NULL, on_tried, loop);
+    struct net_proxy_monitor *monitor = net_proxy_monitor_new(loop, NULL, on_tried, loop);
     net_loop_run(loop);
     *view = net_loop_proxy(loop)->view;
-    net_proxy_watch_free(watch);
+    net_proxy_monitor_free(monitor);
     net_loop_free(loop);
     return view->state == NET_PROXY_UP;
 }

@@ -22,9 +22,10 @@ void upgrade_facts_record(struct codec *state, struct upgrade_facts *facts)
     codec_u64(&record, "upstream.lost", &facts->upstream.lost);
     codec_u64(&record, "upstream.unanswered", &facts->upstream.unanswered);
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
-        struct codec lag = codec_begin(&record, coin == COIN_AUX ? "aux_lag" : "lag", CODEC_NAMED);
-        chain_lag_fields(&lag, &facts->lags[coin]);
-        codec_end(&lag);
+        struct codec behind =
+            codec_begin(&record, coin == COIN_AUX ? "aux_lag" : "lag", CODEC_NAMED);
+        chain_behind_fields(&behind, &facts->has_late_blocks[coin]);
+        codec_end(&behind);
     }
     codec_end(&record);
 }

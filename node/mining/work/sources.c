@@ -26,7 +26,7 @@ void sources_template_changed(void *context, struct block_template *block_templa
     sources_drop_own(sources);
     sources->own = block_template;
     sources->is_new_block |= is_new_block;
-    sources->is_doubted = false;
+    sources->has_failed_since = false;
     error_clear(&sources->expiry);
 }
 
@@ -34,7 +34,7 @@ void sources_template_expired(void *context, const char *reason)
 {
     struct coin_sources *sources = context;
     error_set(&sources->expiry, "%s", reason);
-    chain_lag_interrupt(&sources->daemons->lag);
+    chain_behind_interrupt(&sources->daemons->behind);
 }
 
 bool sources_continue(struct coin_sources *sources, struct block_template *block_template)
@@ -58,13 +58,13 @@ static enum daemon_offer look_at_daemons(struct coin_sources *sources, struct no
     if (sources->own == NULL && (is_expired || daemons_fail(daemons)))
         return DAEMON_OFFER_NONE;
     if (sources->own == NULL)
-        return mono_is_due(sources->starting_until, now) ? DAEMON_OFFER_LATE
+        return mono_is_due(sources->starting_until, now) ? DAEMON_OFFER_SLOW
                                                          : DAEMON_OFFER_STARTING;
     if (is_expired)
         return DAEMON_OFFER_EXPIRED;
     // A daemon that answers again may have another tip by now, so only a template ends the doubt.
-    sources->is_doubted |= daemons_fail(daemons);
-    const struct lag_evidence evidence = {
+    sources->has_failed_since |= daemons_fail(daemons);
+    const struct behind_evidence evidence = {
         .core = daemons->core,
         .ledger = sources->books->ledger,
         .backend = daemons->backend,
@@ -72,14 +72,15 @@ static enum daemon_offer look_at_daemons(struct coin_sources *sources, struct no
         .block_template = sources->own,
         .is_tip_handed = blocks_handed_find(sources->handed, &sources->own->prev) != NULL};
     if (sources->agreement.state == AGREEMENT_DIFFERS)
-        daemons->lag = (struct chain_lag){0}; // the pool's headers are no measure of its chain
-    else if (!sources->is_doubted)
-        chain_lag_judge(&daemons->lag, &evidence, now);
-    if (daemons->lag.state == LAG_BEHIND)
+        // The pool's headers are no measure of its chain.
+        daemons->behind = (struct chain_behind){0};
+    else if (!sources->has_failed_since)
+        chain_behind_judge(&daemons->behind, &evidence, now);
+    if (daemons->behind.state == BEHIND_PROVEN)
         return DAEMON_OFFER_BEHIND;
-    if (sources->is_doubted)
-        return DAEMON_OFFER_DOUBTED;
-    return daemons->lag.state == LAG_NONE ? DAEMON_OFFER_GOOD : DAEMON_OFFER_TRAILING;
+    if (sources->has_failed_since)
+        return DAEMON_OFFER_FAILED_SINCE;
+    return daemons->behind.state == BEHIND_NO ? DAEMON_OFFER_GOOD : DAEMON_OFFER_MAYBE_BEHIND;
 }
 
 static enum peers_offer look_at_peers(const struct coin_sources *sources, struct now now)
@@ -98,7 +99,7 @@ static enum peers_offer look_at_peers(const struct coin_sources *sources, struct
 
 struct coin_facts sources_look(struct coin_sources *sources, struct now now)
 {
-    const struct chain_lag *lag = &sources->daemons->lag;
+    const struct chain_behind *behind = &sources->daemons->behind;
     if (sources->own != NULL && sources->daemons->coin == COIN_OWN)
         agreement_judge(&sources->agreement, sources->daemons->core, sources->daemons->backend,
                         sources->own);
@@ -106,12 +107,12 @@ struct coin_facts sources_look(struct coin_sources *sources, struct now now)
     struct coin_facts facts = {
         .daemon = daemon,
         .peers = look_at_peers(sources, now),
-        .is_dubious = lag->is_on_fork || lag->is_still,
-        .lags = sources->books->efficiency.coins[sources->daemons->coin].is_daemon_late,
+        .is_forked_or_still = behind->is_on_fork || behind->is_still,
+        .has_late_blocks = sources->books->efficiency.coins[sources->daemons->coin].is_daemon_late,
         .is_refused = sources->is_refused,
         .disagrees = sources->agreement.state == AGREEMENT_DIFFERS};
     // Nothing proves an auxiliary height, so a stranger could stay ahead of a working daemon.
-    if (sources->daemons->coin == COIN_AUX && plan_is_lagging(&facts) &&
+    if (sources->daemons->coin == COIN_AUX && plan_has_late_blocks(&facts) &&
         !config_has_trusted_lenders(sources->daemons->core->config))
         facts.peers = PEERS_OFFER_FORBIDDEN;
     if (facts.peers != PEERS_OFFER_AHEAD)

@@ -20,7 +20,7 @@ struct coin_sources {
     // State
     struct block_template *own; // the daemons' newest, or a provisional one; NULL: none
     bool is_new_block;          // the daemons have reported a block since the last sources_follow
-    bool is_doubted;            // all daemons have failed since `own` came
+    bool has_failed_since;      // all daemons have failed since `own` came
     struct error expiry;        // why `own` has expired; empty if it has not
     bool is_refused;            // the self-check has stopped the work on the daemons' templates
     struct agreement agreement;

@@ -290,7 +290,7 @@ struct node_workbase *work_draft(struct node_work *work, enum coin coin)
     const struct coin_plan *plan = &work->plan.coins[coin];
     // The loan for a lagging daemon stays open while its own templates are in use.
     bool uses_daemon = !plan->seeks_peers || (plan->source == WORK_SOURCE_DAEMON &&
-                                              plan_is_lagging(&work->facts.coins[coin]));
+                                              plan_has_late_blocks(&work->facts.coins[coin]));
     if (work->block_template == NULL || work->block_template->is_provisional || !uses_daemon)
         return NULL;
     struct mint *mint = make_mint(work, coin == COIN_AUX || work->plan.coins[COIN_AUX].is_mined);

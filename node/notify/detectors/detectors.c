@@ -9,32 +9,32 @@
 #define VERSION           3
 #define VERSION_WITH_BITS 2 // for the troubles of a worker, instead of their names
 
-struct watches {
-    struct watch_node node;
-    struct watch_workers *workers;
-    struct watch_money *money;
+struct detectors {
+    struct detector_node node;
+    struct detector_workers *workers;
+    struct detector_money *money;
     bool is_looking; // at the workers
     bool has_changed;
 };
 
-struct watches *watches_new(const struct env *env, notify_happened *happened, void *context,
-                            struct now now)
+struct detectors *detectors_new(const struct env *env, notify_happened *happened, void *context,
+                                struct now now)
 {
-    struct watches *watches = memory_new(1, sizeof(*watches));
-    watches->node.happened = happened;
-    watches->node.context = context;
-    watches->workers = watch_workers_new(env, happened, context, now);
-    watches->money = watch_money_new(env, happened, context);
-    return watches;
+    struct detectors *detectors = memory_new(1, sizeof(*detectors));
+    detectors->node.happened = happened;
+    detectors->node.context = context;
+    detectors->workers = detector_workers_new(env, happened, context, now);
+    detectors->money = detector_money_new(env, happened, context);
+    return detectors;
 }
 
-void watches_free(struct watches *watches)
+void detectors_free(struct detectors *detectors)
 {
-    if (watches == NULL)
+    if (detectors == NULL)
         return;
-    watch_workers_free(watches->workers);
-    watch_money_free(watches->money);
-    free(watches);
+    detector_workers_free(detectors->workers);
+    detector_money_free(detectors->money);
+    free(detectors);
 }
 
 static int64_t zone_seconds(struct now now)
@@ -45,58 +45,58 @@ static int64_t zone_seconds(struct now now)
     return local.tm_gmtoff;
 }
 
-bool watches_look(struct watches *watches, const struct look *look)
+bool detectors_look(struct detectors *detectors, const struct look *look)
 {
-    if (!watches->is_looking)
-        watch_node_look(&watches->node, look);
-    watches->is_looking = !watch_workers_look(watches->workers, look);
-    if (!watches->is_looking)
-        watch_money_look(watches->money, look, zone_seconds(look->now));
-    return !watches->is_looking;
+    if (!detectors->is_looking)
+        detector_node_look(&detectors->node, look);
+    detectors->is_looking = !detector_workers_look(detectors->workers, look);
+    if (!detectors->is_looking)
+        detector_money_look(detectors->money, look, zone_seconds(look->now));
+    return !detectors->is_looking;
 }
 
-static bool has_changed(struct watches *watches)
+static bool has_changed(struct detectors *detectors)
 {
-    watches->has_changed |= watch_workers_has_changed(watches->workers);
-    watches->has_changed |= watch_money_has_changed(watches->money);
-    watches->has_changed |= watch_node_has_changed(&watches->node);
-    return watches->has_changed;
+    detectors->has_changed |= detector_workers_has_changed(detectors->workers);
+    detectors->has_changed |= detector_money_has_changed(detectors->money);
+    detectors->has_changed |= detector_node_has_changed(&detectors->node);
+    return detectors->has_changed;
 }
 
-bool watches_prepare(struct watches *watches)
+bool detectors_prepare(struct detectors *detectors)
 {
-    return !has_changed(watches) || watch_workers_prepare(watches->workers);
+    return !has_changed(detectors) || detector_workers_prepare(detectors->workers);
 }
 
-bool watches_save(struct watches *watches, struct buffer *out)
+bool detectors_save(struct detectors *detectors, struct buffer *out)
 {
-    if (!has_changed(watches))
+    if (!has_changed(detectors))
         return false;
-    watches->has_changed = false;
+    detectors->has_changed = false;
     struct codec codec = codec_writer(CODEC_PACKED, out);
     codec_version(&codec, VERSION);
-    watch_node_save(&watches->node, &codec);
-    watch_money_save(watches->money, &codec);
-    watch_workers_save(watches->workers, &codec);
-    watch_money_open_fields(&codec, watches->money);
+    detector_node_save(&detectors->node, &codec);
+    detector_money_save(detectors->money, &codec);
+    detector_workers_save(detectors->workers, &codec);
+    detector_money_open_fields(&codec, detectors->money);
     return codec_is_ok(&codec);
 }
 
-void watches_load(struct watches *watches, const void *record, size_t size, struct now now)
+void detectors_load(struct detectors *detectors, const void *record, size_t size, struct now now)
 {
     struct codec codec = codec_reader(CODEC_PACKED, record, size);
     uint8_t version = 0;
     codec_u8(&codec, "version", &version);
     if (version != VERSION && version != VERSION_WITH_BITS)
         return;
-    watch_node_load(&watches->node, &codec, now);
-    watch_money_load(watches->money, &codec);
-    watch_workers_load(watches->workers, &codec, version == VERSION_WITH_BITS, now);
+    detector_node_load(&detectors->node, &codec, now);
+    detector_money_load(detectors->money, &codec);
+    detector_workers_load(detectors->workers, &codec, version == VERSION_WITH_BITS, now);
     if (codec_has_more(&codec))
-        watch_money_open_fields(&codec, watches->money);
+        detector_money_open_fields(&codec, detectors->money);
 }
 
-struct paid_marks *watches_marks(struct watches *watches, enum coin coin)
+struct paid_marks *detectors_marks(struct detectors *detectors, enum coin coin)
 {
-    return watch_money_marks(watches->money, coin);
+    return detector_money_marks(detectors->money, coin);
 }

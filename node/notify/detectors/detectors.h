@@ -11,23 +11,23 @@
 #include "node/base/bytes.h"
 #include "node/base/env.h"
 
-struct watches;
+struct detectors;
 
 // Events from before `now` are not reported.
-struct watches *watches_new(const struct env *env, notify_happened *happened, void *context,
-                            struct now now);
-void watches_free(struct watches *watches);
-// Begins or continues a look. Returns false if it needs another call (watch_workers_look).
-bool watches_look(struct watches *watches, const struct look *look);
+struct detectors *detectors_new(const struct env *env, notify_happened *happened, void *context,
+                                struct now now);
+void detectors_free(struct detectors *detectors);
+// Begins or continues a look. Returns false if it needs another call (detector_workers_look).
+bool detectors_look(struct detectors *detectors, const struct look *look);
 // Encodes a part of the record, so that saving a large site does not block the event loop. Returns
-// false if more is left. watches_save must follow before the next look.
-bool watches_prepare(struct watches *watches);
+// false if more is left. detectors_save must follow before the next look.
+bool detectors_prepare(struct detectors *detectors);
 // Writes the record. Returns false if nothing has changed since the last call, or if the record
 // does not fit.
-bool watches_save(struct watches *watches, struct buffer *out);
+bool detectors_save(struct detectors *detectors, struct buffer *out);
 // Ignores a record of an unknown version.
-void watches_load(struct watches *watches, const void *record, size_t size, struct now now);
-// Returns the marks of reported payments. Load their separate record before watches_load.
-struct paid_marks *watches_marks(struct watches *watches, enum coin coin);
+void detectors_load(struct detectors *detectors, const void *record, size_t size, struct now now);
+// Returns the marks of reported payments. Load their separate record before detectors_load.
+struct paid_marks *detectors_marks(struct detectors *detectors, enum coin coin);
 
 #endif

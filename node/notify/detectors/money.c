@@ -48,7 +48,7 @@ struct coin_progress {
     struct mono_time losses_from;
 };
 
-struct watch_money {
+struct detector_money {
     notify_happened *happened;
     void *context;
     struct map *payees; // SHA-256 of the script -> struct payee_day
@@ -60,39 +60,40 @@ struct watch_money {
 };
 
 struct money_check {
-    struct watch_money *watch;
+    struct detector_money *detector;
     struct facts facts, unconfirmed, doubted;
     const struct look *look;
     enum coin coin; // whose news is visited
 };
 
-struct watch_money *watch_money_new(const struct env *env, notify_happened *happened, void *context)
+struct detector_money *detector_money_new(const struct env *env, notify_happened *happened,
+                                          void *context)
 {
-    struct watch_money *watch = memory_new(1, sizeof(*watch));
-    watch->happened = happened;
-    watch->context = context;
-    watch->payees = map_new(env);
-    return watch;
+    struct detector_money *detector = memory_new(1, sizeof(*detector));
+    detector->happened = happened;
+    detector->context = context;
+    detector->payees = map_new(env);
+    return detector;
 }
 
-void watch_money_free(struct watch_money *watch)
+void detector_money_free(struct detector_money *detector)
 {
-    if (watch == NULL)
+    if (detector == NULL)
         return;
-    map_free_with_values(watch->payees);
-    free(watch);
+    map_free_with_values(detector->payees);
+    free(detector);
 }
 
-static struct payee_day *payee_of(struct watch_money *watch, const struct script *payout)
+static struct payee_day *payee_of(struct detector_money *detector, const struct script *payout)
 {
     struct hash256 key = worker_key(payout, "");
-    struct payee_day *payee = map_find(watch->payees, &key);
+    struct payee_day *payee = map_find(detector->payees, &key);
     if (payee != NULL)
         return payee;
     payee = memory_new(1, sizeof(*payee));
     payee->key = key;
     payee->payout = *payout;
-    map_set(watch->payees, &payee->key, payee);
+    map_set(detector->payees, &payee->key, payee);
     return payee;
 }
 
@@ -120,7 +121,7 @@ static void notify(struct money_check *check, struct facts *facts, const char *k
     struct notify_event event = {
         .kind = kind, .at = check->look->now.wall, .facts = facts->items, .count = facts->count};
     if (event.count > 0)
-        check->watch->happened(check->watch->context, &event);
+        check->detector->happened(check->detector->context, &event);
     free(facts->items);
     *facts = (struct facts){.items = NULL};
 }
@@ -142,8 +143,8 @@ static void add_news(struct facts *facts, const struct view_news *payment)
 
 static struct open_block *follow(const struct money_check *check, const struct view_news *news)
 {
-    check->watch->has_changed = true;
-    return open_news_get(&check->watch->progress[check->coin].open, &news->id);
+    check->detector->has_changed = true;
+    return open_news_get(&check->detector->progress[check->coin].open, &news->id);
 }
 
 static void see_news(void *context, const struct view_news *news)
@@ -154,13 +155,13 @@ static void see_news(void *context, const struct view_news *news)
 
 static struct paid_marks *marks_of(const struct money_check *check)
 {
-    return &check->watch->progress[check->coin].paid;
+    return &check->detector->progress[check->coin].paid;
 }
 
 static bool is_unreported(void *context, const struct view_news *block)
 {
     const struct money_check *check = context;
-    const struct open_news *open = &check->watch->progress[check->coin].open;
+    const struct open_news *open = &check->detector->progress[check->coin].open;
     const struct paid_mark *mark = paid_marks_find(marks_of(check), block->height, &block->id);
     if (block->is_unconfirmed)
         return mark == NULL && !open_news_has_payment(open, &block->id);
@@ -169,13 +170,13 @@ static bool is_unreported(void *context, const struct view_news *block)
 
 static void add_to_day(const struct money_check *check, const struct view_news *payment)
 {
-    struct watch_money *watch = check->watch;
+    struct detector_money *detector = check->detector;
     if (payment->is_repeated) // the summary adds up all miners
         return;
-    struct payee_day *payee = payee_of(watch, payment->payout);
+    struct payee_day *payee = payee_of(detector, payment->payout);
     payee->sats[check->coin] += payment->sats;
     payee->payments++;
-    snprintf(watch->coins[check->coin], sizeof(watch->coins[0]), "%s", payment->coin);
+    snprintf(detector->coins[check->coin], sizeof(detector->coins[0]), "%s", payment->coin);
 }
 
 static void see_payment(void *context, const struct view_news *payment)
@@ -196,12 +197,12 @@ static void mark_block(void *context, const struct view_news *block)
 {
     const struct money_check *check = context;
     paid_marks_add(marks_of(check), block->height, &block->id, check->look->now.wall);
-    check->watch->has_changed = true;
+    check->detector->has_changed = true;
 }
 
 static void look_for_payments(struct money_check *check, enum coin coin)
 {
-    struct coin_progress *progress = &check->watch->progress[coin];
+    struct coin_progress *progress = &check->detector->progress[coin];
     struct paid_marks *marks = &progress->paid;
     if (!mono_is_due(progress->payments_from, check->look->now))
         return;
@@ -216,7 +217,7 @@ static void look_for_payments(struct money_check *check, enum coin coin)
         return;
     if (height < above) { // the beginning was that of another chain
         paid_marks_begin(marks, height);
-        check->watch->has_changed = true;
+        check->detector->has_changed = true;
     }
     if (height < marks->doubt_height)
         paid_marks_doubt_up_to(marks, height);
@@ -235,7 +236,7 @@ static void see_unconfirmed(void *context, const struct view_news *payment)
 // These blocks get no mark, so that a daemon's confirmation is reported, too.
 static void look_for_unconfirmed(struct money_check *check, enum coin coin)
 {
-    struct coin_progress *progress = &check->watch->progress[coin];
+    struct coin_progress *progress = &check->detector->progress[coin];
     if (!mono_is_due(progress->unconfirmed_from, check->look->now))
         return;
     const struct view_news_reader reader = {
@@ -255,7 +256,7 @@ static void look_for_unconfirmed(struct money_check *check, enum coin coin)
 // so the first daemon of that chain reports all payments that it finds.
 static void begin(struct money_check *check, enum coin coin)
 {
-    struct coin_progress *progress = &check->watch->progress[coin];
+    struct coin_progress *progress = &check->detector->progress[coin];
     const struct view *view = check->look->view;
     int64_t height = view_each_new_payment(view, coin, INT64_MAX, NULL);
     if (height < 0 && progress->is_borrowing)
@@ -265,18 +266,18 @@ static void begin(struct money_check *check, enum coin coin)
     if (!progress->paid.has_begun) // otherwise they come from an earlier pool
         paid_marks_begin(&progress->paid, height);
     progress->block_number = view_each_new_block(view, coin, UINT64_MAX, see_news, check);
-    progress->has_begun = check->watch->has_changed = true;
+    progress->has_begun = check->detector->has_changed = true;
 }
 
 static void look_for_blocks(struct money_check *check, enum coin coin)
 {
-    struct coin_progress *progress = &check->watch->progress[coin];
+    struct coin_progress *progress = &check->detector->progress[coin];
     if (!mono_is_due(progress->blocks_from, check->look->now))
         return;
     uint64_t number =
         view_each_new_block(check->look->view, coin, progress->block_number, see_news, check);
     if (number != progress->block_number)
-        check->watch->has_changed = true;
+        check->detector->has_changed = true;
     progress->block_number = number;
     if (check->facts.count + check->unconfirmed.count > 0)
         progress->blocks_from = mono_after(check->look->now.mono, PAUSE_MS);
@@ -292,10 +293,10 @@ static void see_find(void *context, const struct view_news *block)
 // The blocks that were lost before the first look are history.
 static void follow_finds(struct money_check *check, enum coin coin)
 {
-    struct open_news *open = &check->watch->progress[coin].open;
+    struct open_news *open = &check->detector->progress[coin].open;
     uint64_t after = open->has_begun ? open->find_number : UINT64_MAX;
     open->find_number = view_each_find(check->look->view, coin, after, see_find, check);
-    check->watch->has_changed |= !open->has_begun;
+    check->detector->has_changed |= !open->has_begun;
     open->has_begun = true;
 }
 
@@ -318,7 +319,7 @@ static void see_loss(void *context, const struct view_news *news)
 
 static void look_for_losses(struct money_check *check, enum coin coin)
 {
-    struct coin_progress *progress = &check->watch->progress[coin];
+    struct coin_progress *progress = &check->detector->progress[coin];
     struct open_news *open = &progress->open;
     struct loss_check lost = {.marks = &progress->paid};
     size_t kept = 0;
@@ -329,7 +330,7 @@ static void look_for_losses(struct money_check *check, enum coin coin)
         if (!view_block_outcome(check->look->view, coin, &lost.block->id, see_loss, &lost))
             open->blocks[kept++] = *lost.block;
     }
-    check->watch->has_changed |= kept < open->count;
+    check->detector->has_changed |= kept < open->count;
     open->count = kept;
     if (lost.blocks.count > 0 || begins_pause(&lost.payments))
         progress->losses_from = mono_after(check->look->now.mono, PAUSE_MS);
@@ -340,8 +341,8 @@ static void look_for_losses(struct money_check *check, enum coin coin)
 static void see_best(void *context, const struct view_miner *miner)
 {
     struct money_check *check = context;
-    struct payee_day *payee = payee_of(check->watch, &miner->book.payout);
-    payee->look = check->watch->look;
+    struct payee_day *payee = payee_of(check->detector, &miner->book.payout);
+    payee->look = check->detector->look;
     if (miner->book.figures.best_difficulty <= payee->best_difficulty)
         return;
     bool is_record = payee->best_difficulty > 0 &&
@@ -359,7 +360,7 @@ static void see_best(void *context, const struct view_miner *miner)
 static void see_day(void *context, const struct view_miner *miner)
 {
     struct money_check *check = context;
-    struct payee_day *payee = payee_of(check->watch, &miner->book.payout);
+    struct payee_day *payee = payee_of(check->detector, &miner->book.payout);
     uint64_t workers =
         miner->workers_mining + miner->workers.of[WORKER_SILENT] + miner->workers.of[WORKER_AWAY];
     if (workers == 0 && payee->payments == 0)
@@ -375,38 +376,38 @@ static void see_day(void *context, const struct view_miner *miner)
                          view_is_borrowing(check->look->view, COIN_AUX);
     fact->sats = payee->sats[COIN_OWN];
     fact->aux_sats = payee->sats[COIN_AUX];
-    memcpy(fact->coin, check->watch->coins[COIN_OWN], sizeof(fact->coin));
-    memcpy(fact->aux_coin, check->watch->coins[COIN_AUX], sizeof(fact->aux_coin));
+    memcpy(fact->coin, check->detector->coins[COIN_OWN], sizeof(fact->coin));
+    memcpy(fact->aux_coin, check->detector->coins[COIN_AUX], sizeof(fact->aux_coin));
     payee->sats[COIN_OWN] = payee->sats[COIN_AUX] = payee->payments = 0;
 }
 
 static void look_for_summary(struct money_check *check, int64_t zone_s)
 {
-    struct watch_money *watch = check->watch;
+    struct detector_money *detector = check->detector;
     int64_t day = (wall_seconds(check->look->now.wall) + zone_s - SUMMARY_HOUR * 3600) / DAY_S;
     // A clock that was set back over the hour of the summary must not repeat it.
-    if (!book_clock_is_confirmed(check->look->clock) || day == watch->summary_day ||
-        day + 1 == watch->summary_day)
+    if (!book_clock_is_confirmed(check->look->clock) || day == detector->summary_day ||
+        day + 1 == detector->summary_day)
         return;
-    bool is_news = watch->summary_day != 0 && day > watch->summary_day;
-    watch->summary_day = day;
-    watch->has_changed = true;
+    bool is_news = detector->summary_day != 0 && day > detector->summary_day;
+    detector->summary_day = day;
+    detector->has_changed = true;
     if (!is_news)
         return;
     view_each_miner(check->look->view, check->look->now, see_day, check);
     notify(check, &check->facts, "summary");
 }
 
-void watch_money_look(struct watch_money *watch, const struct look *look, int64_t zone_s)
+void detector_money_look(struct detector_money *detector, const struct look *look, int64_t zone_s)
 {
-    struct money_check check = {.watch = watch, .look = look};
-    watch->look++;
+    struct money_check check = {.detector = detector, .look = look};
+    detector->look++;
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
         check.coin = coin;
         follow_finds(&check, coin);
         look_for_losses(&check, coin);
         look_for_unconfirmed(&check, coin);
-        if (!watch->progress[coin].has_begun) {
+        if (!detector->progress[coin].has_begun) {
             begin(&check, coin);
             continue;
         }
@@ -423,22 +424,22 @@ void watch_money_look(struct watch_money *watch, const struct look *look, int64_
     size_t cursor = 0;
     struct hash256 key;
     void *at;
-    while (map_next(watch->payees, &cursor, &key, &at)) {
+    while (map_next(detector->payees, &cursor, &key, &at)) {
         const struct payee_day *payee = at;
-        if (payee->look != watch->look)
-            free(map_remove(watch->payees, &payee->key));
+        if (payee->look != detector->look)
+            free(map_remove(detector->payees, &payee->key));
     }
 }
 
-struct paid_marks *watch_money_marks(struct watch_money *watch, enum coin coin)
+struct paid_marks *detector_money_marks(struct detector_money *detector, enum coin coin)
 {
-    return &watch->progress[coin].paid;
+    return &detector->progress[coin].paid;
 }
 
-bool watch_money_has_changed(struct watch_money *watch)
+bool detector_money_has_changed(struct detector_money *detector)
 {
-    bool has_changed = watch->has_changed;
-    watch->has_changed = false;
+    bool has_changed = detector->has_changed;
+    detector->has_changed = false;
     return has_changed;
 }
 
@@ -451,16 +452,16 @@ static void paid_height_field(struct codec *codec, struct coin_progress *progres
         paid_marks_begin(&progress->paid, height);
 }
 
-static void progress_fields(struct codec *codec, struct watch_money *watch)
+static void progress_fields(struct codec *codec, struct detector_money *detector)
 {
     for (int i = 0; i < COINS_COUNT; i++) {
-        struct coin_progress *progress = &watch->progress[i];
+        struct coin_progress *progress = &detector->progress[i];
         codec_bool(codec, "has_begun", &progress->has_begun);
         paid_height_field(codec, progress);
         codec_u64(codec, "block_number", &progress->block_number);
-        codec_text16(codec, "coin", watch->coins[i], sizeof(watch->coins[i]));
+        codec_text16(codec, "coin", detector->coins[i], sizeof(detector->coins[i]));
     }
-    codec_i64(codec, "summary_day", &watch->summary_day);
+    codec_i64(codec, "summary_day", &detector->summary_day);
 }
 
 // False at the end of the list, which is an empty script.
@@ -475,13 +476,13 @@ static bool payee_fields(struct codec *codec, struct payee_day *payee)
     return codec_is_ok(codec);
 }
 
-void watch_money_save(struct watch_money *watch, struct codec *codec)
+void detector_money_save(struct detector_money *detector, struct codec *codec)
 {
     size_t cursor = 0;
     struct hash256 key;
     void *at;
-    progress_fields(codec, watch);
-    while (map_next(watch->payees, &cursor, &key, &at)) {
+    progress_fields(codec, detector);
+    while (map_next(detector->payees, &cursor, &key, &at)) {
         struct payee_day *payee = at;
         if (payee->payments > 0)
             payee_fields(codec, payee);
@@ -489,19 +490,19 @@ void watch_money_save(struct watch_money *watch, struct codec *codec)
     payee_fields(codec, &(struct payee_day){.payments = 0});
 }
 
-void watch_money_load(struct watch_money *watch, struct codec *codec)
+void detector_money_load(struct detector_money *detector, struct codec *codec)
 {
     struct payee_day saved = {.payments = 0};
-    progress_fields(codec, watch);
+    progress_fields(codec, detector);
     while (payee_fields(codec, &saved)) {
-        struct payee_day *payee = payee_of(watch, &saved.payout);
+        struct payee_day *payee = payee_of(detector, &saved.payout);
         saved.key = payee->key;
         *payee = saved;
     }
 }
 
-void watch_money_open_fields(struct codec *codec, struct watch_money *watch)
+void detector_money_open_fields(struct codec *codec, struct detector_money *detector)
 {
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
-        open_news_fields(codec, &watch->progress[coin].open);
+        open_news_fields(codec, &detector->progress[coin].open);
 }

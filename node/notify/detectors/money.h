@@ -10,20 +10,20 @@
 #include "node/notify/detectors/look.h"
 #include "node/notify/detectors/paid_marks.h"
 
-struct watch_money;
+struct detector_money;
 
-struct watch_money *watch_money_new(const struct env *env, notify_happened *happened,
-                                    void *context);
-void watch_money_free(struct watch_money *watch);
+struct detector_money *detector_money_new(const struct env *env, notify_happened *happened,
+                                          void *context);
+void detector_money_free(struct detector_money *detector);
 // zone_s is the offset of the local time zone, which decides when the summary is due.
-void watch_money_look(struct watch_money *watch, const struct look *look, int64_t zone_s);
-// Returns the marks of reported payments. Load their separate record before watch_money_load.
-struct paid_marks *watch_money_marks(struct watch_money *watch, enum coin coin);
-bool watch_money_has_changed(struct watch_money *watch);
-void watch_money_save(struct watch_money *watch, struct codec *codec);
-void watch_money_load(struct watch_money *watch, struct codec *codec);
+void detector_money_look(struct detector_money *detector, const struct look *look, int64_t zone_s);
+// Returns the marks of reported payments. Load their separate record before detector_money_load.
+struct paid_marks *detector_money_marks(struct detector_money *detector, enum coin coin);
+bool detector_money_has_changed(struct detector_money *detector);
+void detector_money_save(struct detector_money *detector, struct codec *codec);
+void detector_money_load(struct detector_money *detector, struct codec *codec);
 // Reads or writes the blocks whose loss would still be reported. They come last in the record,
 // because earlier releases lack them.
-void watch_money_open_fields(struct codec *codec, struct watch_money *watch);
+void detector_money_open_fields(struct codec *codec, struct detector_money *detector);
 
 #endif

@@ -26,11 +26,11 @@ static bool has_lasted(const struct watched_problem *problem, int64_t wait_ms, s
     return now.mono.ms - problem->since.ms >= wait_ms;
 }
 
-static struct watched_problem *find(struct watch_node *watch, const char *code)
+static struct watched_problem *find(struct detector_node *detector, const char *code)
 {
-    for (size_t i = 0; i < watch->count; i++) {
-        if (strcmp(watch->problems[i].code, code) == 0)
-            return &watch->problems[i];
+    for (size_t i = 0; i < detector->count; i++) {
+        if (strcmp(detector->problems[i].code, code) == 0)
+            return &detector->problems[i];
     }
     return NULL;
 }
@@ -38,21 +38,21 @@ static struct watched_problem *find(struct watch_node *watch, const char *code)
 // An incident begins when it happens, so the stored beginning tells which one was reported last.
 // A further one waits, because on a test chain nearly each share is a block.
 static bool has_happened_again(const struct watched_problem *problem,
-                               const struct watch_problem *seen, const struct look *look)
+                               const struct detector_problem *seen, const struct look *look)
 {
     bool is_new = seen->happened_at.ms != 0 && seen->happened_at.ms != problem->began_at.ms;
     return (is_new || seen->affected > problem->affected) &&
            has_lasted(problem, wait_ms_of(look), look->now);
 }
 
-void watch_node_see(struct watch_node *watch, const struct watch_problem *seen,
-                    const struct look *look)
+void detector_node_see(struct detector_node *detector, const struct detector_problem *seen,
+                       const struct look *look)
 {
-    struct watched_problem *problem = find(watch, seen->code);
-    if (problem == NULL && watch->count == WATCH_PROBLEMS_MAX)
+    struct watched_problem *problem = find(detector, seen->code);
+    if (problem == NULL && detector->count == DETECTOR_PROBLEMS_MAX)
         return;
     if (problem == NULL) {
-        problem = &watch->problems[watch->count++];
+        problem = &detector->problems[detector->count++];
         *problem = (struct watched_problem){.began_at = look->now.wall};
         snprintf(problem->code, sizeof(problem->code), "%s", seen->code);
     }
@@ -92,10 +92,11 @@ static bool is_news(const struct watched_problem *problem, bool is_there)
 }
 
 // Whether the news of a problem that is not urgent has lasted for `wait_ms`.
-static bool is_due(const struct watch_node *watch, bool is_there, int64_t wait_ms, struct now now)
+static bool is_due(const struct detector_node *detector, bool is_there, int64_t wait_ms,
+                   struct now now)
 {
-    for (size_t i = 0; i < watch->count; i++) {
-        const struct watched_problem *problem = &watch->problems[i];
+    for (size_t i = 0; i < detector->count; i++) {
+        const struct watched_problem *problem = &detector->problems[i];
         if (!problem->is_urgent && is_news(problem, is_there) && has_lasted(problem, wait_ms, now))
             return true;
     }
@@ -105,23 +106,23 @@ static bool is_due(const struct watch_node *watch, bool is_there, int64_t wait_m
 // Reports the news in one message: that of `only`, or with NULL of all problems that are not
 // urgent. Later problems are often effects of the first one, so only that one gives advice. They
 // follow that advice, whose words refer to its own problem.
-static void notify(struct watch_node *watch, const struct watched_problem *only, bool is_there,
-                   struct now now)
+static void notify(struct detector_node *detector, const struct watched_problem *only,
+                   bool is_there, struct now now)
 {
-    char rest[MESSAGE_TEXT_SIZE] = "";
+    char remainder[MESSAGE_TEXT_SIZE] = "";
     const struct watched_problem *first = NULL;
     const char *payee = NULL;
-    for (size_t i = 0; i < watch->count; i++) {
-        struct watched_problem *problem = &watch->problems[i];
+    for (size_t i = 0; i < detector->count; i++) {
+        struct watched_problem *problem = &detector->problems[i];
         problem->is_loss_told |= is_there && problem->is_loss; // usually by its effect
         if (!is_news(problem, is_there) || (only != NULL ? problem != only : problem->is_urgent))
             continue;
-        append(rest, first == NULL ? problem->advice : problem->text);
+        append(remainder, first == NULL ? problem->advice : problem->text);
         first = first == NULL ? problem : first;
         payee = problem->payee[0] != '\0' ? problem->payee : payee;
         problem->is_notified = is_there;
     }
-    watch->has_changed = true;
+    detector->has_changed = true;
     assert(first != NULL); // the caller has found one
     struct notify_fact fact = {.since = first->began_at, .until = first->ended_at};
     struct notify_event event = {
@@ -131,32 +132,32 @@ static void notify(struct watch_node *watch, const struct watched_problem *only,
         .count = 1,
         .code = first->code,
         .text = first->text,
-        .advice = rest,
+        .advice = remainder,
         .payee = payee,
     };
-    watch->happened(watch->context, &event);
+    detector->happened(detector->context, &event);
 }
 
 // The message of an urgent problem can name its effect, which is then no news. Its end still is.
-static void skip_told_effect(struct watch_node *watch, const struct watched_problem *cause)
+static void skip_told_effect(struct detector_node *detector, const struct watched_problem *cause)
 {
-    struct watched_problem *effect = cause->effect == NULL ? NULL : find(watch, cause->effect);
+    struct watched_problem *effect = cause->effect == NULL ? NULL : find(detector, cause->effect);
     if (effect != NULL)
         effect->is_notified = true;
 }
 
 // The end waits as that of any problem does, so that one that comes and goes causes one message.
-static void notify_urgent(struct watch_node *watch, int64_t wait_ms, struct now now)
+static void notify_urgent(struct detector_node *detector, int64_t wait_ms, struct now now)
 {
-    for (size_t i = 0; i < watch->count; i++) {
-        const struct watched_problem *problem = &watch->problems[i];
+    for (size_t i = 0; i < detector->count; i++) {
+        const struct watched_problem *problem = &detector->problems[i];
         if (!problem->is_urgent)
             continue;
         if (is_news(problem, true)) {
-            notify(watch, problem, true, now);
-            skip_told_effect(watch, problem);
+            notify(detector, problem, true, now);
+            skip_told_effect(detector, problem);
         } else if (is_news(problem, false) && has_lasted(problem, wait_ms, now)) {
-            notify(watch, problem, false, now);
+            notify(detector, problem, false, now);
         }
     }
 }
@@ -172,38 +173,38 @@ static void follow_loss(struct watched_problem *problem, const struct look *look
         problem->is_loss_told = false;
 }
 
-void watch_node_report(struct watch_node *watch, const struct look *look)
+void detector_node_report(struct detector_node *detector, const struct look *look)
 {
     const int64_t wait_ms = wait_ms_of(look);
     const struct now now = look->now;
-    for (size_t i = 0; i < watch->count; i++) {
-        if (!watch->problems[i].is_seen)
-            set_there(&watch->problems[i], false, now);
-        follow_loss(&watch->problems[i], look);
-        watch->problems[i].is_seen = watch->problems[i].is_loss_seen = false;
+    for (size_t i = 0; i < detector->count; i++) {
+        if (!detector->problems[i].is_seen)
+            set_there(&detector->problems[i], false, now);
+        follow_loss(&detector->problems[i], look);
+        detector->problems[i].is_seen = detector->problems[i].is_loss_seen = false;
     }
-    notify_urgent(watch, wait_ms, now);
-    if (is_due(watch, true, wait_ms, now))
-        notify(watch, NULL, true, now);
-    if (is_due(watch, false, wait_ms, now))
-        notify(watch, NULL, false, now);
+    notify_urgent(detector, wait_ms, now);
+    if (is_due(detector, true, wait_ms, now))
+        notify(detector, NULL, true, now);
+    if (is_due(detector, false, wait_ms, now))
+        notify(detector, NULL, false, now);
     size_t kept = 0;
-    for (size_t i = 0; i < watch->count; i++) {
-        if (watch->problems[i].is_there || watch->problems[i].is_notified)
-            watch->problems[kept++] = watch->problems[i];
+    for (size_t i = 0; i < detector->count; i++) {
+        if (detector->problems[i].is_there || detector->problems[i].is_notified)
+            detector->problems[kept++] = detector->problems[i];
     }
-    watch->count = kept;
+    detector->count = kept;
 }
 
-void watch_node_keep(struct watch_node *watch, const char *code)
+void detector_node_keep(struct detector_node *detector, const char *code)
 {
-    struct watched_problem *problem = find(watch, code);
+    struct watched_problem *problem = find(detector, code);
     if (problem != NULL && problem->is_notified)
         problem->is_seen = problem->is_there = true;
 }
 
 struct problems_check {
-    struct watch_node *watch;
+    struct detector_node *detector;
     const struct look *look;
     bool is_work_refused;
 };
@@ -217,7 +218,7 @@ static void see_problem(void *context, const struct view_problem *problem)
         (problem->kind == PROBLEM_PAUSED && check->is_work_refused))
         return;
     // A refused or lost block is no short interruption that might end by itself.
-    const struct watch_problem seen = {
+    const struct detector_problem seen = {
         .code = view_problem_code(problem->kind, problem->coin),
         .text = problem->text,
         .advice = problem->advice,
@@ -226,7 +227,7 @@ static void see_problem(void *context, const struct view_problem *problem)
         .is_urgent = view_problem_row(problem->kind)->is_about_block || problem->is_urgent,
         .happened_at = problem->happened_at,
         .affected = problem->affected};
-    watch_node_see(check->watch, &seen, check->look);
+    detector_node_see(check->detector, &seen, check->look);
 }
 
 // A warning that has become a loss is reported again. That waits for the message about an effect,
@@ -247,29 +248,29 @@ static void see_loss(struct watched_problem *problem, const struct view_alert *a
 static void see_alert(void *context, const struct view_alert *alert)
 {
     const struct problems_check *check = context;
-    struct watched_problem *problem = find(check->watch, alert->code);
+    struct watched_problem *problem = find(check->detector, alert->code);
     if (alert->is_loss && problem != NULL && problem->is_there)
         see_loss(problem, alert, check->look);
 }
 
-void watch_node_look(struct watch_node *watch, const struct look *look)
+void detector_node_look(struct detector_node *detector, const struct look *look)
 {
-    struct problems_check check = {.watch = watch, .look = look};
+    struct problems_check check = {.detector = detector, .look = look};
     struct findings findings = view_each_problem(look->view, false, see_problem, &check);
     view_each_alert(look->view, false, see_alert, &check);
     for (enum problem_kind kind = 0; kind < PROBLEM_KINDS_COUNT; kind++) {
         for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
             if (findings.of[kind][coin] != FINDING_ABSENT)
-                watch_node_keep(watch, view_problem_code(kind, coin));
+                detector_node_keep(detector, view_problem_code(kind, coin));
         }
     }
-    watch_node_report(watch, look);
+    detector_node_report(detector, look);
 }
 
-bool watch_node_has_changed(struct watch_node *watch)
+bool detector_node_has_changed(struct detector_node *detector)
 {
-    bool has_changed = watch->has_changed;
-    watch->has_changed = false;
+    bool has_changed = detector->has_changed;
+    detector->has_changed = false;
     return has_changed;
 }
 
@@ -286,19 +287,19 @@ static bool problem_fields(struct codec *codec, struct watched_problem *problem)
     return codec_is_ok(codec);
 }
 
-void watch_node_save(struct watch_node *watch, struct codec *codec)
+void detector_node_save(struct detector_node *detector, struct codec *codec)
 {
-    for (size_t i = 0; i < watch->count; i++) {
-        if (watch->problems[i].is_notified)
-            problem_fields(codec, &watch->problems[i]);
+    for (size_t i = 0; i < detector->count; i++) {
+        if (detector->problems[i].is_notified)
+            problem_fields(codec, &detector->problems[i]);
     }
     problem_fields(codec, &(struct watched_problem){.is_notified = false});
 }
 
-void watch_node_load(struct watch_node *watch, struct codec *codec, struct now now)
+void detector_node_load(struct detector_node *detector, struct codec *codec, struct now now)
 {
     struct watched_problem problem = {
         .is_there = true, .since = now.mono, .is_loss_told = true, .loss_changed = now.mono};
-    while (problem_fields(codec, &problem) && watch->count < WATCH_PROBLEMS_MAX)
-        watch->problems[watch->count++] = problem;
+    while (problem_fields(codec, &problem) && detector->count < DETECTOR_PROBLEMS_MAX)
+        detector->problems[detector->count++] = problem;
 }

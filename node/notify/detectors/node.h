@@ -9,12 +9,12 @@
 #include "node/notify/messages/event.h"
 #include "node/notify/detectors/look.h"
 
-#define WATCH_PROBLEMS_MAX 24
-#define WATCH_TEXT_SIZE    400
-#define WATCH_ADVICE_SIZE  ERROR_TEXT_SIZE
+#define DETECTOR_PROBLEMS_MAX 24
+#define DETECTOR_TEXT_SIZE    400
+#define DETECTOR_ADVICE_SIZE  ERROR_TEXT_SIZE
 
 // A problem as one look finds it.
-struct watch_problem {
+struct detector_problem {
     // The code stays the same for as long as the problem lasts.
     const char *code;
     const char *text, *advice;
@@ -33,8 +33,8 @@ struct watch_problem {
 // code, text, advice and began_at.
 struct watched_problem {
     char code[24];
-    char text[WATCH_TEXT_SIZE], advice[WATCH_ADVICE_SIZE];
-    char payee[WATCH_TEXT_SIZE];
+    char text[DETECTOR_TEXT_SIZE], advice[DETECTOR_ADVICE_SIZE];
+    char payee[DETECTOR_TEXT_SIZE];
     struct wall_time began_at, ended_at;
     struct mono_time since; // is_there last changed, or the problem recurred, at this time.
     bool is_there, is_notified;
@@ -49,25 +49,25 @@ struct watched_problem {
 };
 
 // The caller zeroes this struct, and sets `happened` and `context`.
-struct watch_node {
+struct detector_node {
     notify_happened *happened;
     void *context;
-    struct watched_problem problems[WATCH_PROBLEMS_MAX]; // Each look adds the worst first.
+    struct watched_problem problems[DETECTOR_PROBLEMS_MAX]; // Each look adds the worst first.
     size_t count;
     bool has_changed;
 };
 
 // Finds the problems of the view, except those that the operator intends, and reports them.
-void watch_node_look(struct watch_node *watch, const struct look *look);
+void detector_node_look(struct detector_node *detector, const struct look *look);
 // Notes a problem that is present. Call this for each one, the worst first, and then call
-// watch_node_report.
-void watch_node_see(struct watch_node *watch, const struct watch_problem *seen,
-                    const struct look *look);
+// detector_node_report.
+void detector_node_see(struct detector_node *detector, const struct detector_problem *seen,
+                       const struct look *look);
 // Keeps a reported problem open in this look, even if the look has not found it.
-void watch_node_keep(struct watch_node *watch, const char *code);
-void watch_node_report(struct watch_node *watch, const struct look *look);
-bool watch_node_has_changed(struct watch_node *watch);
-void watch_node_save(struct watch_node *watch, struct codec *codec);
-void watch_node_load(struct watch_node *watch, struct codec *codec, struct now now);
+void detector_node_keep(struct detector_node *detector, const char *code);
+void detector_node_report(struct detector_node *detector, const struct look *look);
+bool detector_node_has_changed(struct detector_node *detector);
+void detector_node_save(struct detector_node *detector, struct codec *codec);
+void detector_node_load(struct detector_node *detector, struct codec *codec, struct now now);
 
 #endif

@@ -8,10 +8,11 @@
 #include "node/view/miners/stratum.h"
 
 // Describes the trouble of a gathered worker.
-static struct notify_fact fact_of(const struct watch_workers *watch, const struct watched *watched)
+static struct notify_fact fact_of(const struct detector_workers *detector,
+                                  const struct watched *watched)
 {
-    const struct watched_trouble *trouble = watched->troubles[watch->progress.gathered_kind];
-    bool shares_cause = watch->has_cause && watched->origin == OF_OWNER;
+    const struct watched_trouble *trouble = watched->troubles[detector->progress.gathered_kind];
+    bool shares_cause = detector->has_cause && watched->origin == OF_OWNER;
     struct notify_fact fact = {.payout = watched->payout,
                                .device = watched_device(watched)->address,
                                .is_guest = watched->origin == OF_GUEST,
@@ -19,7 +20,7 @@ static struct notify_fact fact_of(const struct watch_workers *watch, const struc
                                .until = trouble->ended_at,
                                .is_after_outage = watched->is_after_outage,
                                .is_sent_away = trouble->finding.is_sent_away,
-                               .cause = shares_cause ? watch->cause.text : watched->ban,
+                               .cause = shares_cause ? detector->cause.text : watched->ban,
                                .value = trouble->finding.value,
                                .usual = trouble->finding.usual};
     memcpy(fact.name, watched->name, strlen(watched->name) + 1);
@@ -28,11 +29,11 @@ static struct notify_fact fact_of(const struct watch_workers *watch, const struc
 
 // A reported absence silently ends the troubles that need a running machine. It also ends any other
 // kind of absence, so that the return causes only one message.
-static void end_troubles_of_absent(const struct watch_workers *watch, struct watched *watched)
+static void end_troubles_of_absent(const struct detector_workers *detector, struct watched *watched)
 {
-    for (size_t i = 0; i < watch->kinds_count; i++) {
-        const struct notify_kind *kind = watch->kinds[i];
-        if (kind->ends_when_away || (kind->is_absence && i != watch->progress.group.kind))
+    for (size_t i = 0; i < detector->kinds_count; i++) {
+        const struct notify_kind *kind = detector->kinds[i];
+        if (kind->ends_when_away || (kind->is_absence && i != detector->progress.group.kind))
             watched_end_trouble(watched, i);
     }
 }
@@ -50,41 +51,42 @@ static void begin_pass(struct look_progress *progress, enum look_pass pass)
     progress->cursor = 0;
 }
 
-static bool has_waited(const struct watch_workers *watch, const struct watched_trouble *trouble)
+static bool has_waited(const struct detector_workers *detector,
+                       const struct watched_trouble *trouble)
 {
-    int64_t wait_ms = watch->look.away_ms / (trouble->stage == FOUND ? 2 : 5);
-    return trouble->stage != REPORTED && trouble->since.ms <= watch->look.now.mono.ms - wait_ms;
+    int64_t wait_ms = detector->look.away_ms / (trouble->stage == FOUND ? 2 : 5);
+    return trouble->stage != REPORTED && trouble->since.ms <= detector->look.now.mono.ms - wait_ms;
 }
 
-static void note_due(struct watch_workers *watch, const struct watched *watched)
+static void note_due(struct detector_workers *detector, const struct watched *watched)
 {
-    for (size_t i = 0; i < watch->kinds_count; i++) {
+    for (size_t i = 0; i < detector->kinds_count; i++) {
         const struct watched_trouble *trouble = watched->troubles[i];
-        if (trouble != NULL && has_waited(watch, trouble))
-            watch->progress.is_due[watched->origin][i][trouble->stage] = true;
+        if (trouble != NULL && has_waited(detector, trouble))
+            detector->progress.is_due[watched->origin][i][trouble->stage] = true;
     }
 }
 
 // Starts to gather the group if this worker is still due. An absence that was reported earlier in
 // this look may have ended its trouble.
-static void check_waiting(struct watch_workers *watch, const struct watched *watched)
+static void check_waiting(struct detector_workers *detector, const struct watched *watched)
 {
-    struct look_progress *progress = &watch->progress;
-    if (!has_waited(watch, watched->troubles[progress->group.kind]))
+    struct look_progress *progress = &detector->progress;
+    if (!has_waited(detector, watched->troubles[progress->group.kind]))
         return;
     progress->gathered =
-        memory_resize(progress->gathered, map_count(watch->watched), sizeof(struct watched *));
+        memory_resize(progress->gathered, map_count(detector->watched), sizeof(struct watched *));
     progress->gathered_kind = progress->group.kind;
     begin_pass(progress, GATHERING);
 }
 
 // Adds a worker of the group to the event, and moves its trouble to the next stage.
-static void gather(struct watch_workers *watch, struct watched *watched)
+static void gather(struct detector_workers *detector, struct watched *watched)
 {
-    struct look_progress *progress = &watch->progress;
+    struct look_progress *progress = &detector->progress;
     struct watched_trouble *trouble = watched->troubles[progress->group.kind];
     if (trouble->stage == FOUND || !trouble->finding.ends_silently) {
-        const struct notify_fact fact = fact_of(watch, watched);
+        const struct notify_fact fact = fact_of(detector, watched);
         progress->gathered[progress->digest.count + progress->digest.folded_count] = watched;
         digest_add(&progress->digest, &fact);
     }
@@ -93,46 +95,47 @@ static void gather(struct watch_workers *watch, struct watched *watched)
         return;
     }
     trouble->stage = REPORTED;
-    trouble->since = watch->look.now.mono;
-    if (watch->kinds[progress->group.kind]->is_absence)
-        end_troubles_of_absent(watch, watched);
+    trouble->since = detector->look.now.mono;
+    if (detector->kinds[progress->group.kind]->is_absence)
+        end_troubles_of_absent(detector, watched);
 }
 
 static struct notify_fact read_gathered(const void *context, size_t i)
 {
-    const struct watch_workers *watch = context;
-    return fact_of(watch, watch->progress.gathered[i]);
+    const struct detector_workers *detector = context;
+    return fact_of(detector, detector->progress.gathered[i]);
 }
 
-static void report_group(struct watch_workers *watch)
+static void report_group(struct detector_workers *detector)
 {
-    struct look_progress *progress = &watch->progress;
-    const struct notify_kind *kind = watch->kinds[progress->group.kind];
+    struct look_progress *progress = &detector->progress;
+    const struct notify_kind *kind = detector->kinds[progress->group.kind];
     const char *name =
-        watch->look.is_one_of_several || kind->if_alone == NULL ? kind->name : kind->if_alone;
-    struct notify_event event = digest_event(
-        &progress->digest, progress->group.stage == FOUND ? name : kind->end, watch->look.now.wall);
-    event.all = (struct fact_source){read_gathered, watch};
+        detector->look.is_one_of_several || kind->if_alone == NULL ? kind->name : kind->if_alone;
+    struct notify_event event =
+        digest_event(&progress->digest, progress->group.stage == FOUND ? name : kind->end,
+                     detector->look.now.wall);
+    event.all = (struct fact_source){read_gathered, detector};
     if (event.count > 0 && event.kind != NULL)
-        watch->happened(watch->context, &event);
+        detector->happened(detector->context, &event);
     // The caller reads event.all after this call, so the look must pause until then.
     if (event.folded_count > 0)
-        watch->visits_left = 0;
-    watch->has_changed = true;
+        detector->visits_left = 0;
+    detector->has_changed = true;
     digest_clear(&progress->digest);
 }
 
 // Removes a worker without trouble or device, or one that the node has forgotten.
-static void drop_quiet(struct watch_workers *watch, struct watched *watched)
+static void drop_quiet(struct detector_workers *detector, struct watched *watched)
 {
     bool is_quiet = watched_device(watched)->address.family == IP_NONE;
-    for (size_t i = 0; i < watch->kinds_count; i++) {
+    for (size_t i = 0; i < detector->kinds_count; i++) {
         if (watched->troubles[i] != NULL && watched->troubles[i]->stage == QUIET)
             watched_end_trouble(watched, i);
         is_quiet = is_quiet && watched->troubles[i] == NULL;
     }
-    if (is_quiet || watched->kept_by_look != watch->look_number)
-        watched_free(watch, map_remove_number(watch->watched, watched->key));
+    if (is_quiet || watched->kept_by_look != detector->look_number)
+        watched_free(detector, map_remove_number(detector->watched, watched->key));
 }
 
 // Selects the next group that is due, and clears its mark. Returns false if there is none.
@@ -150,83 +153,84 @@ static bool take_due(struct look_progress *progress, enum worker_origin origin)
     return false;
 }
 
-static void end_pass(struct watch_workers *watch)
+static void end_pass(struct detector_workers *detector)
 {
-    struct look_progress *progress = &watch->progress;
+    struct look_progress *progress = &detector->progress;
     if (progress->pass == DROPPING) {
         free(progress->gathered);
         *progress = (struct look_progress){.pass = NOT_LOOKING};
         return;
     }
     if (progress->pass == GATHERING)
-        report_group(watch);
+        report_group(detector);
     begin_pass(progress,
                take_due(progress, OF_OWNER) || take_due(progress, OF_GUEST) ? WAITING : DROPPING);
 }
 
 // Makes one step of a pass over the table.
-static void visit_watched(struct watch_workers *watch)
+static void visit_watched(struct detector_workers *detector)
 {
-    struct look_progress *progress = &watch->progress;
+    struct look_progress *progress = &detector->progress;
     struct hash256 key;
     void *watched;
-    watch->visits_left--;
-    if (!map_next(watch->watched, &progress->cursor, &key, &watched)) {
-        end_pass(watch);
+    detector->visits_left--;
+    if (!map_next(detector->watched, &progress->cursor, &key, &watched)) {
+        end_pass(detector);
     } else if (progress->pass == FORGOTTEN) {
-        watched_examine_forgotten(watch, watched);
-        note_due(watch, watched);
+        watched_examine_forgotten(detector, watched);
+        note_due(detector, watched);
     } else if (progress->pass == WAITING && is_in_group(progress, watched)) {
-        check_waiting(watch, watched);
+        check_waiting(detector, watched);
     } else if (progress->pass == GATHERING && is_in_group(progress, watched)) {
-        gather(watch, watched);
+        gather(detector, watched);
     } else if (progress->pass == DROPPING) {
-        drop_quiet(watch, watched);
+        drop_quiet(detector, watched);
     }
 }
 
 // Returns false, and begins no look, if the node serves no miners.
-static bool begin_look(struct watch_workers *watch)
+static bool begin_look(struct detector_workers *detector)
 {
-    const struct now now = watch->look.now;
-    bool was_serving = watch->is_serving;
-    watch->is_serving = view_is_serving(watch->look.view);
-    if (!watch->is_serving)
+    const struct now now = detector->look.now;
+    bool was_serving = detector->is_serving;
+    detector->is_serving = view_is_serving(detector->look.view);
+    if (!detector->is_serving)
         return false;
     if (!was_serving)
-        watch->serving_since = now.mono;
-    if (book_clock_is_confirmed(watch->look.clock) && watch->began_at.ms > now.wall.ms) {
-        watch->began_at = now.wall; // The clock was ahead at the first start.
-        watch->has_changed = true;
+        detector->serving_since = now.mono;
+    if (book_clock_is_confirmed(detector->look.clock) && detector->began_at.ms > now.wall.ms) {
+        detector->began_at = now.wall; // The clock was ahead at the first start.
+        detector->has_changed = true;
     }
-    watch->look_number++;
-    watch->has_cause = view_address_change(watch->look.view, &watch->cause);
-    struct view_market market = view_market(watch->look.view);
-    market_average_add(&watch->market, &market, now.mono);
-    watch->progress.pass = LISTED;
+    detector->look_number++;
+    detector->has_cause = view_address_change(detector->look.view, &detector->cause);
+    struct view_market market = view_market(detector->look.view);
+    market_average_add(&detector->market, &market, now.mono);
+    detector->progress.pass = LISTED;
     return true;
 }
 
-bool watch_workers_look(struct watch_workers *watch, const struct look *look)
+bool detector_workers_look(struct detector_workers *detector, const struct look *look)
 {
-    struct look_progress *progress = &watch->progress;
-    const struct view_step step = {&progress->place, WATCH_WORKERS_AT_ONCE, .now = look->now};
-    watch->look = *look;
-    watch->visits_left = WATCH_WORKERS_AT_ONCE;
-    if (progress->pass == NOT_LOOKING && !begin_look(watch))
+    struct look_progress *progress = &detector->progress;
+    const struct view_step step = {&progress->place, DETECTOR_WORKERS_AT_ONCE, .now = look->now};
+    detector->look = *look;
+    detector->visits_left = DETECTOR_WORKERS_AT_ONCE;
+    if (progress->pass == NOT_LOOKING && !begin_look(detector))
         return true;
     if (progress->pass == LISTED)
-        watch->visits_left -= view_next_workers(look->view, &step, watched_examine_listed, watch);
-    if (progress->pass == LISTED && watch->visits_left > 0)
+        detector->visits_left -=
+            view_next_workers(look->view, &step, watched_examine_listed, detector);
+    if (progress->pass == LISTED && detector->visits_left > 0)
         begin_pass(progress, FORGOTTEN);
-    while (watch->visits_left > 0 && progress->pass != NOT_LOOKING)
-        visit_watched(watch);
+    while (detector->visits_left > 0 && progress->pass != NOT_LOOKING)
+        visit_watched(detector);
     return progress->pass == NOT_LOOKING;
 }
 
-bool watch_workers_has_changed(struct watch_workers *watch)
+bool detector_workers_has_changed(struct detector_workers *detector)
 {
-    bool has_changed = watch->has_changed;
-    watch->has_changed = false;
+    bool has_changed = detector->has_changed;
+    detector->has_changed = false;
     return has_changed;
 }

@@ -11,23 +11,23 @@
 #include "node/notify/messages/event.h"
 #include "node/notify/detectors/look.h"
 
-struct watch_workers;
+struct detector_workers;
 
-struct watch_workers *watch_workers_new(const struct env *env, notify_happened *happened,
-                                        void *context, struct now now);
-void watch_workers_free(struct watch_workers *watch);
-// Begins or continues a look, with at most WATCH_WORKERS_AT_ONCE visits of workers. Returns false
-// if it needs another call.
-#define WATCH_WORKERS_AT_ONCE 4096
-bool watch_workers_look(struct watch_workers *watch, const struct look *look);
+struct detector_workers *detector_workers_new(const struct env *env, notify_happened *happened,
+                                              void *context, struct now now);
+void detector_workers_free(struct detector_workers *detector);
+// Begins or continues a look, with at most DETECTOR_WORKERS_AT_ONCE visits of workers. Returns
+// false if it needs another call.
+#define DETECTOR_WORKERS_AT_ONCE 4096
+bool detector_workers_look(struct detector_workers *detector, const struct look *look);
 // Returns whether the state to save has changed since the last call.
-bool watch_workers_has_changed(struct watch_workers *watch);
-// Encodes some workers ahead of watch_workers_save, which must follow before the next look. Returns
-// false if more are left.
-bool watch_workers_prepare(struct watch_workers *watch);
-void watch_workers_save(struct watch_workers *watch, struct codec *codec);
+bool detector_workers_has_changed(struct detector_workers *detector);
+// Encodes some workers ahead of detector_workers_save, which must follow before the next look.
+// Returns false if more are left.
+bool detector_workers_prepare(struct detector_workers *detector);
+void detector_workers_save(struct detector_workers *detector, struct codec *codec);
 // Set has_bits for a record of version 2, which has a bit for each trouble instead of its name.
-void watch_workers_load(struct watch_workers *watch, struct codec *codec, bool has_bits,
-                        struct now now);
+void detector_workers_load(struct detector_workers *detector, struct codec *codec, bool has_bits,
+                           struct now now);
 
 #endif

@@ -17,39 +17,39 @@ static void reset_saving(struct save_progress *saving)
     buffer_init(&saving->details, SIZE_MAX);
 }
 
-struct watch_workers *watch_workers_new(const struct env *env, notify_happened *happened,
-                                        void *context, struct now now)
+struct detector_workers *detector_workers_new(const struct env *env, notify_happened *happened,
+                                              void *context, struct now now)
 {
-    struct watch_workers *watch = memory_new(1, sizeof(*watch));
-    watch->happened = happened;
-    watch->context = context;
-    watch->began_at = now.wall;
-    watch->watched = map_new_of_numbered(env);
-    reset_saving(&watch->saving);
+    struct detector_workers *detector = memory_new(1, sizeof(*detector));
+    detector->happened = happened;
+    detector->context = context;
+    detector->began_at = now.wall;
+    detector->watched = map_new_of_numbered(env);
+    reset_saving(&detector->saving);
     const struct notify_kind *kind;
     for (size_t i = 0; (kind = notify_kind_row(i)) != NULL; i++) {
         if (kind->examine == NULL)
             continue;
-        assert(watch->kinds_count < TROUBLES_MAX);
-        watch->kinds[watch->kinds_count++] = kind;
+        assert(detector->kinds_count < TROUBLES_MAX);
+        detector->kinds[detector->kinds_count++] = kind;
     }
-    return watch;
+    return detector;
 }
 
-void watch_workers_free(struct watch_workers *watch)
+void detector_workers_free(struct detector_workers *detector)
 {
     size_t cursor = 0;
     struct hash256 key;
     void *watched;
-    if (watch == NULL)
+    if (detector == NULL)
         return;
-    while (map_next(watch->watched, &cursor, &key, &watched))
-        watched_free(watch, watched);
-    map_free(watch->watched);
-    digest_clear(&watch->progress.digest);
-    free(watch->progress.gathered);
-    reset_saving(&watch->saving);
-    free(watch);
+    while (map_next(detector->watched, &cursor, &key, &watched))
+        watched_free(detector, watched);
+    map_free(detector->watched);
+    digest_clear(&detector->progress.digest);
+    free(detector->progress.gathered);
+    reset_saving(&detector->saving);
+    free(detector);
 }
 
 void watched_end_trouble(struct watched *watched, size_t kind)
@@ -83,44 +83,44 @@ size_t watched_name_class(const char *name)
     return sum % NAME_CLASSES;
 }
 
-void watched_free(struct watch_workers *watch, struct watched *watched)
+void watched_free(struct detector_workers *detector, struct watched *watched)
 {
     if (watched == NULL)
         return;
-    for (size_t i = 0; i < watch->kinds_count; i++)
+    for (size_t i = 0; i < detector->kinds_count; i++)
         watched_end_trouble(watched, i);
-    watch->watched_by_class[watched_name_class(watched->name)]--;
+    detector->watched_by_class[watched_name_class(watched->name)]--;
     free(watched->device);
     free(watched);
 }
 
-static uint64_t key_of(const struct watch_workers *watch, const struct script *payout,
+static uint64_t key_of(const struct detector_workers *detector, const struct script *payout,
                        const char *name)
 {
     uint8_t bytes[1 + SCRIPT_SIZE_MAX + NOTIFY_NAME_SIZE] = {payout->size};
     size_t size = strnlen(name, NOTIFY_NAME_SIZE - 1);
     memcpy(bytes + 1, payout->bytes, payout->size);
     memcpy(bytes + 1 + payout->size, name, size);
-    return map_number_of(watch->watched, bytes, 1 + (size_t)payout->size + size);
+    return map_number_of(detector->watched, bytes, 1 + (size_t)payout->size + size);
 }
 
-struct watched *watched_find(const struct watch_workers *watch, const struct script *payout,
+struct watched *watched_find(const struct detector_workers *detector, const struct script *payout,
                              const char *name)
 {
-    return map_find_number(watch->watched, key_of(watch, payout, name));
+    return map_find_number(detector->watched, key_of(detector, payout, name));
 }
 
-struct watched *watched_add(struct watch_workers *watch, const struct script *payout,
+struct watched *watched_add(struct detector_workers *detector, const struct script *payout,
                             const char *name)
 {
-    size_t size = sizeof(struct watched) + watch->kinds_count * sizeof(struct watched_trouble *);
+    size_t size = sizeof(struct watched) + detector->kinds_count * sizeof(struct watched_trouble *);
     size_t name_size = strnlen(name, NOTIFY_NAME_SIZE - 1);
     struct watched *watched = memory_new(1, size + name_size + 1);
-    watched->key = key_of(watch, payout, name);
+    watched->key = key_of(detector, payout, name);
     watched->name = memcpy((char *)watched + size, name, name_size);
     watched->payout = *payout;
-    watch->watched_by_class[watched_name_class(name)]++;
-    watched_free(watch, map_set_number(watch->watched, watched->key, watched));
+    detector->watched_by_class[watched_name_class(name)]++;
+    watched_free(detector, map_set_number(detector->watched, watched->key, watched));
     return watched;
 }
 
@@ -143,7 +143,7 @@ struct saved_worker {
     char name[NOTIFY_NAME_SIZE];
     struct wall_time stopped_at;
     struct ip device;
-    struct efficiency efficiency;
+    struct energy_use energy_use;
     bool has_details;
 };
 
@@ -207,9 +207,9 @@ static bool details_fields(struct codec *codec, struct saved_worker *saved)
     identity_fields(codec, saved);
     saved->device.family = codec_enum(codec, "family", saved->device.family, IP_V6 + 1);
     codec_bytes(codec, "device", saved->device.bytes, sizeof(saved->device.bytes));
-    codec_double(codec, "hashrate", &saved->efficiency.hashrate);
-    codec_double(codec, "watts", &saved->efficiency.watts);
-    codec_double(codec, "aux_part", &saved->efficiency.aux_part);
+    codec_double(codec, "hashrate", &saved->energy_use.hashrate);
+    codec_double(codec, "watts", &saved->energy_use.watts);
+    codec_double(codec, "aux_part", &saved->energy_use.aux_part);
     codec_count(codec, "troubles", &saved->count, TROUBLES_MAX);
     for (size_t i = 0; i < saved->count; i++) {
         codec_text(codec, "kind", saved->troubles[i].kind, sizeof(saved->troubles[i].kind));
@@ -218,54 +218,54 @@ static bool details_fields(struct codec *codec, struct saved_worker *saved)
     return codec_is_ok(codec);
 }
 
-static void save_watched(struct watch_workers *watch, struct watched *watched)
+static void save_watched(struct detector_workers *detector, struct watched *watched)
 {
-    struct save_progress *saving = &watch->saving;
+    struct save_progress *saving = &detector->saving;
     struct codec reported = codec_writer(CODEC_PACKED, &saving->reported);
     struct codec details = codec_writer(CODEC_PACKED, &saving->details);
     struct saved_worker saved = {.payout = watched->payout,
                                  .stopped_at = watched->stopped_at,
                                  .device = watched_device(watched)->address,
-                                 .efficiency = watched_device(watched)->efficiency};
+                                 .energy_use = watched_device(watched)->energy_use};
     memcpy(saved.name, watched->name, strlen(watched->name) + 1);
-    for (size_t i = 0; i < watch->kinds_count; i++) {
+    for (size_t i = 0; i < detector->kinds_count; i++) {
         const struct watched_trouble *trouble = watched->troubles[i];
         if (!watched_is_reported(trouble))
             continue;
         saved.troubles[saved.count].began_at = trouble->began_at;
-        add_saved_trouble(&saved, watch->kinds[i]->name, trouble->finding.usual);
+        add_saved_trouble(&saved, detector->kinds[i]->name, trouble->finding.usual);
     }
     saved.has_details = saved.count > 0 || saved.device.family != IP_NONE;
     if (watched->device != NULL)
-        watched->device->saved_efficiency = watched->device->efficiency;
+        watched->device->saved_energy = watched->device->energy_use;
     if (saved.count > 0 && saving->reported_count++ < SAVED_MAX)
         worker_fields(&reported, &saved);
     if (saved.has_details && saving->details_count++ < SAVED_MAX)
         details_fields(&details, &saved);
 }
 
-bool watch_workers_prepare(struct watch_workers *watch)
+bool detector_workers_prepare(struct detector_workers *detector)
 {
-    struct save_progress *saving = &watch->saving;
+    struct save_progress *saving = &detector->saving;
     struct hash256 key;
     void *at;
-    for (size_t i = 0; i < WATCH_WORKERS_AT_ONCE && saving->origin < ORIGINS_COUNT; i++) {
-        if (!map_next(watch->watched, &saving->cursor, &key, &at)) {
+    for (size_t i = 0; i < DETECTOR_WORKERS_AT_ONCE && saving->origin < ORIGINS_COUNT; i++) {
+        if (!map_next(detector->watched, &saving->cursor, &key, &at)) {
             saving->origin++;
             saving->cursor = 0;
         } else if (((const struct watched *)at)->origin == saving->origin) {
-            save_watched(watch, at);
+            save_watched(detector, at);
         }
     }
     return saving->origin == ORIGINS_COUNT;
 }
 
-void watch_workers_save(struct watch_workers *watch, struct codec *codec)
+void detector_workers_save(struct detector_workers *detector, struct codec *codec)
 {
-    struct save_progress *saving = &watch->saving;
-    while (!watch_workers_prepare(watch))
+    struct save_progress *saving = &detector->saving;
+    while (!detector_workers_prepare(detector))
         continue;
-    codec_wall(codec, "began_at", &watch->began_at);
+    codec_wall(codec, "began_at", &detector->began_at);
     codec_bytes(codec, "reported", saving->reported.data, saving->reported.size);
     worker_fields(codec, &(struct saved_worker){.count = 0});
     codec_bytes(codec, "details", saving->details.data, saving->details.size);
@@ -274,53 +274,54 @@ void watch_workers_save(struct watch_workers *watch, struct codec *codec)
 }
 
 // Returns kinds_count if this release has no kind of that name.
-static size_t find_kind(const struct watch_workers *watch, const char *name)
+static size_t find_kind(const struct detector_workers *detector, const char *name)
 {
     size_t i = 0;
-    while (i < watch->kinds_count && strcmp(name, watch->kinds[i]->name) != 0)
+    while (i < detector->kinds_count && strcmp(name, detector->kinds[i]->name) != 0)
         i++;
     return i;
 }
 
-static void restore(struct watch_workers *watch, const struct saved_worker *saved, struct now now)
+static void restore(struct detector_workers *detector, const struct saved_worker *saved,
+                    struct now now)
 {
-    struct watched *watched = watched_add(watch, &saved->payout, saved->name);
+    struct watched *watched = watched_add(detector, &saved->payout, saved->name);
     watched->stopped_at = saved->stopped_at;
     for (size_t i = 0; i < saved->count; i++) {
-        size_t kind = find_kind(watch, saved->troubles[i].kind);
+        size_t kind = find_kind(detector, saved->troubles[i].kind);
         const struct watched_trouble trouble = {.finding.usual = saved->troubles[i].usual,
                                                 .stage = REPORTED,
                                                 .since = now.mono,
                                                 .began_at = saved->stopped_at};
-        if (kind < watch->kinds_count)
+        if (kind < detector->kinds_count)
             watched_set_trouble(watched, kind, &trouble);
     }
 }
 
-static void restore_details(struct watch_workers *watch, const struct saved_worker *saved)
+static void restore_details(struct detector_workers *detector, const struct saved_worker *saved)
 {
-    struct watched *watched = watched_find(watch, &saved->payout, saved->name);
+    struct watched *watched = watched_find(detector, &saved->payout, saved->name);
     if (watched == NULL)
-        watched = watched_add(watch, &saved->payout, saved->name);
-    const struct watched_device device = {saved->device, .efficiency = saved->efficiency,
-                                          .saved_efficiency = saved->efficiency};
+        watched = watched_add(detector, &saved->payout, saved->name);
+    const struct watched_device device = {saved->device, .energy_use = saved->energy_use,
+                                          .saved_energy = saved->energy_use};
     free(watched->device);
     watched->device = memory_copy(&device, sizeof(device));
     for (size_t i = 0; i < saved->count; i++) {
-        size_t kind = find_kind(watch, saved->troubles[i].kind);
-        if (kind < watch->kinds_count && watched->troubles[kind] != NULL)
+        size_t kind = find_kind(detector, saved->troubles[i].kind);
+        if (kind < detector->kinds_count && watched->troubles[kind] != NULL)
             watched->troubles[kind]->began_at = saved->troubles[i].began_at;
     }
 }
 
-void watch_workers_load(struct watch_workers *watch, struct codec *codec, bool has_bits,
-                        struct now now)
+void detector_workers_load(struct detector_workers *detector, struct codec *codec, bool has_bits,
+                           struct now now)
 {
     struct saved_worker saved = {.count = 0};
-    codec_wall(codec, "began_at", &watch->began_at);
+    codec_wall(codec, "began_at", &detector->began_at);
     while (has_bits ? read_worker_with_bits(codec, &saved) : worker_fields(codec, &saved))
-        restore(watch, &saved, now);
+        restore(detector, &saved, now);
     struct saved_worker details = {.has_details = false};
     while (codec_has_more(codec) && details_fields(codec, &details))
-        restore_details(watch, &details);
+        restore_details(detector, &details);
 }

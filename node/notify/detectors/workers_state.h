@@ -1,5 +1,5 @@
-// The private state of the files watch_workers*.c: a table of the workers that have a trouble or a
-// known device, and the progress of looking at them and of saving them.
+// The private state of the files detector_workers*.c: a table of the workers that have a trouble or
+// a known device, and the progress of looking at them and of saving them.
 #ifndef SHOAL_NODE_NOTIFY_DETECTORS_WORKERS_STATE_H
 #define SHOAL_NODE_NOTIFY_DETECTORS_WORKERS_STATE_H
 
@@ -28,8 +28,8 @@ struct watched_trouble {
 // The last known values of a device. They are kept while the device is off.
 struct watched_device {
     struct ip address;
-    struct efficiency_meter meter;
-    struct efficiency efficiency, saved_efficiency;
+    struct energy_meter meter;
+    struct energy_use energy_use, saved_energy;
 };
 
 // A worker in the table. All workers of a large site can stop at once, so the device and the
@@ -55,7 +55,7 @@ struct worker_group {
     enum trouble_stage stage; // Only FOUND and ENDED are reported.
 };
 
-// A look makes these passes in order. Each can take several calls of watch_workers_look.
+// A look makes these passes in order. Each can take several calls of detector_workers_look.
 //
 //   LISTED     examines the workers that the node lists, and adds some to the table.
 //   FORGOTTEN  examines the other workers in the table, and marks the groups that are due.
@@ -87,7 +87,7 @@ struct save_progress {
     size_t reported_count, details_count;
 };
 
-struct watch_workers {
+struct detector_workers {
     notify_happened *happened;
     void *context;
     const struct notify_kind *kinds[TROUBLES_MAX]; // These rows of kinds.c examine workers.
@@ -99,7 +99,7 @@ struct watch_workers {
     struct market_average market;
     bool has_cause; // `cause` explains why all of the owner's workers are absent in this look.
     struct error cause;
-    struct look look;   // This is the argument of the current call of watch_workers_look.
+    struct look look;   // This is the argument of the current call of detector_workers_look.
     size_t visits_left; // That call returns when this reaches 0.
     uint64_t look_number;
     struct look_progress progress;
@@ -109,13 +109,13 @@ struct watch_workers {
     bool is_serving, has_changed;
 };
 
-struct watched *watched_find(const struct watch_workers *watch, const struct script *payout,
+struct watched *watched_find(const struct detector_workers *detector, const struct script *payout,
                              const char *name);
 // Adds a worker to the table. It replaces one with the same payout and name.
-struct watched *watched_add(struct watch_workers *watch, const struct script *payout,
+struct watched *watched_add(struct detector_workers *detector, const struct script *payout,
                             const char *name);
 // Frees a worker. The caller removes it from the map.
-void watched_free(struct watch_workers *watch, struct watched *watched);
+void watched_free(struct detector_workers *detector, struct watched *watched);
 // Returns a cheap hash of the name, below NAME_CLASSES.
 size_t watched_name_class(const char *name);
 // Returns an empty device if none is known.
@@ -128,9 +128,9 @@ void watched_end_trouble(struct watched *watched, size_t kind);
 // Returns true if the trouble was reported and its end was not. NULL is allowed.
 bool watched_is_reported(const struct watched_trouble *trouble);
 
-// Examines a worker that the node lists (workers_examine.c). The context is the watch.
+// Examines a worker that the node lists (workers_examine.c). The context is the detector.
 void watched_examine_listed(void *context, const struct view_worker *figures);
 // Examines a worker of the table if the node no longer lists it.
-void watched_examine_forgotten(struct watch_workers *watch, struct watched *watched);
+void watched_examine_forgotten(struct detector_workers *detector, struct watched *watched);
 
 #endif

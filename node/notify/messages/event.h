@@ -1,4 +1,4 @@
-// What happened: the results of the watches, from which compose.c makes messages.
+// What happened: the results of the detectors, from which compose.c makes messages.
 #ifndef SHOAL_NODE_NOTIFY_MESSAGES_EVENT_H
 #define SHOAL_NODE_NOTIFY_MESSAGES_EVENT_H
 
@@ -25,7 +25,7 @@ struct notify_fact {
     uint64_t links_left; // links abandoned on the old share-chain
     bool is_solo;        // a block that pays its miner alone
     const char *loss;    // a constant sentence on why a block pays nothing
-    const char *cause;   // sentences on why the worker has stopped; the watch keeps them
+    const char *cause;   // sentences on why the worker has stopped; the detector keeps them
     char coin[12];
     struct script aux_script; // recipient of a payment on the auxiliary chain
     bool is_repeated;         // that payment was listed for another miner; totals leave it out
@@ -52,7 +52,7 @@ struct notify_event {
     const struct notify_fact *facts;
     size_t count;
     size_t folded_count; // further workers, which `facts` has only in sums (digest.h)
-    // If facts were folded, this supplies all of them, until the watch is called again.
+    // If facts were folded, this supplies all of them, until the detector is called again.
     struct fact_source all;
     const char *code;   // of a problem
     const char *text;   // of a problem: sentences

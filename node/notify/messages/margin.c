@@ -6,11 +6,11 @@
 // A longer time between two looks is an outage of the node.
 #define GAP_MS_MAX (INT64_C(5) * 60 * 1000)
 // A larger change of the power is a pause or another mode of the machine.
-#define POWER_CHANGE_MAX  0.2
-#define EFFICIENCY_FADE_S (6 * 3600.0)
-#define MARKET_FADE_S     (3 * 3600.0)
+#define POWER_CHANGE_MAX 0.2
+#define ENERGY_FADE_S    (6 * 3600.0)
+#define MARKET_FADE_S    (3 * 3600.0)
 
-static bool is_steady(const struct efficiency_meter *meter, const struct efficiency_sample *worker,
+static bool is_steady(const struct energy_meter *meter, const struct energy_sample *worker,
                       struct mono_time now)
 {
     double watts = meter->seconds > 0 ? meter->joules / meter->seconds : worker->watts;
@@ -18,17 +18,17 @@ static bool is_steady(const struct efficiency_meter *meter, const struct efficie
            worker->work >= meter->work && fabs(worker->watts - watts) <= POWER_CHANGE_MAX * watts;
 }
 
-bool efficiency_meter_add(struct efficiency_meter *meter, const struct efficiency_sample *worker,
-                          struct mono_time now, struct efficiency *result)
+bool energy_meter_add(struct energy_meter *meter, const struct energy_sample *worker,
+                      struct mono_time now, struct energy_use *result)
 {
     bool is_measurable = worker->is_mining && worker->watts > 0;
     if (!is_measurable || !is_steady(meter, worker, now)) {
-        *meter = (struct efficiency_meter){
+        *meter = (struct energy_meter){
             .is_running = is_measurable, .began = now, .at = now, .work = worker->work};
         return false;
     }
     double seconds = (double)(now.ms - meter->at.ms) / 1000;
-    double kept = exp(-seconds / EFFICIENCY_FADE_S);
+    double kept = exp(-seconds / ENERGY_FADE_S);
     meter->seconds = meter->seconds * kept + seconds;
     meter->hashes = meter->hashes * kept + (worker->work - meter->work);
     meter->joules = meter->joules * kept + worker->watts * seconds;
@@ -38,7 +38,7 @@ bool efficiency_meter_add(struct efficiency_meter *meter, const struct efficienc
     if (now.ms - meter->began.ms < STRETCH_MS_MIN || !(meter->hashes > 0) ||
         view_is_work_divided(meter->hashes, meter->reported_hashes))
         return false;
-    *result = (struct efficiency){meter->hashes / meter->seconds, meter->joules / meter->seconds,
+    *result = (struct energy_use){meter->hashes / meter->seconds, meter->joules / meter->seconds,
                                   worker->aux_part};
     return true;
 }
@@ -66,7 +66,7 @@ void market_average_add(struct market_average *average, const struct view_market
             sums->coins_per_day[coin] * kept + market->coins_per_day[coin] * seconds;
 }
 
-struct margin margin_of(const struct efficiency *efficiency, const struct market_average *average,
+struct margin margin_of(const struct energy_use *energy_use, const struct market_average *average,
                         int64_t span_ms)
 {
     struct view_market market = average->sums;
@@ -74,5 +74,5 @@ struct margin margin_of(const struct efficiency *efficiency, const struct market
         return (struct margin){0, 0};
     for (enum coin coin = COIN_OWN; coin <= COIN_AUX; coin++)
         market.coins_per_day[coin] /= average->seconds;
-    return view_margin_of(efficiency, &market);
+    return view_margin_of(energy_use, &market);
 }

@@ -7,7 +7,7 @@
 #include "node/view/miners/power.h"
 
 // Measures one stretch of mining at a steady power. Zeroed at first.
-struct efficiency_meter {
+struct energy_meter {
     bool is_running;
     struct mono_time began, at;
     double work;                    // the worker's total at `at`
@@ -16,7 +16,7 @@ struct efficiency_meter {
 };
 
 // A worker at one look.
-struct efficiency_sample {
+struct energy_sample {
     bool is_mining;
     double work;              // hashes of all its accepted shares
     double watts;             // 0: unknown
@@ -26,8 +26,8 @@ struct efficiency_sample {
 
 // Adds a sample. True, with the result, once the stretch has lasted an hour, unless the device
 // divides its work between pools.
-bool efficiency_meter_add(struct efficiency_meter *meter, const struct efficiency_sample *worker,
-                          struct mono_time now, struct efficiency *result);
+bool energy_meter_add(struct energy_meter *meter, const struct energy_sample *worker,
+                      struct mono_time now, struct energy_use *result);
 
 // Market data with coins per hash averaged over the last hours, because Dogecoin's difficulty
 // changes by a fifth from block to block. Prices are not averaged. Zeroed at first.
@@ -42,7 +42,7 @@ void market_average_add(struct market_average *average, const struct view_market
                         struct mono_time now);
 
 // As view_margin_of, but by the average. Unknown until the average covers `span_ms`.
-struct margin margin_of(const struct efficiency *efficiency, const struct market_average *average,
+struct margin margin_of(const struct energy_use *energy_use, const struct market_average *average,
                         int64_t span_ms);
 
 #endif

@@ -2,12 +2,12 @@
 #include <math.h>
 #include "node/view/miners/power.h"
 
-struct margin view_margin_of(const struct efficiency *efficiency, const struct view_market *market)
+struct margin view_margin_of(const struct energy_use *energy_use, const struct view_market *market)
 {
-    const double parts[] = {[COIN_OWN] = 1, [COIN_AUX] = efficiency->aux_part};
-    struct margin margin = {.cost = efficiency->watts / 1000 * 24 * market->power_price};
+    const double parts[] = {[COIN_OWN] = 1, [COIN_AUX] = energy_use->aux_part};
+    struct margin margin = {.cost = energy_use->watts / 1000 * 24 * market->power_price};
     for (enum coin coin = COIN_OWN; coin <= COIN_AUX; coin++) {
-        double coins = efficiency->hashrate * parts[coin] * market->coins_per_day[coin];
+        double coins = energy_use->hashrate * parts[coin] * market->coins_per_day[coin];
         bool is_earned = coin == COIN_OWN || (parts[coin] > 0 && market->coins_per_day[coin] != 0);
         if (is_earned)
             margin.income +=

@@ -29,10 +29,10 @@ struct view_market view_market(const struct view *view)
     };
 }
 
-static struct view_margin make_margin(const struct efficiency *efficiency, struct margin day)
+static struct view_margin make_margin(const struct energy_use *energy_use, struct margin day)
 {
     return (struct view_margin){
-        .joules_per_th = efficiency->watts / (efficiency->hashrate / 1e12),
+        .joules_per_th = energy_use->watts / (energy_use->hashrate / 1e12),
         .income = day.income,
         .cost = isnan(day.income) ? NAN : day.cost,
         .margin = day.income - day.cost,
@@ -44,7 +44,7 @@ struct power_sum {
     struct view_market market;
     struct view_power power;
     size_t capacity;
-    struct efficiency efficiency;
+    struct energy_use energy_use;
     struct margin day;
 };
 
@@ -55,8 +55,8 @@ static void add_device(void *context, const struct view_worker *worker)
     struct view_device device = view_device(sum->view, worker, view_now(sum->view));
     if (!worker->is_online || !device.is_known)
         return;
-    struct efficiency now = {worker->book.figures.hashrates[RATE_1H], device.watts,
-                             sum->efficiency.aux_part};
+    struct energy_use now = {worker->book.figures.hashrates[RATE_1H], device.watts,
+                             sum->energy_use.aux_part};
     struct margin day = view_margin_of(&now, &sum->market);
     day.income =
         day.cost > 0 && !view_is_work_divided(now.hashrate, device.hashrate) ? day.income : NAN;
@@ -66,8 +66,8 @@ static void add_device(void *context, const struct view_worker *worker)
         (struct view_device_margin){worker->book.name, device, make_margin(&now, day)};
     if (isnan(device.watts))
         return;
-    sum->efficiency.watts += now.watts;
-    sum->efficiency.hashrate += now.hashrate;
+    sum->energy_use.watts += now.watts;
+    sum->energy_use.hashrate += now.hashrate;
     sum->day.income += day.income;
     sum->day.cost += day.cost;
 }
@@ -90,11 +90,11 @@ struct view_power view_power(const struct view *view, const struct script *payou
 {
     struct power_sum sum = {view, view_market(view),
                             .power.is_enabled = view->mining->miners.devices != NULL};
-    sum.efficiency.aux_part = view_aux_part(view, payout);
+    sum.energy_use.aux_part = view_aux_part(view, payout);
     view_workers_each(list, view, add_device, &sum);
-    if (sum.efficiency.watts == 0)
-        sum.efficiency.watts = sum.day.income = NAN;
-    sum.power.watts = sum.efficiency.watts;
-    sum.power.margin = make_margin(&sum.efficiency, sum.day);
+    if (sum.energy_use.watts == 0)
+        sum.energy_use.watts = sum.day.income = NAN;
+    sum.power.watts = sum.energy_use.watts;
+    sum.power.margin = make_margin(&sum.energy_use, sum.day);
     return sum.power;
 }

@@ -25,7 +25,7 @@ struct view_market {
 struct view_market view_market(const struct view *view);
 
 // The figures of a machine while it mines. All 0: unknown.
-struct efficiency {
+struct energy_use {
     double hashrate, watts;
     double aux_part; // fraction of the hashrate that also earns the auxiliary coin
 };
@@ -35,7 +35,7 @@ struct margin {
     double income, cost;
 };
 // Unknown without the price of power, or of a coin that the machine earns.
-struct margin view_margin_of(const struct efficiency *efficiency, const struct view_market *market);
+struct margin view_margin_of(const struct energy_use *energy_use, const struct view_market *market);
 
 // True if far fewer hashes arrive than the device reports. Its firmware may give the remainder to
 // another pool, so its income is unknown.

@@ -60,7 +60,7 @@ struct view_upgrade view_upgrade(const struct view *view)
 
 struct view_times view_times(const struct view *view)
 {
-    const struct metrics_histogram *stages = view->mining->stopwatch.stages;
+    const struct prometheus_histogram *stages = view->mining->stopwatch.stages;
     return (struct view_times){
         .submit = &stages[STAGE_SUBMIT],
         .work_made = &stages[STAGE_WORK_MADE],

@@ -32,10 +32,10 @@ struct view_upgrade view_upgrade(const struct view *view);
 
 // Measured times since the start.
 struct view_times {
-    const struct metrics_histogram *submit;
-    const struct metrics_histogram *work_made, *first_notified, *last_notified; // of a new block
-    const struct metrics_histogram *first_peer, *last_peer;                     // of an own share
-    const struct metrics_histogram *block, *commit, *turn;
+    const struct prometheus_histogram *submit;
+    const struct prometheus_histogram *work_made, *first_notified, *last_notified; // of a new block
+    const struct prometheus_histogram *first_peer, *last_peer; // of an own share
+    const struct prometheus_histogram *block, *commit, *turn;
     uint64_t committed_bytes;
 };
 struct view_times view_times(const struct view *view);

@@ -18,7 +18,7 @@ static const char *effect_of(const struct view *view, enum work_supply supply)
         return "wait for a fall-back pool";
     if (plan->reason == REASON_BEHIND || plan->reason == REASON_AUX_BEHIND)
         return "stay on an old block";
-    if (plan->reason == REASON_DUBIOUS || plan->reason == REASON_DOUBTED)
+    if (plan->reason == REASON_FORKED_OR_STILL || plan->reason == REASON_DAEMON_FAILED)
         return "stay, but their work may be outdated";
     return plan->jobs == WORK_JOBS_SOLO ? "mine solo" : "work for this pool";
 }
@@ -66,7 +66,7 @@ bool view_choice_is_in_reserve(const struct view *view, enum coin coin)
 bool view_choice_is_still(const struct view *view)
 {
     const struct work_plan *plan = &view->mining->work.plan;
-    return view->mining->coins[COIN_OWN].daemons.lag.is_still && plan->jobs != WORK_JOBS_NONE &&
+    return view->mining->coins[COIN_OWN].daemons.behind.is_still && plan->jobs != WORK_JOBS_NONE &&
            plan->coins[COIN_OWN].source == WORK_SOURCE_DAEMON &&
            !view_choice_is_in_reserve(view, COIN_OWN);
 }
@@ -83,7 +83,8 @@ const char *view_choice_waste(const struct view *view)
             return plan_reason_text(coin == COIN_AUX ? REASON_AUX_BEHIND : REASON_BEHIND,
                                     &work->facts);
     }
-    return view_choice_is_still(view) ? plan_reason_text(REASON_DUBIOUS, &work->facts) : NULL;
+    return view_choice_is_still(view) ? plan_reason_text(REASON_FORKED_OR_STILL, &work->facts)
+                                      : NULL;
 }
 
 const char *view_choice_solo_end(const struct view *view)

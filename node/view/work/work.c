@@ -56,10 +56,10 @@ static const char *explain_branch(const struct view_next_block *block,
                    "part of the work";
         return "the largest miners are paid exactly for their part of the work; the other payouts "
                "are equal and drawn by lot, and each miner's chance is its part of the work";
-    case PAYOUT_REST_HIT:
+    case PAYOUT_REMAINDER_HIT:
         return "the largest miners are paid by their part of the work; the others together earned "
                "less than one minimum payout, which goes to one of them, drawn by lot";
-    case PAYOUT_REST_MISS:
+    case PAYOUT_REMAINDER_MISS:
         return "the largest miners share the block by their part of the work; the others together "
                "earned less than one minimum payout and were not drawn this time";
     case PAYOUT_ONE_WINNER:

@@ -40,7 +40,7 @@ struct homes *homes_new(const struct scenario_run *run, const struct trio_coin *
     homes->run = run;
     homes->net = trio_coin_net(run, coin);
     homes->net->deliver = deliver;
-    homes->net->watch_share = note_share;
+    homes->net->screening_share = note_share;
     homes->net->watch_context = homes;
     homes->start_ms = homes_now_ms(homes);
     return homes;

@@ -53,7 +53,7 @@ static bool is_promised(const struct search_node *node, const struct share_view 
     return !is_detached(node, share) && !(is_apart(node) && levels >= PARTITION_LEVELS);
 }
 
-static bool watch_share(void *context, struct full_node *full, const struct new_share *share)
+static bool screening_share(void *context, struct full_node *full, const struct new_share *share)
 {
     struct search *search = context;
     struct share_view view;
@@ -93,7 +93,7 @@ static void watch_ban(struct swarm_node *swarm_node, const char *reason)
 
 void checks_begin(struct search *search)
 {
-    search->net->watch_share = watch_share;
+    search->net->screening_share = screening_share;
     search->net->watch_context = search;
     search->net->swarm.banned = watch_ban;
     search->start_pace = search->net->coin.pace;
@@ -249,7 +249,7 @@ static void report_pay(const struct search *search)
             search_note(search, "node %zu has lost %.1f %% of its shares, and was solo for %.1f %%",
                         i, 100 * pay.lost / fmax(pay.found, 1), 100 * pay.solo / fmax(pay.due, 1));
     }
-    report_value(report, "pay of all honest hashes", earned(&all, 0), part);
+    document_value(report, "pay of all honest hashes", earned(&all, 0), part);
     report_at_least(report, "least pay of an honest miner, beyond chance", least, part,
                     HONEST_PAY_MIN);
     report_at_most(report, "pay of a faulty hash", faulty_pay(search, &all), part, FAULTY_PAY_MAX);

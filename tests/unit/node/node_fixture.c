@@ -239,8 +239,9 @@ void node_fixture_read_shares(struct node_fixture *fixture)
 static bool answer_by_headers(struct idle_node *node)
 {
     const struct header_chain *headers = sharechain_headers(node->sharechain);
-    struct watch_question questions[WATCH_QUESTIONS_MAX];
-    size_t count = ledger_questions(node->books.ledger, COIN_OWN, questions, WATCH_QUESTIONS_MAX);
+    struct chain_query_question questions[CHAIN_QUERY_QUESTIONS_MAX];
+    size_t count =
+        ledger_questions(node->books.ledger, COIN_OWN, questions, CHAIN_QUERY_QUESTIONS_MAX);
     for (size_t i = 0; i < count; i++) {
         struct hash256 id;
         bool has_id = header_chain_id_at(headers, header_chain_best(headers), questions[i].height,
@@ -257,7 +258,8 @@ void node_fixture_follow(struct node_fixture *fixture)
     const struct header_node *best =
         header_chain_best(sharechain_headers(fixture->node.sharechain));
     node_fixture_read_shares(fixture);
-    ledger_set_tip(ledger, COIN_OWN, &(struct watch_tip){.id = best->id, .height = best->height});
+    ledger_set_tip(ledger, COIN_OWN,
+                   &(struct chain_query_tip){.id = best->id, .height = best->height});
     for (int64_t height; ledger_scan_height(ledger, COIN_OWN, &height);)
         ledger_scan_block(ledger, COIN_OWN, header_node_ancestor(best, height)->bytes, HEADER_SIZE);
     while (answer_by_headers(&fixture->node)) {
@@ -269,13 +271,13 @@ void node_fixture_place(struct node_fixture *fixture, const struct ledger_block 
 {
     struct idle_node *node = &fixture->node;
     const struct hash256 other = {{0xee}};
-    struct watch_question questions[WATCH_QUESTIONS_MAX];
-    const struct watch_question question = {.height = block->height};
-    const struct watch_tip tip = {.height = block->height - 1 +
-                                            (confirmations < 0 ? -confirmations : confirmations)};
+    struct chain_query_question questions[CHAIN_QUERY_QUESTIONS_MAX];
+    const struct chain_query_question question = {.height = block->height};
+    const struct chain_query_tip tip = {
+        .height = block->height - 1 + (confirmations < 0 ? -confirmations : confirmations)};
     ledger_set_tip(node->books.ledger, block->coin, NULL);
     ledger_set_tip(node->books.ledger, block->coin, &tip);
-    ledger_questions(node->books.ledger, block->coin, questions, WATCH_QUESTIONS_MAX);
+    ledger_questions(node->books.ledger, block->coin, questions, CHAIN_QUERY_QUESTIONS_MAX);
     chain_reader_answered(&node->mining.coins[block->coin].blocks.reader, &question,
                           confirmations < 0 ? &other : &block->id);
 }

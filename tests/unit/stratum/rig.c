@@ -102,7 +102,7 @@ static uint64_t on_share_found(void *context, const struct stratum_share *share)
     struct buffer prefix;
     buffer_init_fixed(&prefix, record->prefix, sizeof(record->prefix));
     write_bytes(&prefix, share->prefix->head, share->prefix->head_size);
-    write_bytes(&prefix, share->prefix->rest, share->prefix->rest_size);
+    write_bytes(&prefix, share->prefix->remainder, share->prefix->remainder_size);
     record->prefix_size = prefix.size;
     record->sends_before = rig->sends;
     if (rig->on_share != NULL)

@@ -50,7 +50,7 @@ struct buffer rig_v2_seal(struct rig_v2 *v2, const struct v2_message *message)
     buffer_init(&payload, 1 << 16);
     buffer_init(&out, 1 << 17);
     assert_true(v2_message_encode(message, &payload, &frame));
-    write_bytes(&payload, message->rest.data, message->rest.size);
+    write_bytes(&payload, message->remainder.data, message->remainder.size);
     frame.payload = payload.data;
     frame.size = (uint32_t)payload.size;
     assert_true(v2_frame_seal(&v2->cipher, &frame, &out));

@@ -60,7 +60,7 @@ static void wake(struct disk *disk)
         disk->options.wake(disk->options.context);
 }
 
-static void rest(struct disk *disk)
+static void hold_disk(struct disk *disk)
 {
     while (!disk->real->hold(disk->store, true))
         disk->real->settle(disk->store, REAL_WAIT_MS);
@@ -88,7 +88,7 @@ static bool commit(struct disk *disk)
     }
     disk->real->hold(disk->store, false);
     disk->real->settle(disk->store, REAL_WAIT_MS);
-    rest(disk);
+    hold_disk(disk);
     disk->durable = disk->real->durable(disk->store);
     assert(disk->durable == disk->sequence);
     disk->hangs_since_ms = WORLD_NEVER;
@@ -381,7 +381,7 @@ struct store *__wrap_store_lmdb_open(const struct store_lmdb_options *options, s
                           .random = loop->host->late_seed * UINT64_C(0x9e3779b97f4a7c15),
                           .fetched = store_memory_new()};
     LIST_INSERT_HEAD(&disks, disk, link);
-    rest(disk);
+    hold_disk(disk);
     disk->sequence = disk->durable = disk->real->durable(store);
     take_over(&disk->kind);
     store->kind = &disk->kind;

@@ -4,13 +4,13 @@
 #include "node/view/work/daemons.h"
 #include "node/view/problems/search.h"
 
-// A daemon on a fork counts as LAG_NONE, but still lacks the blocks.
+// A daemon on a fork counts as BEHIND_NO, but still lacks the blocks.
 static bool may_lag(const struct problem_search *search)
 {
-    const struct chain_lag *lag = &search->mining->coins[search->coin].daemons.lag;
+    const struct chain_behind *behind = &search->mining->coins[search->coin].daemons.behind;
     return view_awaits_daemon(search->view, search->coin) ||
            (view_expects_daemon(search->view, search->coin) &&
-            (lag->state != LAG_NONE || lag->is_on_fork));
+            (behind->state != BEHIND_NO || behind->is_on_fork));
 }
 
 static const char *lag_effect(const struct view *view, enum coin coin)
@@ -32,7 +32,8 @@ static enum finding find_stalled_sync(struct problem_search *search)
     if (search->coin == COIN_AUX || firsts_has(&search->mining->firsts, FIRST_DAEMON) ||
         !stall_is_found(search->mining->coins[COIN_OWN].daemons.backend))
         return problem_absent_unless(
-            may_lag(search) || plan_is_lagging(&search->mining->work.facts.coins[search->coin]));
+            may_lag(search) ||
+            plan_has_late_blocks(&search->mining->work.facts.coins[search->coin]));
     write_format(&search->text, "The sync of %s has made no progress for %d hours.",
                  problem_daemon_product(search, COIN_OWN), STALL_HOURS);
     write_text(&search->advice, "Check its version, log, free disk space and network connection.");
@@ -43,13 +44,13 @@ static enum finding find_stalled_sync(struct problem_search *search)
 static enum finding find_daemon_still(struct problem_search *search)
 {
     const struct coin_mining *own = &search->mining->coins[COIN_OWN];
-    const struct chain_lag *lag = &own->daemons.lag;
-    if (search->coin == COIN_AUX || !lag->is_still || lag->is_on_fork || lag->state == LAG_BEHIND ||
-        own->sources.own == NULL)
+    const struct chain_behind *behind = &own->daemons.behind;
+    if (search->coin == COIN_AUX || !behind->is_still || behind->is_on_fork ||
+        behind->state == BEHIND_PROVEN || own->sources.own == NULL)
         return find_stalled_sync(search);
     write_format(&search->text,
                  "%s has had no new block for three hours. It is at block %" PRId64 ".",
-                 problem_daemon_product(search, COIN_OWN), lag->height);
+                 problem_daemon_product(search, COIN_OWN), behind->height);
     write_text(
         &search->advice,
         "Compare that height with a block explorer. If the full node is behind, a block that "
@@ -61,7 +62,7 @@ static enum finding find_daemon_behind(struct problem_search *search)
 {
     enum coin coin = search->coin;
     const struct node_work *work = &search->mining->work;
-    const struct chain_lag *lag = &search->mining->coins[coin].daemons.lag;
+    const struct chain_behind *behind = &search->mining->coins[coin].daemons.behind;
     if (work->facts.coins[coin].daemon != DAEMON_OFFER_BEHIND)
         return find_daemon_still(search);
     write_format(&search->text, "%s does not get new blocks. ",
@@ -69,11 +70,11 @@ static enum finding find_daemon_behind(struct problem_search *search)
     if (coin == COIN_AUX)
         write_format(&search->text,
                      "It is at block %" PRId64 ", and has received none for over 20 minutes.",
-                     lag->height);
+                     behind->height);
     else
         write_format(&search->text,
                      "It is at block %" PRId64 ", and the pool is at block %" PRId64 ".",
-                     lag->height, lag->pool_height);
+                     behind->height, behind->pool_height);
     write_format(&search->advice,
                  "Check that the full node has peers and is up to date, and restart it. %s",
                  lag_effect(search->view, coin));
@@ -89,13 +90,13 @@ PROBLEM_ROW(daemon_behind, "Your full node gets no blocks", "No full node is beh
 static enum finding find_daemon_fork(struct problem_search *search)
 {
     const struct coin_mining *own = &search->mining->coins[COIN_OWN];
-    if (!own->daemons.lag.is_on_fork || own->sources.own == NULL)
+    if (!own->daemons.behind.is_on_fork || own->sources.own == NULL)
         return problem_absent_unless(may_lag(search));
     write_format(&search->text,
                  "%s refuses the chain that the pool follows. It is at block %" PRId64
                  ", and the pool is at block %" PRId64 ".",
-                 problem_daemon_product(search, COIN_OWN), own->daemons.lag.height,
-                 own->daemons.lag.pool_height);
+                 problem_daemon_product(search, COIN_OWN), own->daemons.behind.height,
+                 own->daemons.behind.pool_height);
     write_text(
         &search->advice,
         "Compare these heights with a block explorer. If the pool is right, the full node is "

@@ -22,7 +22,7 @@ static bool lacks_templates(struct problem_search *search)
     const struct node_work *work = &search->mining->work;
     enum coin coin = search->coin;
     if (work->plan.coins[coin].source == WORK_SOURCE_DAEMON)
-        return !plan_is_lagging(&work->facts.coins[coin]) &&
+        return !plan_has_late_blocks(&work->facts.coins[coin]) &&
                problem_find(search, PROBLEM_DAEMON_BEHIND, coin) != FINDING_ABSENT;
     return !view_is_borrowing(search->view, coin) &&
            (coin == COIN_OWN || view_mines_coin(search->view, coin));
@@ -45,7 +45,7 @@ PROBLEM_ROW(no_lender, "No peer lends work", "The node no longer seeks a lender"
 static bool borrows_steadily(const struct problem_search *search)
 {
     return view_is_borrowing(search->view, search->coin) &&
-           !plan_is_lagging(&search->mining->work.facts.coins[search->coin]);
+           !plan_has_late_blocks(&search->mining->work.facts.coins[search->coin]);
 }
 
 // Miners are served, so this is a warning. It lasts, so that one notification reports it.

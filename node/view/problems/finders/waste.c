@@ -59,10 +59,10 @@ static enum finding find_late_daemon(struct problem_search *search)
     const struct coin_facts *facts = &search->mining->work.facts.coins[coin];
     // A delay counts only when it ends, and only if another node shows it. So a daemon seems to
     // improve when it gets no blocks at all, and when the other nodes stop mining.
-    if (!plan_is_lagging(facts))
+    if (!plan_has_late_blocks(facts))
         return problem_absent_unless(
             view_expects_daemon(search->view, coin) &&
-            (facts->lags || facts->daemon != DAEMON_OFFER_GOOD ||
+            (facts->has_late_blocks || facts->daemon != DAEMON_OFFER_GOOD ||
              !waste_can_compare(&search->mining->waste, coin) ||
              lacks_good_hour(search, efficiency_figures(efficiency, HOUR_MS).daemon_late_part)));
     write_format(&search->text,

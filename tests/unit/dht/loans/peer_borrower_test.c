@@ -83,10 +83,10 @@ static void only_lender_is_kept_and_found_again(void **state)
     net_run(loans.toynet, TRIP_MS);
     assert_int_equal(loans.own->ends[0][LOAN_END_WITHDRAWN], 1);
     uint64_t requests = sent_by(loans.borrower, PEER_BORROW);
-    net_run(loans.toynet, 10 * LOAN_REST_MS);
+    net_run(loans.toynet, 10 * LOAN_PAUSE_MS);
     assert_in_range(sent_by(loans.borrower, PEER_BORROW) - requests, 8, 10);
     loans_move(lender, 0);
-    net_run(loans.toynet, LOAN_REST_MS + SOON_MS);
+    net_run(loans.toynet, LOAN_PAUSE_MS + SOON_MS);
     assert_int_equal(loans.own->lender, 0);
     assert_int_equal(loans.own->faults, 0);
     loans_close(&loans);
@@ -192,7 +192,7 @@ static void withheld_block_stops_no_work_and_blames_no_lender(void **state)
     assert_int_equal(loans.own->templates, 3); // lenders still rotate, but no faster
     size_t next = (loans.own->lender + 1) % loans.lenders;
     loans_move(toy_party(loans.toynet, next), 1);
-    net_run(loans.toynet, LOAN_REST_MS + SOON_MS);
+    net_run(loans.toynet, LOAN_PAUSE_MS + SOON_MS);
     assert_int_equal(loans.own->lender, next);
     assert_int_equal(loans.own->losses + loans.own->faults, 0);
     loans_close(&loans);
@@ -295,7 +295,7 @@ static void inbound_peer_is_not_asked_and_its_templates_are_ignored(void **state
     network_lend(loans.toynet->nodes[0].network, COIN_OWN, NULL);
     struct net_attacker *attacker = greeted(loans.borrower->node);
     say_hello_with_loans(attacker);
-    loans_borrow(&loans, 3 * LOAN_REST_MS);
+    loans_borrow(&loans, 3 * LOAN_PAUSE_MS);
     for (uint32_t coin = 0; coin <= COINS_COUNT; coin++)
         net_attacker_say(attacker, &(struct peer_message){
                                        .type = PEER_TEMPLATE,

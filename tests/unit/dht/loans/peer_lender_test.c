@@ -51,7 +51,7 @@ static void other_peers_cannot_take_all_loans(void **state)
     loans.borrower = toy_party_add(loans.toynet);
     loans.own = &loans.borrower->borrowed[COIN_OWN];
     net_start(loans.borrower->node);
-    loans_borrow(&loans, 3 * LOAN_REST_MS);
+    loans_borrow(&loans, 3 * LOAN_PAUSE_MS);
     assert_int_equal(loan_stats_of(lender).borrowers, PEERS_INBOUND + 1);
     assert_int_equal(loans.own->lender, 0);
     loans_close(&loans);

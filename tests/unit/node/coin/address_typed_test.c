@@ -12,14 +12,15 @@
 #define CASH  "bitcoincash:" BARE
 #define ECASH "qr2w6uva5gxarjp5a5ate3xqtfqldz7c655kzq43w9"
 
-static void assert_read(const char *text, const char *address, char separator, const char *rest)
+static void assert_read(const char *text, const char *address, char separator,
+                        const char *remainder)
 {
     struct address_typed typed;
     address_typed_read(chain_params_by_name("bitcoin"), text, strlen(text), &typed);
     assert_string_equal(typed.text, address);
     assert_int_equal(typed.size, strlen(address));
     assert_int_equal(typed.separator, separator);
-    assert_string_equal(text + typed.rest, rest);
+    assert_string_equal(text + typed.remainder, remainder);
 }
 
 static void pasted_addresses_are_read_as_they_are_meant(void **state)
@@ -57,7 +58,7 @@ static void what_is_longer_than_any_address_stays_too_long(void **state)
     memcpy(text + 250, ".rig", 4);
     address_typed_read(chain_params_by_name("bitcoin"), text, sizeof(text), &typed);
     assert_int_equal(typed.size, ADDRESS_SIZE_MAX);
-    assert_int_equal(typed.rest, 251);
+    assert_int_equal(typed.remainder, 251);
     assert_int_equal(
         address_decode(chain_params_by_name("bitcoin"), typed.text, typed.size, &script),
         ADDRESS_BAD_LENGTH);

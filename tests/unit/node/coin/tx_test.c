@@ -135,7 +135,7 @@ static void transactions_in_a_row_are_read_one_by_one(void **state)
 }
 
 // Small transactions built from parts: flags of the extended form, inputs, outputs, the rest.
-#define TX(flags, inputs, outputs, rest) "01000000" flags inputs outputs rest "00000000"
+#define TX(flags, inputs, outputs, remainder) "01000000" flags inputs outputs remainder "00000000"
 
 #define ZEROS_32   "0000000000000000000000000000000000000000000000000000000000000000"
 #define INPUT      ZEROS_32 "ffffffff00ffffffff"

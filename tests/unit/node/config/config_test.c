@@ -210,13 +210,14 @@ static void every_key_can_be_set_in_every_layer(void **state)
         const char *const *second = strcmp(key, "daemon") == 0 ? pool : daemon;
         config_variable(row->name, variable);
         setenv(variable, value, 1);
-        const char *const rest[] = {first[0], first[1], second[0], second[1]};
+        const char *const remainder[] = {first[0], first[1], second[0], second[1]};
         assert_true(
-            config_read_partly(is_required ? 2 : 4, rest, &fixture->config, &fixture->error));
+            config_read_partly(is_required ? 2 : 4, remainder, &fixture->config, &fixture->error));
         unsetenv(variable);
         assert_only_difference(before, &fixture->config, key);
         snprintf(flag, sizeof(flag), "--%s", key);
-        const char *const flags[] = {flag, value, rest[0], rest[1], rest[2], rest[3]};
+        const char *const flags[] = {flag,         value,        remainder[0],
+                                     remainder[1], remainder[2], remainder[3]};
         assert_true(
             config_read_partly(is_required ? 4 : 6, flags, &fixture->config, &fixture->error));
         assert_only_difference(before, &fixture->config, key);
@@ -225,7 +226,8 @@ static void every_key_can_be_set_in_every_layer(void **state)
                  has_section ? "]\n" : "", key + (has_section ? strlen(row->section) + 1 : 0),
                  value);
         write_file(fixture, text);
-        const char *const file[] = {"--config", fixture->path, rest[0], rest[1], rest[2], rest[3]};
+        const char *const file[] = {"--config",   fixture->path, remainder[0],
+                                    remainder[1], remainder[2],  remainder[3]};
         assert_true(
             config_read_partly(is_required ? 4 : 6, file, &fixture->config, &fixture->error));
         assert_only_difference(before, &fixture->config, key);

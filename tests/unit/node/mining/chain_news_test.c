@@ -23,9 +23,9 @@ static void note_event(void *context, const struct event *event)
     told->events_count++;
 }
 
-static void look(struct chain_watch *watch, struct swarm_progress progress, int64_t seconds)
+static void look(struct chain_news *watch, struct swarm_progress progress, int64_t seconds)
 {
-    chain_watch_look(watch, &progress, (struct now){.mono = {1000 * seconds}});
+    chain_news_look(watch, &progress, (struct now){.mono = {1000 * seconds}});
 }
 
 static void progress_is_logged_every_ten_seconds_unless_it_is_brief(void **state)
@@ -34,7 +34,7 @@ static void progress_is_logged_every_ten_seconds_unless_it_is_brief(void **state
     struct told told = {.events_count = 0};
     struct node_core core = {
         .log = test_log_new(&told.lines, LOG_INFO), .publish = note_event, .context = &told};
-    struct chain_watch watch = {.core = &core};
+    struct chain_news watch = {.core = &core};
     struct swarm_progress behind = {.is_behind = true, .done_percent = 42, .remaining_s = 90};
     look(&watch, behind, 1);
     look(&watch, (struct swarm_progress){.is_behind = false}, 2);
@@ -54,7 +54,7 @@ static void each_deep_fork_is_reported_once(void **state)
     struct told told = {.events_count = 0};
     struct node_core core = {
         .log = test_log_new(&told.lines, LOG_INFO), .publish = note_event, .context = &told};
-    struct chain_watch watch = {.core = &core, .credit = &(struct credit_watch){0}};
+    struct chain_news watch = {.core = &core, .credit = &(struct credit_watch){0}};
     struct swarm_progress progress = {.deep_forks = 1, .links_left = 500};
     look(&watch, progress, 1);
     look(&watch, progress, 2);

@@ -10,7 +10,7 @@
 
 #define WINDOW_SLOTS INT64_C(168)
 
-struct watch_test {
+struct screening_test {
     struct maker_random random;
     struct env env;
     struct pool pool;
@@ -23,7 +23,7 @@ struct watch_test {
 
 static int set_up(void **state)
 {
-    struct watch_test *test = *state = test_calloc(1, sizeof(*test));
+    struct screening_test *test = *state = test_calloc(1, sizeof(*test));
     struct pool_error error;
     maker_env_init(&test->env, &test->random, 1);
     maker_pool(&test->pool, 30, 8);
@@ -38,7 +38,7 @@ static int set_up(void **state)
 
 static int tear_down(void **state)
 {
-    struct watch_test *test = *state;
+    struct screening_test *test = *state;
     sharechain_free(test->best);
     sharechain_free(test->side);
     maker_env_clear(&test->env);
@@ -46,7 +46,8 @@ static int tear_down(void **state)
     return 0;
 }
 
-static struct hash256 find(struct watch_test *test, struct sharechain *chain, enum maker_want want)
+static struct hash256 find(struct screening_test *test, struct sharechain *chain,
+                           enum maker_want want)
 {
     struct made_share made;
     test->shares++;
@@ -66,7 +67,7 @@ static struct hash256 find(struct watch_test *test, struct sharechain *chain, en
     return id;
 }
 
-static void pass(struct watch_test *test, int64_t slots, bool is_synced)
+static void pass(struct screening_test *test, int64_t slots, bool is_synced)
 {
     for (int64_t i = 0; i < slots; i++) {
         test->tip.height += CREDIT_SLOT_LEVELS;
@@ -78,7 +79,7 @@ static void pass(struct watch_test *test, int64_t slots, bool is_synced)
 }
 
 // One link in each slot. All are ripe at the end.
-static void mine(struct watch_test *test, struct sharechain *chain, int slots)
+static void mine(struct screening_test *test, struct sharechain *chain, int slots)
 {
     for (int i = 0; i < slots; i++) {
         find(test, chain, MAKER_LINK);
@@ -87,14 +88,14 @@ static void mine(struct watch_test *test, struct sharechain *chain, int slots)
     pass(test, 2, true);
 }
 
-static size_t ripe(const struct watch_test *test)
+static size_t ripe(const struct screening_test *test)
 {
     return credit_watch_figures(&test->watch, CREDIT_OWNER).samples;
 }
 
 static void strike_needs_three_lost_samples_however_old(void **state)
 {
-    struct watch_test *test = *state;
+    struct screening_test *test = *state;
     mine(test, test->side, 2);
     pass(test, 3 * WINDOW_SLOTS, true);
     assert_int_equal(test->watch.count, 0);
@@ -105,7 +106,7 @@ static void strike_needs_three_lost_samples_however_old(void **state)
 
 static void strike_needs_a_twentieth_of_the_newest_samples(void **state)
 {
-    struct watch_test *test = *state;
+    struct screening_test *test = *state;
     mine(test, test->best, 300);
     mine(test, test->side, 8);
     assert_int_equal(test->warnings, 0);
@@ -116,7 +117,7 @@ static void strike_needs_a_twentieth_of_the_newest_samples(void **state)
 
 static void strike_is_counted_only_beyond_chance_and_told_once(void **state)
 {
-    struct watch_test *test = *state;
+    struct screening_test *test = *state;
     mine(test, test->best, 300);
     mine(test, test->side, 21);
     assert_int_equal(test->watch.count, 0);
@@ -130,7 +131,7 @@ static void strike_is_counted_only_beyond_chance_and_told_once(void **state)
 
 static void warning_ends_after_a_window_without_a_further_loss(void **state)
 {
-    struct watch_test *test = *state;
+    struct screening_test *test = *state;
     mine(test, test->best, 20);
     mine(test, test->side, 3);
     assert_int_equal(ripe(test), 23);
@@ -142,7 +143,7 @@ static void warning_ends_after_a_window_without_a_further_loss(void **state)
 }
 
 // Takes one of two shares as the sample of a slot, which is cheaper than finding a new one.
-static void repeat(struct watch_test *test, const struct hash256 ids[2], bool is_lost)
+static void repeat(struct screening_test *test, const struct hash256 ids[2], bool is_lost)
 {
     test->watch.chain = is_lost ? test->side : test->best;
     credit_watch_add(&test->watch, CREDIT_OWNER, &ids[is_lost]);
@@ -151,7 +152,7 @@ static void repeat(struct watch_test *test, const struct hash256 ids[2], bool is
 }
 
 // Each `heavy_every`-th slot has a hundred times the weight of the others.
-static void lose_at_random(struct watch_test *test, int64_t heavy_every)
+static void lose_at_random(struct screening_test *test, int64_t heavy_every)
 {
     const struct hash256 ids[] = {find(test, test->best, MAKER_LINK),
                                   find(test, test->side, MAKER_LINK)};
@@ -178,7 +179,7 @@ static void nor_does_it_if_a_few_slots_have_most_of_the_work(void **state)
 // The newest 168 samples alone could not tell this loss from chance.
 static void even_loss_of_a_twelfth_causes_a_rest(void **state)
 {
-    struct watch_test *test = *state;
+    struct screening_test *test = *state;
     const struct hash256 ids[] = {find(test, test->best, MAKER_LINK),
                                   find(test, test->side, MAKER_LINK)};
     for (int64_t slot = 0; !credit_watch_is_resting(&test->watch); slot++) {
@@ -189,7 +190,7 @@ static void even_loss_of_a_twelfth_causes_a_rest(void **state)
 
 static void merged_samples_do_not_hide_a_later_loss(void **state)
 {
-    struct watch_test *test = *state;
+    struct screening_test *test = *state;
     const struct hash256 ids[] = {find(test, test->best, MAKER_LINK),
                                   find(test, test->side, MAKER_LINK)};
     for (int64_t slot = 0; slot < 8 * WINDOW_SLOTS; slot++)
@@ -205,7 +206,7 @@ static void merged_samples_do_not_hide_a_later_loss(void **state)
 // The slow loss fills the set with lost samples. New ones must not merely replace these.
 static void nor_do_they_if_the_loss_never_falls_below_the_limit(void **state)
 {
-    struct watch_test *test = *state;
+    struct screening_test *test = *state;
     const struct hash256 ids[] = {find(test, test->best, MAKER_LINK),
                                   find(test, test->side, MAKER_LINK)};
     for (int64_t slot = 0; slot < 20 * WINDOW_SLOTS; slot++)
@@ -219,7 +220,7 @@ static void nor_do_they_if_the_loss_never_falls_below_the_limit(void **state)
 
 static void light_losses_do_not_crowd_out_the_heavy_ones(void **state)
 {
-    struct watch_test *test = *state;
+    struct screening_test *test = *state;
     struct credit_set *set = &test->watch.sets[CREDIT_OWNER];
     const struct hash256 ids[] = {find(test, test->best, MAKER_LINK),
                                   find(test, test->side, MAKER_LINK)};
@@ -234,7 +235,7 @@ static void light_losses_do_not_crowd_out_the_heavy_ones(void **state)
 
 static void share_that_can_still_be_credited_is_not_ripe(void **state)
 {
-    struct watch_test *test = *state;
+    struct screening_test *test = *state;
     find(test, test->best, MAKER_GRAIN);
     pass(test, 10, true);
     assert_int_equal(ripe(test), 0);
@@ -244,7 +245,7 @@ static void share_that_can_still_be_credited_is_not_ripe(void **state)
 
 static void sample_that_was_not_judged_within_a_window_is_dropped(void **state)
 {
-    struct watch_test *test = *state;
+    struct screening_test *test = *state;
     find(test, test->side, MAKER_LINK);
     assert_int_equal(credit_watch_present_loss(&test->watch).lost_samples, 1);
     pass(test, WINDOW_SLOTS, false);
@@ -255,7 +256,7 @@ static void sample_that_was_not_judged_within_a_window_is_dropped(void **state)
 
 static void each_share_of_a_slot_is_drawn_alike(void **state)
 {
-    struct watch_test *test = *state;
+    struct screening_test *test = *state;
     struct credit_set *set = &test->watch.sets[CREDIT_OWNER];
     struct hash256 ids[4];
     size_t drawn[4] = {0};
@@ -275,7 +276,7 @@ static void each_share_of_a_slot_is_drawn_alike(void **state)
 static void rests_grow_and_strikes_are_forgiven(void **state)
 {
     static const int64_t windows[] = {1, 4, 13, 13};
-    struct watch_test *test = *state;
+    struct screening_test *test = *state;
     mine(test, test->side, 3);
     for (size_t i = 0; i < 4; i++) {
         assert_false(credit_watch_is_resting(&test->watch));
@@ -297,7 +298,7 @@ static void rests_grow_and_strikes_are_forgiven(void **state)
 
 static void record_keeps_the_samples_and_a_cut_one_leaves_the_watch_empty(void **state)
 {
-    struct watch_test *test = *state;
+    struct screening_test *test = *state;
     struct buffer record;
     mine(test, test->side, 3);
     mine(test, test->side, 2);

@@ -48,13 +48,14 @@ static struct work_facts make_facts(unsigned n, unsigned own, unsigned aux)
 static void check_coin(const struct coin_facts *facts, const struct coin_plan *plan)
 {
     bool may_borrow = facts->peers != PEERS_OFFER_FORBIDDEN && !facts->disagrees;
-    bool is_good = facts->daemon == DAEMON_OFFER_GOOD && (!facts->lags || facts->is_refused);
+    bool is_good =
+        facts->daemon == DAEMON_OFFER_GOOD && (!facts->has_late_blocks || facts->is_refused);
     if (!may_borrow || is_good)
         assert_false(plan->seeks_peers || plan->source == WORK_SOURCE_PEERS);
     else if (facts->peers == PEERS_OFFER_AHEAD)
         assert_true(plan->seeks_peers && plan->source == WORK_SOURCE_PEERS && plan->is_mined);
-    if (facts->is_refused || facts->is_dubious || facts->disagrees ||
-        facts->daemon < DAEMON_OFFER_TRAILING)
+    if (facts->is_refused || facts->is_forked_or_still || facts->disagrees ||
+        facts->daemon < DAEMON_OFFER_MAYBE_BEHIND)
         assert_false(plan->may_lend);
 }
 
@@ -144,14 +145,14 @@ static void lagging_daemon_yields_only_to_a_higher_template(void **state)
     (void)state;
     for (enum peers_offer peers = 0; peers <= PEERS_OFFER_AHEAD; peers++) {
         const struct work_facts facts = {
-            .coins = {{.daemon = DAEMON_OFFER_GOOD, .peers = peers, .lags = true}},
+            .coins = {{.daemon = DAEMON_OFFER_GOOD, .peers = peers, .has_late_blocks = true}},
             .pools = POOLS_OFFER_USABLE};
         const struct work_plan plan = plan_choose(&facts);
         const struct coin_plan *own = &plan.coins[COIN_OWN];
         assert_int_equal(own->source == WORK_SOURCE_PEERS, peers == PEERS_OFFER_AHEAD);
         assert_int_equal(own->may_lend, peers != PEERS_OFFER_AHEAD);
         assert_int_equal(own->seeks_peers, peers != PEERS_OFFER_FORBIDDEN);
-        assert_int_equal(plan.reason, REASON_LAGGING);
+        assert_int_equal(plan.reason, REASON_LATE_BLOCKS);
         assert_int_equal(plan.supply[STRATUM_ONE_COIN], SUPPLY_OWN);
     }
 }

@@ -104,8 +104,8 @@ static void codes_of_problems_stay(void **state)
                    "update_reminder notify store_repaired upstream_unsuited ";
     bool is_listed[PROBLEM_KINDS_COUNT][COINS_COUNT] = {{false}};
     enum coin coin;
-    char *rest = codes;
-    for (const char *code; (code = strtok_r(rest, " ", &rest)) != NULL;) {
+    char *remainder = codes;
+    for (const char *code; (code = strtok_r(remainder, " ", &remainder)) != NULL;) {
         enum problem_kind kind = view_problem_of_code(code, &coin);
         if (kind == PROBLEM_KINDS_COUNT)
             fail_msg("the code %s is gone", code);
@@ -121,24 +121,24 @@ static void codes_of_problems_stay(void **state)
     }
 }
 
-static void pass(struct farm *farm, struct watches *watches, int64_t ms)
+static void pass(struct farm *farm, struct detectors *detectors, int64_t ms)
 {
     for (; ms > 0; ms -= MINUTE_MS) {
         farm_pass(farm, MINUTE_MS);
         const struct look look = farm_look(farm);
-        watches_look(watches, &look);
+        detectors_look(detectors, &look);
     }
 }
 
-// Replaces the watches by new ones that have read their record.
-static void restart(struct farm *farm, struct watches **watches)
+// Replaces the detectors by new ones that have read their record.
+static void restart(struct farm *farm, struct detectors **detectors)
 {
     struct buffer record;
     buffer_init(&record, 10000);
-    assert_true(watches_save(*watches, &record));
-    watches_free(*watches);
-    *watches = watches_new(&farm->env, farm_happened, farm, farm->now);
-    watches_load(*watches, record.data, record.size, farm->now);
+    assert_true(detectors_save(*detectors, &record));
+    detectors_free(*detectors);
+    *detectors = detectors_new(&farm->env, farm_happened, farm, farm->now);
+    detectors_load(*detectors, record.data, record.size, farm->now);
     buffer_clear(&record);
 }
 
@@ -158,26 +158,26 @@ static void what_was_reported_is_not_repeated_and_its_end_is_news(void **state)
     farm.problems[0] = &(struct view_problem){.kind = PROBLEM_DISK, .text = "Full.", .advice = ""};
     farm.payments[farm.payments_count++] = (struct view_news){
         .payout = &farm.workers[0].payout, .coin = "BTC", .height = 9, .sats = 700};
-    struct watches *watches = watches_new(&farm.env, farm_happened, &farm, farm.now);
-    watches_load(watches, record, sizeof(record), farm.now);
-    pass(&farm, watches, HOUR_MS);
+    struct detectors *detectors = detectors_new(&farm.env, farm_happened, &farm, farm.now);
+    detectors_load(detectors, record, sizeof(record), farm.now);
+    pass(&farm, detectors, HOUR_MS);
     assert_int_equal(farm.events_count, 0);
 
     farm.problems[0] = NULL;
-    pass(&farm, watches, 10 * MINUTE_MS);
+    pass(&farm, detectors, 10 * MINUTE_MS);
     farm_expect(&farm, "solved", 1);
-    restart(&farm, &watches);
+    restart(&farm, &detectors);
     farm.workers[0].is_mining = true;
-    pass(&farm, watches, 10 * MINUTE_MS);
+    pass(&farm, detectors, 10 * MINUTE_MS);
     farm_expect(&farm, "worker_back", 1);
     farm.workers[1].is_low = farm.workers[1].is_slow = false;
-    pass(&farm, watches, 10 * MINUTE_MS);
+    pass(&farm, detectors, 10 * MINUTE_MS);
     farm_expect(&farm, "worker_usual", 1);
     assert_true(farm.events[0].first.usual == 100);
-    pass(&farm, watches, 12 * HOUR_MS);
+    pass(&farm, detectors, 12 * HOUR_MS);
     farm_expect(&farm, "summary", 1);
     assert_int_equal(farm.events[0].first.sats, 700);
-    watches_free(watches);
+    detectors_free(detectors);
     maker_env_clear(&farm.env);
 }
 

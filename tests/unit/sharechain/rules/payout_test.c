@@ -100,25 +100,25 @@ static void naive_normalise(struct naive *naive, const struct payout_weight *wei
     }
 }
 
-static void naive_order(struct payout_weight *rest, size_t count, const struct hash256 *seed)
+static void naive_order(struct payout_weight *remainder, size_t count, const struct hash256 *seed)
 {
     for (size_t i = 1; i < count; i++) {
         for (size_t j = i; j > 0; j--) {
-            struct hash256 left = order_hash(seed, &rest[j - 1].script);
-            struct hash256 right = order_hash(seed, &rest[j].script);
+            struct hash256 left = order_hash(seed, &remainder[j - 1].script);
+            struct hash256 right = order_hash(seed, &remainder[j].script);
             if (hash_compare(&left, &right) < 0)
                 break;
-            struct payout_weight kept = rest[j];
-            rest[j] = rest[j - 1];
-            rest[j - 1] = kept;
+            struct payout_weight kept = remainder[j];
+            remainder[j] = remainder[j - 1];
+            remainder[j - 1] = kept;
         }
     }
 }
 
-static void naive_ticks(struct naive *naive, const struct payout_weight *rest, size_t count,
+static void naive_ticks(struct naive *naive, const struct payout_weight *remainder, size_t count,
                         uint64_t m, uint64_t x)
 {
-    struct u256 s = sum_of(rest, count);
+    struct u256 s = sum_of(remainder, count);
     struct u256 o = times(&s, x);
     o = u256_shift_right(&o, 64);
     for (uint64_t j = 0; j < m; j++) {
@@ -126,11 +126,11 @@ static void naive_ticks(struct naive *naive, const struct payout_weight *rest, s
         tick = u256_add(&tick, &o);
         struct u256 a = u256_from_u64(0);
         for (size_t i = 0; i < count; i++) {
-            struct u256 b = u256_add(&a, &rest[i].weight);
+            struct u256 b = u256_add(&a, &remainder[i].weight);
             struct u256 am = times(&a, m);
             struct u256 bm = times(&b, m);
             if (u256_compare(&am, &tick) <= 0 && u256_compare(&tick, &bm) < 0)
-                naive->list[naive->listed++] = (struct naive_output){rest[i].script, s};
+                naive->list[naive->listed++] = (struct naive_output){remainder[i].script, s};
             a = b;
         }
     }
@@ -156,19 +156,19 @@ static void naive_seeds(const struct payout_spec *spec, struct hash256 *seed, ui
 static void naive_rest(struct naive *naive, const struct payout_spec *spec, size_t exact,
                        uint64_t m)
 {
-    struct payout_weight *rest = naive->all + exact;
+    struct payout_weight *remainder = naive->all + exact;
     size_t count = naive->count - exact;
     struct u256 c = sum_of(naive->all, naive->count);
-    struct u256 s = sum_of(rest, count);
+    struct u256 s = sum_of(remainder, count);
     struct hash256 seed;
     uint64_t x;
     uint64_t y;
     naive_seeds(spec, &seed, &x, &y);
-    naive_order(rest, count, &seed);
+    naive_order(remainder, count, &seed);
     if (m >= 1) {
         for (size_t i = 0; i < exact; i++)
             naive->list[i].weight = times(&naive->list[i].weight, m);
-        naive_ticks(naive, rest, count, m, x);
+        naive_ticks(naive, remainder, count, m, x);
         return;
     }
     struct u256 q = times(&c, spec->min_payout);
@@ -177,7 +177,7 @@ static void naive_rest(struct naive *naive, const struct payout_spec *spec, size
     struct u256 bound = times(&s, spec->subsidy);
     naive->is_hit = exact > 0 && u256_compare(&q, &bound) < 0;
     if (exact == 0 || naive->is_hit)
-        naive_ticks(naive, rest, count, 1, x);
+        naive_ticks(naive, remainder, count, 1, x);
 }
 
 static void naive_plan(struct naive *naive, const struct payout_spec *spec,
@@ -513,8 +513,8 @@ static void expected_pay_is_the_entitlement_when_the_rest_is_dust(void **state)
     for (uint64_t i = 2; i < 8; i++)
         weights[i] = weight_of(i, 100 + 20 * i);
     // The small payees together have about 1.2 % of the subsidy; the minimum is 2 %.
-    assert_expected_pay(weights, 8, spec_of(48, COIN), PAYOUT_REST_HIT);
-    assert_expected_pay(weights, 8, spec_of(48, COIN), PAYOUT_REST_MISS);
+    assert_expected_pay(weights, 8, spec_of(48, COIN), PAYOUT_REMAINDER_HIT);
+    assert_expected_pay(weights, 8, spec_of(48, COIN), PAYOUT_REMAINDER_MISS);
 }
 
 static void expected_pay_is_the_entitlement_when_one_takes_all(void **state)

@@ -145,7 +145,7 @@ static void skeleton_survives_encoding_for_coinbases_of_every_length(void **stat
 {
     (void)state;
     struct seeded seeded = {1};
-    bool is_seen[SKELETON_REST_MAX + 1] = {false};
+    bool is_seen[SKELETON_REMAINDER_MAX + 1] = {false};
     size_t lengths = 0;
     for (int round = 0; round < 3000 && lengths < 64; round++) {
         struct skeleton skeleton;
@@ -158,9 +158,9 @@ static void skeleton_survives_encoding_for_coinbases_of_every_length(void **stat
         assert_int_equal(encode(&again, second), size);
         assert_memory_equal(bytes, second, size);
         assert_int_equal(skeleton_height(&again), skeleton_height(&skeleton));
-        assert_true(again.rest_size >= 63 && again.rest_size <= SKELETON_REST_MAX);
-        lengths += !is_seen[again.rest_size];
-        is_seen[again.rest_size] = true;
+        assert_true(again.remainder_size >= 63 && again.remainder_size <= SKELETON_REMAINDER_MAX);
+        lengths += !is_seen[again.remainder_size];
+        is_seen[again.remainder_size] = true;
     }
     assert_int_equal(lengths, 64);
 }
@@ -241,11 +241,11 @@ static size_t write_cut(struct seeded *seeded, const struct buffer *coinbase, si
     for (size_t i = 0; i < 8; i++)
         write_u32_be(out, sha.state.words[i]);
     write_u16(out, (uint16_t)blocks);
-    size_t rest = whole.size - blocks * 64;
-    write_varint(out, rest);
-    write_bytes(out, whole.data + blocks * 64, rest);
+    size_t remainder = whole.size - blocks * 64;
+    write_varint(out, remainder);
+    write_bytes(out, whole.data + blocks * 64, remainder);
     buffer_clear(&whole);
-    return rest;
+    return remainder;
 }
 
 static void coinbase_is_cut_at_one_place_only(void **state)
@@ -264,8 +264,8 @@ static void coinbase_is_cut_at_one_place_only(void **state)
             struct buffer bytes;
             struct skeleton skeleton;
             buffer_init(&bytes, COINBASE_MAX);
-            size_t rest = write_cut(&seeded, &coinbase, blocks, &bytes);
-            bool is_right = blocks >= 1 && rest >= 63 && rest <= SKELETON_REST_MAX;
+            size_t remainder = write_cut(&seeded, &coinbase, blocks, &bytes);
+            bool is_right = blocks >= 1 && remainder >= 63 && remainder <= SKELETON_REMAINDER_MAX;
             assert_int_equal(skeleton_decode(&version_1, bytes.data, bytes.size, &skeleton),
                              is_right);
             accepted += is_right;

@@ -113,10 +113,10 @@ static uint64_t read_number(const uint8_t *bytes, size_t size)
 static void assert_displayed(const struct rig_miner *miner)
 {
     const struct rig_job *job = &miner->job;
-    size_t rest = 42u + job->coinbase1[41] - job->coinbase1_size;
+    size_t remainder = 42u + job->coinbase1[41] - job->coinbase1_size;
     assert_int_equal(job->coinbase1[42], 3);
     assert_int_equal(read_number(job->coinbase1 + 43, 3), 800000);
-    assert_int_equal(rest, 4 + miner->extranonce2_size);
+    assert_int_equal(remainder, 4 + miner->extranonce2_size);
     const uint8_t *at = job->coinbase2 + 4; // the sequence
     assert_int_equal(*at++, PAYEES + 2);
     uint64_t value = 0;

@@ -282,12 +282,13 @@ static void switch_job(struct farm *farm, struct farm_device *device)
 
 static void submit(struct farm *farm, struct farm_device *device)
 {
-    static const char rest[] = "JOB.....\",\"EXTRANONCE2.....\",\"TIME....\",\"000000..\"]}\n";
+    static const char remainder[] = "JOB.....\",\"EXTRANONCE2.....\",\"TIME....\",\"000000..\"]}\n";
     const struct farm_job *job = &device->job;
     bool is_valid =
         fits(device, job) && !random_chance(&farm->random, device->model.errors_permille);
     bool is_solo = is_valid && job->size == FARM_COINBASE(1);
-    char *at = memcpy(device->submit + device->submit_size, rest, sizeof(rest)), extranonce[17];
+    char *at = memcpy(device->submit + device->submit_size, remainder, sizeof(remainder)),
+         extranonce[17];
     farm->submits++;
     hex_encode((const uint8_t *)&farm->submits, 8, extranonce);
     memcpy(at, job->id, 8);
@@ -300,7 +301,7 @@ static void submit(struct farm *farm, struct farm_device *device)
     device->solo_work += is_solo ? job->difficulty : 0;
     plan_share(farm, device);
     stratum_receive(farm->stratum, device->session, device->submit,
-                    device->submit_size + sizeof(rest) - 1, farm->now);
+                    device->submit_size + sizeof(remainder) - 1, farm->now);
 }
 
 static void act(struct farm *farm, struct farm_device *device)

@@ -1,5 +1,5 @@
-// The watch with model devices. With --week, 1,000 healthy ones mine for a week, and each faulty
-// model is tried with 1,000 seeds.
+// The screening with model devices. With --week, 1,000 healthy ones mine for a week, and each
+// faulty model is tried with 1,000 seeds.
 #include <stdio.h>
 #include <string.h>
 #include "node/coin/pow/target.h"

@@ -117,10 +117,11 @@ static void line_in_two_parts_is_completed(void **state)
     (void)state;
     struct rig *rig = rig_calm();
     uint64_t session = rig_connect(rig, "192.0.2.7");
-    const char first[] = "{\"id\":7,\"method\":\"mining.subs", rest[] = "cribe\",\"params\":[]}\n";
+    const char first[] = "{\"id\":7,\"method\":\"mining.subs",
+               remainder[] = "cribe\",\"params\":[]}\n";
     rig_send_bytes(rig, session, first, sizeof(first) - 1);
     rig_pass_on(rig, NULL);
-    rig_send_bytes(rig, session, rest, sizeof(rest) - 1);
+    rig_send_bytes(rig, session, remainder, sizeof(remainder) - 1);
     assert_non_null(strstr(rig_take(rig, session), "\"id\":7"));
     rig_free(rig);
 }

@@ -174,7 +174,7 @@ static void expect_worker(const char *fields, size_t size, const char *worker)
     struct rig_v2 *v2 = rig_v2_open(rig, "proxy", 0);
     struct rig_v2_channel channel = rig_v2_channel(v2, EXTENDED, RIG_ADDRESS ".proxy");
     struct v2_message share = rig_v2_mine(&channel, NUMBER);
-    share.rest = (struct v2_bytes){fields, size};
+    share.remainder = (struct v2_bytes){fields, size};
     rig_v2_send(v2, &share);
     rig_v2_expect_acknowledged(v2, channel.id, 0, 1);
     assert_string_equal(rig->judged_worker, worker);

@@ -219,8 +219,8 @@ static size_t device_column(struct world *world, const char *table, size_t i)
 {
     const char *begin = world_text(world, "\n%s ", workers[i].name);
     assert_contains(table, begin);
-    const char *rest = strstr(table, begin) + strlen(begin);
-    return workers[i].columns + (size_t)(strstr(rest, "shoal miner") - rest);
+    const char *remainder = strstr(table, begin) + strlen(begin);
+    return workers[i].columns + (size_t)(strstr(remainder, "shoal miner") - remainder);
 }
 
 WORLD_TEST(names_in_all_alphabets_are_the_same_everywhere_also_after_a_restart)

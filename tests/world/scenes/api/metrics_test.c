@@ -115,7 +115,7 @@ WORLD_TEST(lost_daemon_is_down_and_its_failures_are_counted)
 
 WORLD_TEST(text_of_many_workers_is_whole_although_it_comes_in_parts)
 {
-    enum { WORKERS = METER_WORKERS_AT_ONCE / 4 + 1 }; // with four metrics each
+    enum { WORKERS = METRICS_WORKERS_AT_ONCE / 4 + 1 }; // with four metrics each
     static const char *const hosts[] = {"hall-a", "hall-b", "hall-c"};
     static char names[WORKERS][16];
     struct scene scene = scene_begin(world);

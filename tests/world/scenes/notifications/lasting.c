@@ -15,7 +15,7 @@ static struct {
     size_t all_clears;    // with any code, while the cause stood
 } followed;
 
-static void follow(const struct watch_node *watch, const struct look *look, bool is_of_receivers)
+static void follow(const struct detector_node *watch, const struct look *look, bool is_of_receivers)
 {
     if (followed.data == NULL || strcmp(look->view->config->data, followed.data) != 0 ||
         is_of_receivers != (strcmp(followed.code, "notify") == 0))
@@ -32,20 +32,20 @@ static void follow(const struct watch_node *watch, const struct look *look, bool
 }
 
 // The linker sets these names. NOLINTBEGIN(bugprone-reserved-identifier)
-void __real_watch_node_look(struct watch_node *watch, const struct look *look);
-void __wrap_watch_node_look(struct watch_node *watch, const struct look *look);
-void __wrap_watch_node_look(struct watch_node *watch, const struct look *look)
+void __real_detector_node_look(struct detector_node *watch, const struct look *look);
+void __wrap_detector_node_look(struct detector_node *watch, const struct look *look);
+void __wrap_detector_node_look(struct detector_node *watch, const struct look *look)
 {
-    __real_watch_node_look(watch, look);
+    __real_detector_node_look(watch, look);
     follow(watch, look, false);
 }
 
 // Only the look at receivers calls this from another file.
-void __real_watch_node_report(struct watch_node *watch, const struct look *look);
-void __wrap_watch_node_report(struct watch_node *watch, const struct look *look);
-void __wrap_watch_node_report(struct watch_node *watch, const struct look *look)
+void __real_detector_node_report(struct detector_node *watch, const struct look *look);
+void __wrap_detector_node_report(struct detector_node *watch, const struct look *look);
+void __wrap_detector_node_report(struct detector_node *watch, const struct look *look)
 {
-    __real_watch_node_report(watch, look);
+    __real_detector_node_report(watch, look);
     follow(watch, look, true);
 }
 // NOLINTEND(bugprone-reserved-identifier)

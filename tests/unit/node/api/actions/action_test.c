@@ -64,12 +64,12 @@ static int set_up(void **state)
     test->argv[2] = "--daemon=http://127.0.0.1:1";
     set_listen(test, "miners");
     test->argv[3] = test->listen;
-    node->operate.argc = 4;
-    node->operate.argv = test->argv;
+    node->actions.argc = 4;
+    node->actions.argv = test->argv;
     write_config(test, "");
     struct config *config = malloc(sizeof(*config));
     assert_non_null(config);
-    assert_true(config_read(node->operate.argc, node->operate.argv, config, &error));
+    assert_true(config_read(node->actions.argc, node->actions.argv, config, &error));
     snprintf(config->data, sizeof(config->data), "%s", test->fixture.config.data);
     test->fixture.config = *config;
     free(config);
@@ -105,7 +105,7 @@ static const char *ask(struct test *test, const char *line)
     const struct access_caller caller = {.answer = take_answer, .context = test};
     buffer_reset(&test->out);
     idle_node_sources(&test->fixture.node);
-    if (!operate_answer(&test->fixture.node.operate, line, strlen(line), &caller))
+    if (!action_answer(&test->fixture.node.actions, line, strlen(line), &caller))
         return NULL;
     write_u8(&test->out, '\0');
     return (const char *)test->out.data;
@@ -375,7 +375,7 @@ static void bad_file_changes_nothing_and_is_logged(void **state)
     assert_answers(test, "{\"command\":\"config/reload\"}", "\"error\":\"Nothing was changed");
     assert_int_equal(config->stratum_connections, 4096);
     assert_true(is_logged(test, "\"result\":\"refused: Nothing was changed"));
-    operate_hangup(&test->fixture.node.operate); // the same, told to the log
+    action_hangup(&test->fixture.node.actions); // the same, told to the log
     assert_true(is_logged(test, "\"from\":\"SIGHUP\""));
     assert_int_equal(config->stratum_connections, 4096);
 }

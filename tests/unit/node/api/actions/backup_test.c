@@ -64,7 +64,7 @@ static int tear_down(void **state)
     struct test *test = *state;
     struct idle_node *node = &test->fixture.node;
     char path[TEST_PATH_SIZE];
-    store_copy_end(node->operate.copy);
+    store_copy_end(node->actions.copy);
     store_close(node->store);
     node->store = test->store;
     idle_node_sources(node);
@@ -94,7 +94,7 @@ static struct json *ask(struct test *test, const char *command, uint64_t client)
 {
     const struct access_caller caller = {take_answer, test, client};
     buffer_reset(&test->answer);
-    assert_true(backup_answer(&test->fixture.node.operate, command, &caller));
+    assert_true(backup_answer(&test->fixture.node.actions, command, &caller));
     struct json *json = json_parse((const char *)test->answer.data, test->answer.size, TOKENS_MAX);
     assert_non_null(json);
     return json;
@@ -156,7 +156,7 @@ static void client_gets_configuration_pool_and_store(void **state)
 static void backup_has_what_the_node_saves_only_now_and_then(void **state)
 {
     struct test *test = *state;
-    struct mining *mining = test->fixture.node.operate.mining;
+    struct mining *mining = test->fixture.node.actions.mining;
     struct store *store = test->fixture.node.store;
     struct efficiency_book *book = &mining->books->efficiency;
     efficiency_open(book, store, (struct now){{0}, {0}});
@@ -182,17 +182,17 @@ static void backup_ends_with_its_client(void **state)
     assert_false(is_refused(test, "backup/begin", 1));
     assert_true(is_refused(test, "backup/begin", 2));
     assert_false(is_refused(test, "backup/next", 1));
-    backup_end(&node->operate, 2);
-    assert_non_null(node->operate.copy);
-    backup_end(&node->operate, 1);
-    assert_null(node->operate.copy); // else it would keep all later commits in memory
+    backup_end(&node->actions, 2);
+    assert_non_null(node->actions.copy);
+    backup_end(&node->actions, 1);
+    assert_null(node->actions.copy); // else it would keep all later commits in memory
     assert_false(is_refused(test, "backup/begin", 2));
 }
 
 static bool is_completed(struct test *test)
 {
     bool is_good = !is_refused(test, "backup/begin", 1);
-    while (is_good && backup_has_more(&test->fixture.node.operate))
+    while (is_good && backup_has_more(&test->fixture.node.actions))
         is_good = !is_refused(test, "backup/next", 1);
     return is_good;
 }

@@ -210,13 +210,13 @@ static void what_is_not_here_is_not_found(void **state)
     struct node_fixture *fixture = *state;
     static const char *const names[] = {"share", "link", "block"};
     for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
-        struct report_call call;
+        struct document_call call;
         struct buffer out;
         char id[65];
         snprintf(id, sizeof(id), "%064d", 7);
-        buffer_init(&out, REPORT_SIZE_MAX);
-        report_call_init(&call, report_find(names[i]), API_PUBLIC);
-        assert_true(report_set(&call, "id", id, 64));
+        buffer_init(&out, DOCUMENT_SIZE_MAX);
+        document_call_init(&call, document_find(names[i]), API_PUBLIC);
+        assert_true(document_set(&call, "id", id, 64));
         assert_int_equal(report_write(idle_node_sources(&fixture->node), &call, &out), FOUND_NO);
         assert_int_equal(call.status, 404);
         assert_string_equal(call.parameter, "id");
@@ -230,16 +230,16 @@ static void shares_are_not_available_while_the_disk_hangs(void **state)
 {
     struct node_fixture *fixture = *state;
     struct hanging_store hanging;
-    struct report_call call;
+    struct document_call call;
     struct buffer out;
     node_fixture_grow(fixture, 3, 3);
-    buffer_init(&out, REPORT_SIZE_MAX);
-    report_call_init(&call, report_find("shares"), API_PUBLIC);
+    buffer_init(&out, DOCUMENT_SIZE_MAX);
+    document_call_init(&call, document_find("shares"), API_PUBLIC);
     hanging_store_hang(&hanging, fixture->node.store);
     assert_int_equal(report_write(idle_node_sources(&fixture->node), &call, &out), FOUND_LATER);
     hanging_store_respond(&hanging, fixture->node.store);
     assert_int_equal(out.size, 0);
-    report_call_init(&call, report_find("shares"), API_PUBLIC);
+    document_call_init(&call, document_find("shares"), API_PUBLIC);
     assert_int_equal(report_write(idle_node_sources(&fixture->node), &call, &out), FOUND_YES);
     buffer_clear(&out);
 }
@@ -249,11 +249,11 @@ static void address_of_another_coin_is_refused_with_a_reason(void **state)
     struct node_fixture *fixture = *state;
     static const char *const addresses[] = {"1A1zP1eP5QGefi2DMPTfTL5SLmv7DivfNa", "<b>", "x"};
     for (size_t i = 0; i < sizeof(addresses) / sizeof(addresses[0]); i++) {
-        struct report_call call;
+        struct document_call call;
         struct buffer out;
-        buffer_init(&out, REPORT_SIZE_MAX);
-        report_call_init(&call, report_find("address"), API_PUBLIC);
-        assert_true(report_set(&call, "address", addresses[i], strlen(addresses[i])));
+        buffer_init(&out, DOCUMENT_SIZE_MAX);
+        document_call_init(&call, document_find("address"), API_PUBLIC);
+        assert_true(document_set(&call, "address", addresses[i], strlen(addresses[i])));
         assert_int_equal(report_write(idle_node_sources(&fixture->node), &call, &out), FOUND_NO);
         assert_int_equal(call.status, 400);
         assert_string_equal(call.parameter, "address");

@@ -20,10 +20,10 @@
 static void every_document_is_an_object_that_names_itself(void **state)
 {
     struct node_fixture *fixture = *state;
-    const struct report_document *document;
+    const struct document *document;
     unsigned count = 0;
     for (int round = 0; round < 2; round++) { // an empty chain, then one that pays
-        for (count = 0; (document = report_get(count)) != NULL; count++) {
+        for (count = 0; (document = document_get(count)) != NULL; count++) {
             char request[128];
             struct answer answer;
             if (document->route.path != NULL && strchr(document->route.path, '{') != NULL)
@@ -81,8 +81,8 @@ static void document_beyond_the_cap_is_an_error(void **state)
     struct buffer out;
     buffer_init(&out, 200);
     assert_int_not_equal(control_documents_answer(idle_node_sources(&fixture->node), request,
-                                                  sizeof(request) - 1, &(struct report_progress){0},
-                                                  &out),
+                                                  sizeof(request) - 1,
+                                                  &(struct document_progress){0}, &out),
                          FOUND_LATER);
     assert_false(out.failed);
     assert_memory_equal(out.data, "{\"error\":", 9);

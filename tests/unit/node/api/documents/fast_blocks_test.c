@@ -32,7 +32,8 @@ static void reach(struct node_fixture *fixture, int64_t height)
 static struct ledger *set_tip(struct node_fixture *fixture, int64_t height)
 {
     node_fixture_read_shares(fixture);
-    ledger_set_tip(fixture->node.books.ledger, COIN_OWN, &(struct watch_tip){.height = height});
+    ledger_set_tip(fixture->node.books.ledger, COIN_OWN,
+                   &(struct chain_query_tip){.height = height});
     return fixture->node.books.ledger;
 }
 
@@ -74,8 +75,8 @@ static void tip_that_comes_before_its_headers_matures_nothing_early(void **state
     struct ledger *ledger = fixture->node.books.ledger;
     reach(fixture, U - 20);
     for (uint8_t is_fast = 0; is_fast < 2; is_fast++) {
-        const struct watch_tip tip = {
-            {{is_fast}}, U + 200, fixture->chain.fast_time - 1 + is_fast, WATCH_PACE_OF_POOL};
+        const struct chain_query_tip tip = {
+            {{is_fast}}, U + 200, fixture->chain.fast_time - 1 + is_fast, CHAIN_QUERY_PACE_OF_POOL};
         ledger_set_tip(ledger, COIN_OWN, &tip);
         assert_int_equal(ledger_maturity(ledger, COIN_OWN, U - 20), is_fast ? 991 : 100);
     }

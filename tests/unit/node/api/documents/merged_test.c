@@ -268,9 +268,10 @@ static void block_that_the_daemon_never_received_is_told_by_payout_address(void 
     struct script finder = missing->payout_script;
     for (int tips = 0; tips < 3; tips++) {
         chain_reader_answered(&node->mining.coins[COIN_AUX].blocks.reader,
-                              &(struct watch_question){.is_by_id = true, .id = missing->id}, NULL);
+                              &(struct chain_query_question){.is_by_id = true, .id = missing->id},
+                              NULL);
         chain_reader_answered(&node->mining.coins[COIN_AUX].blocks.reader,
-                              &(struct watch_question){.is_by_id = true, .id = orphan->id},
+                              &(struct chain_query_question){.is_by_id = true, .id = orphan->id},
                               &orphan->id);
     }
     ask(node, &answer, "{\"command\":\"blocks\"}");
@@ -356,11 +357,11 @@ static bool has_member_of_aux(const struct answer *answer)
 static void pool_without_auxiliary_chain_has_no_second_coin(void **state)
 {
     struct node_fixture *fixture = *state;
-    const struct report_document *document;
+    const struct document *document;
     node_fixture_grow(fixture, 40, 2);
     node_fixture_find_block(fixture);
     node_fixture_mint(fixture);
-    for (size_t i = 0; (document = report_get(i)) != NULL; i++) {
+    for (size_t i = 0; (document = document_get(i)) != NULL; i++) {
         char request[128];
         struct answer answer;
         // "credits" and "config" repeat every key of the pool file and of the configuration.

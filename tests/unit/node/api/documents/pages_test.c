@@ -114,10 +114,10 @@ static void addresses_of_miners_are_not_for_the_public(void **state)
     assert_int_equal(stratum_connected(node->stratum, &peer, now, &session), STRATUM_CONNECTED);
     stratum_ban(node->stratum, &banned.ip, 60000, now);
     for (enum api_role role = API_PUBLIC; role <= API_ADMIN; role++) {
-        struct report_call call;
+        struct document_call call;
         struct buffer out;
-        buffer_init(&out, REPORT_SIZE_MAX);
-        report_call_init(&call, report_find("miners"), role);
+        buffer_init(&out, DOCUMENT_SIZE_MAX);
+        document_call_init(&call, document_find("miners"), role);
         assert_int_equal(report_write(idle_node_sources(node), &call, &out), FOUND_YES);
         write_u8(&out, 0);
         assert_non_null(strstr((const char *)out.data, "\"session\""));

@@ -79,7 +79,7 @@ static void pages_of_an_address_add_up_to_its_file(void **state)
 {
     struct node_fixture *fixture = *state;
     struct reading reading;
-    struct report_call call;
+    struct document_call call;
     struct buffer joined, whole;
     char address[ADDRESS_SIZE_MAX];
     size_t pages = 1;
@@ -96,11 +96,11 @@ static void pages_of_an_address_add_up_to_its_file(void **state)
     assert_int_equal(reading.file.rows_count, 1800 + 2400);
     assert_true(reading.file.notes_count >= 2);
 
-    buffer_init(&joined, REPORT_SIZE_MAX);
-    buffer_init(&whole, REPORT_SIZE_MAX);
+    buffer_init(&joined, DOCUMENT_SIZE_MAX);
+    buffer_init(&whole, DOCUMENT_SIZE_MAX);
     payment_csv_write(&reading.file, &joined);
-    report_call_init(&call, report_find("payments_csv"), API_PUBLIC);
-    assert_true(report_set(&call, "address", address, strlen(address)));
+    document_call_init(&call, document_find("payments_csv"), API_PUBLIC);
+    assert_true(document_set(&call, "address", address, strlen(address)));
     assert_int_equal(report_write(idle_node_sources(&fixture->node), &call, &whole), FOUND_YES);
     assert_int_equal(joined.size, whole.size);
     assert_true(memcmp(joined.data, whole.data, whole.size) == 0);

@@ -324,16 +324,16 @@ static void pages_list_every_payment_once_newest_first(void **state)
 static void file_contains_the_payments_of_the_year(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct report_call call;
+    struct document_call call;
     struct buffer out;
     char address[ADDRESS_SIZE_MAX];
     pay_daily(fixture, "2026-12-30", 4);
     get_address(fixture, 7, address);
-    buffer_init(&out, REPORT_SIZE_MAX);
-    report_call_init(&call, report_find("payments_csv"), API_PUBLIC);
-    assert_true(report_set(&call, "address", address, strlen(address)));
-    assert_true(report_set(&call, "until", "2026", 4));
-    assert_true(report_set(&call, "price", "1000", 4));
+    buffer_init(&out, DOCUMENT_SIZE_MAX);
+    document_call_init(&call, document_find("payments_csv"), API_PUBLIC);
+    assert_true(document_set(&call, "address", address, strlen(address)));
+    assert_true(document_set(&call, "until", "2026", 4));
+    assert_true(document_set(&call, "price", "1000", 4));
     assert_int_equal(report_write(idle_node_sources(&fixture->node), &call, &out), FOUND_YES);
     write_u8(&out, 0);
     const char *text = (const char *)out.data;

@@ -82,12 +82,12 @@ static void ask_power(struct idle_node *node, const struct script *payout, struc
 static bool sees_power(struct idle_node *node, const struct script *payout, enum api_role role)
 {
     char address[ADDRESS_SIZE_MAX];
-    struct report_call call;
+    struct document_call call;
     struct buffer out;
     assert_true(address_encode(node->pool->chain, payout, address));
-    buffer_init(&out, REPORT_SIZE_MAX);
-    report_call_init(&call, report_find("power"), role);
-    assert_true(report_set(&call, "address", address, strlen(address)));
+    buffer_init(&out, DOCUMENT_SIZE_MAX);
+    document_call_init(&call, document_find("power"), role);
+    assert_true(document_set(&call, "address", address, strlen(address)));
     assert_int_equal(report_write(idle_node_sources(node), &call, &out), FOUND_YES);
     struct json *json = json_parse((const char *)out.data, out.size, 100);
     struct json_value root = json_root(json);

@@ -12,14 +12,14 @@
 
 struct request {
     struct test *test;
-    struct report_wait wait;
+    struct document_wait wait;
     size_t answered_as; // 1 for the first answer
 };
 
 struct test {
     struct net_loop *loop;
     struct store *store;
-    struct report_queue *queue;
+    struct document_queue *queue;
     struct request requests[REQUESTS_COUNT];
     size_t answers, repeats_in_turn;
 };
@@ -43,7 +43,7 @@ static void on_turn_ended(void *context, struct now now)
 
 static void clear_test(struct test *test)
 {
-    report_queue_free(test->queue);
+    document_queue_free(test->queue);
     store_close(test->store);
     net_loop_each_turn(test->loop, NULL, NULL);
     net_loop_free(test->loop);
@@ -54,7 +54,7 @@ static void turn_repeats_one_request_and_signed_in_clients_come_first(void **sta
     (void)state;
     struct test test = {.loop = net_loop_new(), .store = store_memory_new()};
     struct api_problem problem;
-    test.queue = report_queue_new(test.loop, test.store);
+    test.queue = document_queue_new(test.loop, test.store);
     net_loop_each_turn(test.loop, on_turn_ended, &test);
     for (size_t i = 0; i < REQUESTS_COUNT; i++) {
         struct request *request = &test.requests[i];
@@ -62,10 +62,10 @@ static void turn_repeats_one_request_and_signed_in_clients_come_first(void **sta
                                     .wait = {.repeat = on_repeat,
                                              .context = request,
                                              .role = i % 2 == 0 ? API_PUBLIC : API_VIEWER}};
-        assert_true(report_queue_add(test.queue, &request->wait, &problem));
+        assert_true(document_queue_add(test.queue, &request->wait, &problem));
     }
-    report_queue_remove(test.queue, &test.requests[0].wait);
-    report_queue_wake(test.queue);
+    document_queue_remove(test.queue, &test.requests[0].wait);
+    document_queue_wake(test.queue);
     net_loop_run(test.loop);
     assert_int_equal(test.requests[0].answered_as, 0);
     for (size_t i = 1; i < REQUESTS_COUNT; i++)
@@ -93,12 +93,12 @@ static void request_with_steps_left_gets_one_in_each_turn(void **state)
 {
     (void)state;
     struct test test = {.loop = net_loop_new(), .store = store_memory_new()};
-    struct report_wait wait = {
+    struct document_wait wait = {
         .repeat = on_step, .context = &test, .progress.has_steps_left = true};
     struct api_problem problem;
-    test.queue = report_queue_new(test.loop, test.store);
+    test.queue = document_queue_new(test.loop, test.store);
     net_loop_each_turn(test.loop, expect_step, &test);
-    assert_true(report_queue_add(test.queue, &wait, &problem));
+    assert_true(document_queue_add(test.queue, &wait, &problem));
     net_loop_run(test.loop);
     clear_test(&test);
 }

@@ -56,18 +56,18 @@ static void documents_have_the_gaps_of_the_requested_days(void **state)
 static void file_states_a_gap_in_a_row_with_all_columns_and_no_amount(void **state)
 {
     struct node_fixture *fixture = *state;
-    struct report_call call;
+    struct document_call call;
     struct buffer out;
     char address[ADDRESS_SIZE_MAX];
     write_address(fixture, address);
     ledger_add_gap(fixture->node.books.ledger, COIN_OWN, &gap);
     const char *const parameters[][2] = {
         {"address", address}, {"until", "2020"}, {"zone", "Europe/London"}, {"price", "9"}};
-    report_call_init(&call, report_find("payments_csv"), API_PUBLIC);
+    document_call_init(&call, document_find("payments_csv"), API_PUBLIC);
     for (size_t i = 0; i < 4; i++)
         assert_true(
-            report_set(&call, parameters[i][0], parameters[i][1], strlen(parameters[i][1])));
-    buffer_init(&out, REPORT_SIZE_MAX);
+            document_set(&call, parameters[i][0], parameters[i][1], strlen(parameters[i][1])));
+    buffer_init(&out, DOCUMENT_SIZE_MAX);
     assert_int_equal(report_write(idle_node_sources(&fixture->node), &call, &out), FOUND_YES);
     write_u8(&out, 0);
     const char *text = (const char *)out.data;
@@ -110,8 +110,8 @@ static void note_warns_of_an_auxiliary_address_from_before_the_upgrade(void **st
     assert_int_equal(count_notes(fixture, "2020"), 1);
     assert_int_equal(count_notes(fixture, "2099"), 0);
     payments_add_pair(store, &(struct payee){maker_script(2), former.script});
-    ledger_set_tip(fixture->node.books.ledger, COIN_AUX, &(struct watch_tip){.id = {{1}}});
-    ledger_questions(fixture->node.books.ledger, COIN_AUX, &(struct watch_question){0}, 1);
+    ledger_set_tip(fixture->node.books.ledger, COIN_AUX, &(struct chain_query_tip){.id = {{1}}});
+    ledger_questions(fixture->node.books.ledger, COIN_AUX, &(struct chain_query_question){0}, 1);
     node_fixture_read_shares(fixture);
     assert_int_equal(count_notes(fixture, "2020"), 0);
 }

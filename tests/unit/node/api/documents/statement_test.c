@@ -315,12 +315,12 @@ static void ask_statement(struct node_fixture *fixture, const char *more, struct
 }
 
 static void assert_amounts(struct json_value statement, const char *first, const char *second,
-                           const char *rest)
+                           const char *remainder)
 {
     struct json_value workers = json_get(statement, "workers");
     assert_text_has(json_first(workers), "amount", first);
     assert_text_has(json_next(json_first(workers)), "amount", second);
-    assert_text_has(statement, "rest", rest);
+    assert_text_has(statement, "rest", remainder);
 }
 
 static void each_method_divides_as_it_says(void **state)
@@ -494,13 +494,13 @@ static int write_three_years(struct node_fixture *fixture, enum api_role role)
 {
     char address[ADDRESS_SIZE_MAX];
     struct script payout = maker_script(1);
-    struct report_call call;
+    struct document_call call;
     struct buffer out;
     assert_true(address_encode(fixture->pool.chain, &payout, address));
-    report_call_init(&call, report_find("statement"), role);
-    assert_true(report_set(&call, "address", address, strlen(address)));
-    assert_true(report_set(&call, "since", "2020", 4));
-    buffer_init(&out, REPORT_SIZE_MAX);
+    document_call_init(&call, document_find("statement"), role);
+    assert_true(document_set(&call, "address", address, strlen(address)));
+    assert_true(document_set(&call, "since", "2020", 4));
+    buffer_init(&out, DOCUMENT_SIZE_MAX);
     assert_int_not_equal(report_write(idle_node_sources(&fixture->node), &call, &out), FOUND_LATER);
     buffer_clear(&out);
     return call.status;

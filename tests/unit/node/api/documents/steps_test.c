@@ -29,12 +29,12 @@ static void mine(struct idle_node *node, const struct script *payout)
 
 static size_t count_csv_lines(struct idle_node *node, const char *address)
 {
-    struct report_call call;
+    struct document_call call;
     struct buffer out;
     size_t count = 0;
-    buffer_init(&out, REPORT_SIZE_MAX);
-    report_call_init(&call, report_find("statement_csv"), API_PUBLIC);
-    assert_true(report_set(&call, "address", address, strlen(address)));
+    buffer_init(&out, DOCUMENT_SIZE_MAX);
+    document_call_init(&call, document_find("statement_csv"), API_PUBLIC);
+    assert_true(document_set(&call, "address", address, strlen(address)));
     assert_int_equal(report_write(idle_node_sources(node), &call, &out), FOUND_YES);
     for (size_t i = 0; i < out.size; i++)
         count += out.data[i] == '\n';

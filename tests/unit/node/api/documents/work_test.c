@@ -28,12 +28,12 @@ struct reading {
 // False after the last page.
 static bool read_page(struct node_fixture *fixture, struct reading *reading)
 {
-    struct report_call call;
+    struct document_call call;
     struct buffer out;
-    report_call_init(&call, report_find("work"), API_VIEWER);
+    document_call_init(&call, document_find("work"), API_VIEWER);
     if (reading->after[0] != '\0')
-        assert_true(report_set(&call, "after", reading->after, strlen(reading->after)));
-    buffer_init(&out, REPORT_SIZE_MAX);
+        assert_true(document_set(&call, "after", reading->after, strlen(reading->after)));
+    buffer_init(&out, DOCUMENT_SIZE_MAX);
     enum found found;
     while ((found = report_write(idle_node_sources(&fixture->node), &call, &out)) == FOUND_LATER)
         assert_true(++reading->late < 1000);
@@ -52,7 +52,7 @@ static bool read_page(struct node_fixture *fixture, struct reading *reading)
     return has_more;
 }
 
-static void read_rest(struct node_fixture *fixture, struct reading *reading)
+static void read_remainder(struct node_fixture *fixture, struct reading *reading)
 {
     while (read_page(fixture, reading))
         continue;
@@ -70,7 +70,7 @@ static void new_workers_between_pages_make_no_row_repeat(void **state)
     assert_true(read_page(fixture, &reading));
     add(fixture, DAY, 1, "a");
     add(fixture, DAY, 1, "z");
-    read_rest(fixture, &reading);
+    read_remainder(fixture, &reading);
     assert_int_equal(reading.pages, 2);
     assert_int_equal(reading.rows, 6000 + 1);
 }
@@ -99,7 +99,7 @@ static void pages_of_one_address_add_up_the_work_from_all_places(void **state)
         if (place == 2)
             hanging_store_respond(&hanging, fixture->node.store);
     }
-    read_rest(fixture, &reading);
+    read_remainder(fixture, &reading);
     assert_int_equal(reading.pages, 3);
     assert_int_equal(reading.rows, WORKERS);
     assert_int_equal((int)reading.shares, shares);
@@ -130,7 +130,7 @@ static void pages_have_saved_and_unsaved_work_of_all_addresses(void **state)
     struct node_fixture *fixture = *state;
     struct reading reading = {.after = ""};
     add_two_days(fixture, 120);
-    read_rest(fixture, &reading);
+    read_remainder(fixture, &reading);
     assert_int_equal(reading.pages, 3);
     assert_int_equal(reading.rows, 3 * 120);
     assert_int_equal((int)reading.shares, 3 * 120);
@@ -145,7 +145,7 @@ static void late_reads_end_pages_early_and_lose_no_row(void **state)
         struct hanging_store hanging;
         struct reading reading = {.after = ""};
         hanging_store_delay(&hanging, fixture->node.store, period);
-        read_rest(fixture, &reading);
+        read_remainder(fixture, &reading);
         hanging_store_respond(&hanging, fixture->node.store);
         assert_true(reading.late > 0 && reading.pages > 1);
         assert_int_equal(reading.rows, 3 * 30);

@@ -31,7 +31,7 @@ static void pass(uint64_t ns)
 
 struct test {
     struct node_fixture fixture;
-    struct meter *meter;
+    struct metrics *metrics;
     struct stopwatch *watch;
     struct buffer text;
 };
@@ -41,13 +41,13 @@ static int set_up_with(void **state, void (*open)(struct node_fixture *fixture))
     struct test *test = calloc(1, sizeof(*test));
     open(&test->fixture);
     *clock_ns() = 7 * MS;
-    test->meter = meter_new(idle_node_sources(&test->fixture.node), NULL);
-    assert_non_null(test->meter);
-    test->fixture.node.meter = test->meter;
+    test->metrics = metrics_new(idle_node_sources(&test->fixture.node), NULL);
+    assert_non_null(test->metrics);
+    test->fixture.node.metrics = test->metrics;
     test->watch = &test->fixture.node.mining.stopwatch;
     test->watch->clock = read_clock;
     idle_node_sources(&test->fixture.node);
-    buffer_init(&test->text, METER_SIZE_MAX);
+    buffer_init(&test->text, METRICS_SIZE_MAX);
     *state = test;
     return 0;
 }
@@ -65,7 +65,7 @@ static int set_up_merged(void **state)
 static int tear_down(void **state)
 {
     struct test *test = *state;
-    meter_free(test->meter);
+    metrics_free(test->metrics);
     buffer_clear(&test->text);
     node_fixture_close(&test->fixture);
     free(test);
@@ -76,7 +76,7 @@ static const char *write_all(struct test *test)
 {
     buffer_reset(&test->text);
     idle_node_sources(&test->fixture.node);
-    meter_write(test->meter, &(struct http_server_counts){.connections = 0}, &test->text);
+    metrics_write(test->metrics, &(struct http_server_counts){.connections = 0}, &test->text);
     write_u8(&test->text, 0);
     assert_false(test->text.failed);
     return (const char *)test->text.data;
@@ -163,13 +163,13 @@ static void blocks_are_counted_by_fate_and_place(void **state)
 static void tip_changes_that_leave_links_are_reorganisations(void **state)
 {
     struct test *test = *state;
-    meter_apply(test->meter,
-                &(struct event){.kind = EVENT_LINK, .link = &(struct new_tip){.depth = 0}});
+    metrics_apply(test->metrics,
+                  &(struct event){.kind = EVENT_LINK, .link = &(struct new_tip){.depth = 0}});
     assert_value(test, "shoal_chain_reorganisations_total", 0);
-    meter_apply(test->meter,
-                &(struct event){.kind = EVENT_LINK, .link = &(struct new_tip){.depth = 3}});
-    meter_apply(test->meter,
-                &(struct event){.kind = EVENT_LINK, .link = &(struct new_tip){.depth = 1}});
+    metrics_apply(test->metrics,
+                  &(struct event){.kind = EVENT_LINK, .link = &(struct new_tip){.depth = 3}});
+    metrics_apply(test->metrics,
+                  &(struct event){.kind = EVENT_LINK, .link = &(struct new_tip){.depth = 1}});
     assert_value(test, "shoal_chain_reorganisations_total", 2);
     assert_value(test, "shoal_chain_links_left_total", 4);
 }
@@ -237,7 +237,8 @@ static void more_answers_in_one_write_than_are_kept_are_counted_all(void **state
 // As work.c does it.
 static void see_template(struct test *test, bool is_new_block)
 {
-    meter_apply(test->meter, &(struct event){.kind = EVENT_TEMPLATE, .is_new_block = is_new_block});
+    metrics_apply(test->metrics,
+                  &(struct event){.kind = EVENT_TEMPLATE, .is_new_block = is_new_block});
     if (is_new_block)
         stopwatch_template_seen(test->watch);
 }
@@ -245,7 +246,7 @@ static void see_template(struct test *test, bool is_new_block)
 static void make_work(struct test *test, bool is_new_block)
 {
     stopwatch_work_made(test->watch, is_new_block ? &(struct trace_block){.height = 7} : NULL);
-    meter_apply(test->meter, &(struct event){.kind = EVENT_JOB, .is_new_block = is_new_block});
+    metrics_apply(test->metrics, &(struct event){.kind = EVENT_JOB, .is_new_block = is_new_block});
 }
 
 #define NEW_BLOCK(stage) "shoal_new_block_seconds_" stage
@@ -459,10 +460,10 @@ static void pool_with_an_odd_name_is_one_series(void **state)
 {
     struct test *test = *state;
     struct idle_node *node = &test->fixture.node;
-    meter_free(test->meter);
+    metrics_free(test->metrics);
     snprintf(test->fixture.pool.name, sizeof(test->fixture.pool.name), "a\"b\\");
-    test->meter = meter_new(idle_node_sources(node), NULL);
-    node->meter = test->meter;
+    test->metrics = metrics_new(idle_node_sources(node), NULL);
+    node->metrics = test->metrics;
     idle_node_sources(node);
     assert_value(test, "shoal_build_info{version=\"" SHOAL_VERSION "\",commit=\"unknown\"}", 1);
     assert_value(test, "shoal_pool_info{pool=\"a\\\"b\\\\\"}", 1);

@@ -47,8 +47,8 @@ static void workers_have_series_of_their_own(void **state)
     struct buffer text;
     add_worker(node, 1, "attic", true);
     add_worker(node, 2, "a\"b\\", false);
-    buffer_init(&text, METER_WORKERS_SIZE_MAX);
-    meter_write_workers(idle_node_sources(node), &(struct meter_place){.metric = 0}, &text);
+    buffer_init(&text, METRICS_WORKERS_SIZE_MAX);
+    metrics_write_workers(idle_node_sources(node), &(struct metrics_place){.metric = 0}, &text);
     assert_false(text.failed);
     assert_line(&text, node, "shoal_worker_state{worker=\"attic\",state=\"away\"} 1\n");
     assert_line(&text, node, "shoal_worker_state{worker=\"a\\\"b\\\\\",state=\"mining\"} 1\n");
@@ -65,15 +65,15 @@ static void metrics_of_the_node_count_workers_by_state(void **state)
     struct buffer text;
     add_worker(node, 1, "attic", true);
     add_worker(node, 2, "garage", false);
-    buffer_init(&text, METER_SIZE_MAX);
-    struct meter *meter = meter_new(idle_node_sources(node), NULL);
-    assert_non_null(meter);
-    meter_write(meter, &(struct http_server_counts){.connections = 0}, &text);
+    buffer_init(&text, METRICS_SIZE_MAX);
+    struct metrics *metrics = metrics_new(idle_node_sources(node), NULL);
+    assert_non_null(metrics);
+    metrics_write(metrics, &(struct http_server_counts){.connections = 0}, &text);
     write_u8(&text, 0);
     assert_non_null(strstr((const char *)text.data, "\nshoal_workers{state=\"away\"} 1\n"));
     assert_non_null(strstr((const char *)text.data, "\nshoal_workers{state=\"mining\"} 1\n"));
     assert_null(strstr((const char *)text.data, "attic"));
-    meter_free(meter);
+    metrics_free(metrics);
     buffer_clear(&text);
 }
 
@@ -89,7 +89,7 @@ static size_t count_in(const struct buffer *text, const char *word)
 static void text_of_many_workers_comes_in_bounded_parts(void **state)
 {
     struct idle_node *node = &((struct node_fixture *)*state)->node;
-    const size_t workers = METER_WORKERS_AT_ONCE / 2;
+    const size_t workers = METRICS_WORKERS_AT_ONCE / 2;
     struct web_workers web = {.sources = idle_node_sources(node)};
     struct buffer text;
     for (size_t i = 1; i <= workers; i++) {
@@ -98,9 +98,9 @@ static void text_of_many_workers_comes_in_bounded_parts(void **state)
         add_worker(node, i, name, false);
     }
     buffer_init(&text, SIZE_MAX);
-    for (struct meter_place place = {.metric = 0}; !place.is_done;) {
+    for (struct metrics_place place = {.metric = 0}; !place.is_done;) {
         size_t before = count_in(&text, "{address=");
-        meter_write_workers(web.sources, &place, &text);
+        metrics_write_workers(web.sources, &place, &text);
         // The metric of shares has two lines for each worker.
         assert_in_range(count_in(&text, "{address=") - before, 0, 3 * workers);
     }

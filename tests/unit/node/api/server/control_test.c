@@ -29,7 +29,7 @@ struct client {
 struct test {
     struct node_fixture node;
     struct test_folder data;
-    struct report_queue *queue;
+    struct document_queue *queue;
     struct control *control;
     struct client clients[CLIENTS_MAX];
     struct net_timer *limit;
@@ -76,8 +76,8 @@ static int set_up(void **state)
     node_fixture_open(&test->node);
     test->data = test_folder_new();
     snprintf(test->node.config.data, sizeof(test->node.config.data), "%s", test->data.path);
-    test->queue = report_queue_new(test->node.node.loop, test->node.node.store);
-    test->control = control_new(&test->node.node.operate, test->queue, &error);
+    test->queue = document_queue_new(test->node.node.loop, test->node.node.store);
+    test->control = control_new(&test->node.node.actions, test->queue, &error);
     assert_non_null(test->control);
     test->limit = test_loop_limit(test->node.node.loop, 300000); // the thread sanitizer is slow
     *state = test;
@@ -88,7 +88,7 @@ static int tear_down(void **state)
 {
     struct test *test = *state;
     control_free(test->control);
-    report_queue_free(test->queue);
+    document_queue_free(test->queue);
     for (size_t i = 0; i < CLIENTS_MAX; i++) {
         if (test->clients[i].connection != NULL)
             net_connection_reset(test->clients[i].connection);
@@ -190,7 +190,7 @@ static void answers_keep_their_order_behind_a_late_document(void **state)
     }
     assert_int_equal(client->lines, 0);
     hanging_store_respond(&hanging, test->node.node.store);
-    report_queue_wake(test->queue);
+    document_queue_wake(test->queue);
     run_until(test, &client->lines, 301);
     assert_memory_equal(client->answers.data, "{\"document\":\"shares\"", 20);
     buffer_clear(&requests);
@@ -252,7 +252,7 @@ static void unread_answers_of_all_clients_are_limited(void **state)
     assert_null(test->clients[1].connection);
     assert_non_null(reader->connection);
     // What the kernel keeps for each connection comes on top of the limit.
-    assert_true(test->clients[count].answers.size * count > 2 * REPORT_SIZE_MAX);
+    assert_true(test->clients[count].answers.size * count > 2 * DOCUMENT_SIZE_MAX);
 }
 
 static void clients_that_hang_give_way_to_new_ones(void **state)
@@ -281,8 +281,8 @@ static void data_directory_that_is_not_there_is_named(void **state)
     struct idle_node *node = &test->node.node;
     struct config other = {.data = "/nowhere/at/all"};
     struct error error;
-    node->operate.config = &other;
-    assert_null(control_new(&node->operate, test->queue, &error));
+    node->actions.config = &other;
+    assert_null(control_new(&node->actions, test->queue, &error));
     assert_non_null(strstr(error.text, "/nowhere/at/all/control.sock"));
 }
 

@@ -16,7 +16,7 @@ struct sample {
     size_t count;
     char name[6];
     char title[6];
-    struct bytes_view rest;
+    struct bytes_view remainder;
 };
 
 static void sample_fields(struct codec *codec, struct sample *sample)
@@ -31,7 +31,7 @@ static void sample_fields(struct codec *codec, struct sample *sample)
     codec_text(codec, "name", sample->name, sizeof(sample->name));
     if (codec->layout == CODEC_PACKED)
         codec_text16(codec, "title", sample->title, sizeof(sample->title));
-    codec_view(codec, "rest", &sample->rest);
+    codec_view(codec, "rest", &sample->remainder);
 }
 
 static const struct sample example = {
@@ -79,8 +79,8 @@ static void both_layouts_return_what_was_written(void **state)
         struct buffer again = written(CODEC_PACKED, read);
         assert_memory_equal(again.data, packed, TITLE_AT);
         assert_string_equal(read.title, layout == CODEC_PACKED ? "to" : "");
-        assert_int_equal(read.rest.size, 2);
-        assert_ptr_equal(read.rest.data, out.data + out.size - 2);
+        assert_int_equal(read.remainder.size, 2);
+        assert_ptr_equal(read.remainder.data, out.data + out.size - 2);
         buffer_clear(&again);
         buffer_clear(&out);
     }
@@ -111,7 +111,7 @@ static void value_out_of_range_damages_a_packed_record(void **state)
         assert_false(is_read(CODEC_PACKED, bytes, sizeof(bytes), &read));
         assert_true(read.colour < COLOURS_COUNT && isfinite(read.rate) && read.count <= 300);
         assert_string_equal(read.title, "");
-        assert_int_equal(read.rest.size, 0);
+        assert_int_equal(read.remainder.size, 0);
     }
 }
 

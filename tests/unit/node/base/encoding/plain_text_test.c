@@ -53,11 +53,11 @@ static void every_encoding_gives_the_same_text(void **state)
 static void lines_end_with_lf_crlf_or_cr(void **state)
 {
     (void)state;
-    struct text_span rest = text_span_of("a\nb\r\nc\rd\n\ne");
+    struct text_span remainder = text_span_of("a\nb\r\nc\rd\n\ne");
     static const char *const lines[] = {"a", "b", "c", "d", "", "e"};
     for (size_t i = 0; i < sizeof(lines) / sizeof(lines[0]); i++)
-        assert_span(plain_text_line(&rest), lines[i]);
-    assert_int_equal(rest.size, 0);
+        assert_span(plain_text_line(&remainder), lines[i]);
+    assert_int_equal(remainder.size, 0);
 }
 
 static void blanks_around_text_are_dropped(void **state)

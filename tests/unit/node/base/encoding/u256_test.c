@@ -83,10 +83,11 @@ static void products_and_quotients_agree_with_the_compilers_128_bits(void **stat
         u128 y = random_u128(&seed) | 1;
         struct u256 a = u256_from_u128(x);
         struct u256 b = u256_from_u128(y);
-        struct u256 rest;
-        struct u256 quotient = u256_divide(&a, &b, &rest);
-        assert_true(low_u128(&quotient) == x / y && low_u128(&rest) == x % y);
-        assert_true((quotient.limbs[2] | quotient.limbs[3] | rest.limbs[2] | rest.limbs[3]) == 0);
+        struct u256 left_over;
+        struct u256 quotient = u256_divide(&a, &b, &left_over);
+        assert_true(low_u128(&quotient) == x / y && low_u128(&left_over) == x % y);
+        assert_true(
+            (quotient.limbs[2] | quotient.limbs[3] | left_over.limbs[2] | left_over.limbs[3]) == 0);
         uint64_t small = (uint64_t)y;
         quotient = u256_divide_u64(&a, small);
         assert_true(low_u128(&quotient) == x / small);
@@ -122,17 +123,17 @@ static struct u256 divide_by_bits(const struct u256 *a, const struct u256 *b,
                                   struct u256 *remainder)
 {
     struct u256 quotient = {{0}};
-    struct u256 rest = {{0}};
+    struct u256 left_over = {{0}};
     for (unsigned i = 256; i-- > 0;) {
-        bool carry = rest.limbs[3] >> 63;
-        rest = u256_shift_left(&rest, 1);
-        rest.limbs[0] |= a->limbs[i / 64] >> (i % 64) & 1;
-        if (carry || u256_compare(&rest, b) >= 0) {
-            rest = u256_subtract(&rest, b);
+        bool carry = left_over.limbs[3] >> 63;
+        left_over = u256_shift_left(&left_over, 1);
+        left_over.limbs[0] |= a->limbs[i / 64] >> (i % 64) & 1;
+        if (carry || u256_compare(&left_over, b) >= 0) {
+            left_over = u256_subtract(&left_over, b);
             quotient.limbs[i / 64] |= UINT64_C(1) << (i % 64);
         }
     }
-    *remainder = rest;
+    *remainder = left_over;
     return quotient;
 }
 
@@ -146,12 +147,12 @@ static void divisions_agree_with_division_bit_by_bit(void **state)
         b = u256_shift_right(&b, (unsigned)(seeded_next(&seed) % 4 * 64));
         if (u256_is_zero(&b))
             continue;
-        struct u256 rest;
+        struct u256 left_over;
         struct u256 expected_rest;
-        struct u256 quotient = u256_divide(&a, &b, &rest);
+        struct u256 quotient = u256_divide(&a, &b, &left_over);
         struct u256 expected = divide_by_bits(&a, &b, &expected_rest);
         assert_same(&quotient, &expected);
-        assert_same(&rest, &expected_rest);
+        assert_same(&left_over, &expected_rest);
     }
 }
 

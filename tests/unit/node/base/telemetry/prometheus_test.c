@@ -13,7 +13,7 @@
 
 struct test {
     struct buffer out;
-    struct metrics_text text;
+    struct prometheus_text text;
 };
 
 static int set_up(void **state)
@@ -45,11 +45,11 @@ static void assert_text(struct test *test, const char *wanted)
 static void name_of_a_counter_ends_with_total(void **state)
 {
     struct test *test = *state;
-    metrics_write(&test->text, "a_total", "Things.", 3.5);
-    metrics_begin(&test->text, "shares_total", "Shares by verdict.", "verdict");
-    metrics_add(&test->text, "good", 0);
-    metrics_add(&test->text, "bad", 7);
-    metrics_write(&test->text, "total", "Not a counter.", -4.25);
+    prometheus_write(&test->text, "a_total", "Things.", 3.5);
+    prometheus_begin(&test->text, "shares_total", "Shares by verdict.", "verdict");
+    prometheus_add(&test->text, "good", 0);
+    prometheus_add(&test->text, "bad", 7);
+    prometheus_write(&test->text, "total", "Not a counter.", -4.25);
     assert_text(test, "# HELP a_total Things.\n"
                       "# TYPE a_total counter\n"
                       "a_total 3.5\n"
@@ -67,7 +67,7 @@ static void assert_number(struct test *test, double number, const char *wanted)
 {
     char text[128];
     snprintf(text, sizeof(text), "# HELP level How high.\n# TYPE level gauge\nlevel %s\n", wanted);
-    metrics_write(&test->text, "level", "How high.", number);
+    prometheus_write(&test->text, "level", "How high.", number);
     assert_text(test, text);
 }
 
@@ -89,10 +89,10 @@ static void large_and_odd_numbers_read_back_as_they_were(void **state)
 static void buckets_are_cumulative(void **state)
 {
     struct test *test = *state;
-    const struct metrics_histogram histogram = {
-        .sum = 8.5, .counts = {1, [11] = 2, [METRICS_BOUNDS_COUNT] = 1}};
-    metrics_begin_histogram(&test->text, "wait_seconds", "How long.", NULL);
-    metrics_add_histogram(&test->text, NULL, &histogram);
+    const struct prometheus_histogram histogram = {
+        .sum = 8.5, .counts = {1, [11] = 2, [PROMETHEUS_BOUNDS_COUNT] = 1}};
+    prometheus_begin_histogram(&test->text, "wait_seconds", "How long.", NULL);
+    prometheus_add_histogram(&test->text, NULL, &histogram);
     assert_text(test, "# HELP wait_seconds How long.\n"
                       "# TYPE wait_seconds histogram\n"
                       "wait_seconds_bucket{le=\"5e-05\"} 1\n"
@@ -120,10 +120,11 @@ static void buckets_are_cumulative(void **state)
 static void each_value_of_a_label_has_a_histogram_of_its_own(void **state)
 {
     struct test *test = *state;
-    const struct metrics_histogram none = {0}, one = {.sum = 20, {[METRICS_BOUNDS_COUNT] = 1}};
-    metrics_begin_histogram(&test->text, "way_seconds", "How far.", "stage");
-    metrics_add_histogram(&test->text, "good", &none);
-    metrics_add_histogram(&test->text, "bad", &one);
+    const struct prometheus_histogram none = {0},
+                                      one = {.sum = 20, {[PROMETHEUS_BOUNDS_COUNT] = 1}};
+    prometheus_begin_histogram(&test->text, "way_seconds", "How far.", "stage");
+    prometheus_add_histogram(&test->text, "good", &none);
+    prometheus_add_histogram(&test->text, "bad", &one);
     write_u8(&test->out, 0);
     const char *text = (const char *)test->out.data;
     assert_non_null(strstr(text, "way_seconds_bucket{stage=\"good\",le=\"+Inf\"} 0\n"
@@ -140,8 +141,8 @@ static void each_value_of_a_label_has_a_histogram_of_its_own(void **state)
 static void help_and_values_are_escaped(void **state)
 {
     struct test *test = *state;
-    metrics_begin(&test->text, "info", "Say \"yes\",\nor \\no.", "name");
-    metrics_add(&test->text, "a\"b\\c\nd", 1);
+    prometheus_begin(&test->text, "info", "Say \"yes\",\nor \\no.", "name");
+    prometheus_add(&test->text, "a\"b\\c\nd", 1);
     assert_text(test, "# HELP info Say \"yes\",\\nor \\\\no.\n"
                       "# TYPE info gauge\n"
                       "info{name=\"a\\\"b\\\\c\\nd\"} 1\n");
@@ -152,11 +153,11 @@ static void writing_appends_and_a_full_buffer_says_so(void **state)
     (void)state;
     uint8_t room[48];
     struct buffer out;
-    struct metrics_text text = {.out = &out};
+    struct prometheus_text text = {.out = &out};
     buffer_init_fixed(&out, room, sizeof(room));
-    metrics_write(&text, "a", "A.", 1);
+    prometheus_write(&text, "a", "A.", 1);
     assert_false(out.failed);
-    metrics_write(&text, "b", "B.", 1);
+    prometheus_write(&text, "b", "B.", 1);
     assert_true(out.failed);
 }
 
@@ -168,7 +169,7 @@ static void invalid_name_ends_the_program(void **state)
     if (child == 0) {
         signal(SIGABRT, SIG_DFL); // cmocka catches it
         close(STDERR_FILENO);
-        metrics_write(&test->text, "how-high", "How high.", 1);
+        prometheus_write(&test->text, "how-high", "How high.", 1);
         _exit(0);
     }
     int status = 0;

@@ -209,7 +209,7 @@ static void crash_at_any_write_counts_each_share_once(void **state)
     struct recorder recorder;
     recorder_init(&recorder, fixture->store);
     put_as_released(fixture->store, RECORD_WORK_DAY, 10 * DIFFICULTY);
-    put_as_released(fixture->store, RECORD_WORK_REST, 20 * DIFFICULTY);
+    put_as_released(fixture->store, RECORD_WORK_REMAINDER, 20 * DIFFICULTY);
     connect_as(fixture, 1, 1, "rig");
     restart(fixture, 1800);
     size_t first = recorder.count;
@@ -224,7 +224,7 @@ static void crash_at_any_write_counts_each_share_once(void **state)
         submit(fixture, 1, 1, "rig-behind");
         tick(fixture, 1, 30);
     }
-    assert_int_equal(bytes_of(fixture->store, RECORD_WORK_REST), 0);
+    assert_int_equal(bytes_of(fixture->store, RECORD_WORK_REMAINDER), 0);
     for (size_t i = first; i < recorder.count; i++)
         check_crash(fixture, i, recorder.writes[i].sent);
     recorder_clear(&recorder, fixture->store);

@@ -74,13 +74,13 @@ static inline void add(struct test *test, int64_t height, struct hash256 id)
 // Sets the daemon's tip to this height, and answers all questions of the ledger.
 static inline void ask(struct test *test, enum coin coin, int64_t height)
 {
-    struct watch_question questions[WATCH_QUESTIONS_MAX];
+    struct chain_query_question questions[CHAIN_QUERY_QUESTIONS_MAX];
     test->questions = 0;
     ledger_set_tip(test->ledger, coin,
-                   &(struct watch_tip){.id = id_at(test, height), .height = height});
+                   &(struct chain_query_tip){.id = id_at(test, height), .height = height});
     for (size_t count = 1; count > 0; test->questions += count) {
         assert_in_range(test->questions, 0, 100000); // endless questions must not hang the test
-        count = ledger_questions(test->ledger, coin, questions, WATCH_QUESTIONS_MAX);
+        count = ledger_questions(test->ledger, coin, questions, CHAIN_QUERY_QUESTIONS_MAX);
         for (size_t i = 0; i < count; i++) {
             struct hash256 id = id_at(test, questions[i].height);
             bool has_it = !questions[i].is_by_id && questions[i].height <= height;
@@ -206,9 +206,9 @@ static inline void complete_mature_block_late(struct test *test)
 // Sets the daemon's tip, and answers up to `count` questions. Returns the number answered.
 static inline size_t answer_some(struct test *test, int64_t tip, size_t count)
 {
-    struct watch_question questions[WATCH_QUESTIONS_MAX];
+    struct chain_query_question questions[CHAIN_QUERY_QUESTIONS_MAX];
     ledger_set_tip(test->ledger, COIN_AUX,
-                   &(struct watch_tip){.id = id_at(test, tip), .height = tip});
+                   &(struct chain_query_tip){.id = id_at(test, tip), .height = tip});
     count = ledger_questions(test->ledger, COIN_AUX, questions, count);
     for (size_t i = 0; i < count; i++) {
         const struct hash256 id = id_at(test, questions[i].height);

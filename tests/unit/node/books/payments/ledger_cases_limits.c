@@ -43,11 +43,12 @@ UNIT_TEST(invented_blocks_displace_no_real_one, set_up, tear_down)
 UNIT_TEST(one_request_has_few_blocks_to_pay_and_the_ledger_is_complete_after_all, set_up, tear_down)
 {
     struct test *test = *state;
-    struct watch_question questions[WATCH_QUESTIONS_MAX];
+    struct chain_query_question questions[CHAIN_QUERY_QUESTIONS_MAX];
     answer_at(test, 10);
     for (int64_t height = 1; height <= 10; height++)
         add(test, height, id_at(test, height));
-    assert_int_equal(ledger_questions(test->ledger, COIN_AUX, questions, WATCH_QUESTIONS_MAX), 4);
+    assert_int_equal(ledger_questions(test->ledger, COIN_AUX, questions, CHAIN_QUERY_QUESTIONS_MAX),
+                     4);
     assert_int_equal(ledger_complete_height(test->ledger, COIN_AUX), -1);
     answer_at(test, 10);
     assert_int_equal(ledger_complete_height(test->ledger, COIN_AUX), 0); // none is scanned yet
@@ -143,10 +144,10 @@ UNIT_TEST(blocks_that_are_paid_already_fit_into_one_request, set_up, tear_down)
     for (int64_t height = 1; height <= 10; height++)
         add(test, height, id_at(test, height));
     answer_at(test, 10);
-    assert_int_equal(answer_some(test, 11, WATCH_QUESTIONS_MAX), 10);
+    assert_int_equal(answer_some(test, 11, CHAIN_QUERY_QUESTIONS_MAX), 10);
     answer_at(test, 1000);
     reopen(test);
-    assert_int_equal(answer_some(test, 1000, WATCH_QUESTIONS_MAX), 10);
+    assert_int_equal(answer_some(test, 1000, CHAIN_QUERY_QUESTIONS_MAX), 10);
 }
 
 UNIT_TEST(old_find_stays_without_its_outputs_and_an_old_orphan_goes, set_up, tear_down)

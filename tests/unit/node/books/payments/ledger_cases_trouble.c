@@ -13,7 +13,7 @@ UNIT_TEST(slow_disk_neither_changes_nor_loses_a_payment, set_up, tear_down)
                                  .time = 77,
                                  .outputs = &output,
                                  .outputs_count = 1};
-    struct watch_question questions[WATCH_QUESTIONS_MAX];
+    struct chain_query_question questions[CHAIN_QUERY_QUESTIONS_MAX];
     struct hanging_store hanging;
     struct payment_list list;
     assert_true(payments_set(test->node.store, &saved, true));
@@ -21,8 +21,9 @@ UNIT_TEST(slow_disk_neither_changes_nor_loses_a_payment, set_up, tear_down)
     add(test, 1, id_at(test, 1));
     add(test, 2, id_at(test, 2));
     ledger_set_tip(test->ledger, COIN_AUX,
-                   &(struct watch_tip){.id = id_at(test, 1000), .height = 1000});
-    assert_int_equal(ledger_questions(test->ledger, COIN_AUX, questions, WATCH_QUESTIONS_MAX), 2);
+                   &(struct chain_query_tip){.id = id_at(test, 1000), .height = 1000});
+    assert_int_equal(ledger_questions(test->ledger, COIN_AUX, questions, CHAIN_QUERY_QUESTIONS_MAX),
+                     2);
     for (size_t i = 0; i < 2; i++) {
         struct hash256 id = id_at(test, questions[i].height);
         ledger_receive(test->ledger, COIN_AUX,

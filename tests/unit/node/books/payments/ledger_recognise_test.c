@@ -45,7 +45,7 @@ static void restart(struct test *test)
 {
     ledger_free(test->ledger);
     test->ledger = ledger_new(&test->node.env, test->node.chain, test->node.store, test->link_s);
-    ledger_set_tip(test->ledger, COIN_AUX, &(struct watch_tip){.id = {{1}}, .height = TIP});
+    ledger_set_tip(test->ledger, COIN_AUX, &(struct chain_query_tip){.id = {{1}}, .height = TIP});
     follow(test);
 }
 
@@ -103,7 +103,7 @@ static size_t count_gaps(const struct test *test)
 // The daemon names this block for each height that the ledger asks about.
 static void answer_with(const struct test *test, const struct hash256 *id)
 {
-    struct watch_question question;
+    struct chain_query_question question;
     while (ledger_questions(test->ledger, COIN_AUX, &question, 1) == 1)
         ledger_receive(test->ledger, COIN_AUX,
                        &(struct ledger_answer){.question = &question, .id = id});
@@ -177,7 +177,7 @@ static void settled_orphan_is_checked_again_when_the_scan_meets_it(void **state)
 static void block_that_the_scan_meets_again_costs_no_write_and_no_question(void **state)
 {
     struct test *test = *state;
-    struct watch_question question;
+    struct chain_query_question question;
     const struct ledger_block *block = show(test, TIP, test->link_s, pay(MEMBER, 1), pay(0, 0));
     answer_with(test, &block->id);
     uint64_t written = store_durable(test->node.store);

@@ -99,7 +99,7 @@ static inline void make_chain(struct test *test)
 static inline void set_tip(struct test *test, int64_t height)
 {
     ledger_set_tip(test->ledger, COIN_AUX,
-                   &(struct watch_tip){.id = test->ids[height], .height = height});
+                   &(struct chain_query_tip){.id = test->ids[height], .height = height});
     while (ledger_follow(test->ledger)) {
     }
 }
@@ -189,7 +189,7 @@ static inline void assert_gap(const struct test *test, enum gap_cause cause, int
 
 static inline void answer_questions(const struct test *test)
 {
-    struct watch_question question;
+    struct chain_query_question question;
     while (ledger_questions(test->ledger, COIN_AUX, &question, 1) == 1)
         ledger_receive(
             test->ledger, COIN_AUX,

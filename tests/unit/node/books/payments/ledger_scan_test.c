@@ -386,7 +386,7 @@ static void solo_payment_has_the_time_of_its_header_also_after_a_restart(void **
 {
     struct test *test = *state;
     const struct script script = maker_aux_script(2);
-    struct watch_question question;
+    struct chain_query_question question;
     restart(test, 4);
     ledger_add_found(test->ledger,
                      &(struct ledger_block){.coin = COIN_AUX,
@@ -457,12 +457,12 @@ static void daemon_below_the_beginning_of_the_pool_is_not_scanned(void **state)
     restart(test, 1);
     assert_int_equal(supply(test), 1);
     uint64_t written = store_durable(test->node.store);
-    ledger_set_tip(test->ledger, COIN_OWN, &(struct watch_tip){.id = {{1}}, .height = 1});
-    ledger_set_tip(test->ledger, COIN_OWN, &(struct watch_tip){.id = {{2}}, .height = 2});
+    ledger_set_tip(test->ledger, COIN_OWN, &(struct chain_query_tip){.id = {{1}}, .height = 1});
+    ledger_set_tip(test->ledger, COIN_OWN, &(struct chain_query_tip){.id = {{2}}, .height = 2});
     assert_false(ledger_scan_height(test->ledger, COIN_OWN, &height));
     assert_true(height == 20161 && store_durable(test->node.store) == written);
     test->ledger->books[COIN_OWN].scan.height = 21000;
-    ledger_set_tip(test->ledger, COIN_OWN, &(struct watch_tip){.id = {{3}}, .height = 1000});
+    ledger_set_tip(test->ledger, COIN_OWN, &(struct chain_query_tip){.id = {{3}}, .height = 1000});
     assert_false(ledger_scan_height(test->ledger, COIN_OWN, &height));
     assert_int_equal(height, 20161);
 }
@@ -709,7 +709,7 @@ static void start_migrates_nothing_without_a_released_gap(void **state)
 static size_t count_solo_payments(struct test *test)
 {
     const struct script aux = maker_aux_script(1);
-    struct watch_question asked;
+    struct chain_query_question asked;
     struct payment_list list;
     while (ledger_questions(test->ledger, COIN_AUX, &asked, 1) == 1)
         ledger_receive(test->ledger, COIN_AUX,

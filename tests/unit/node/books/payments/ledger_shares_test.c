@@ -224,10 +224,11 @@ static void each_call_adds_one_block_and_waits_for_the_daemon_to_check_it(void *
         mine_block(test, 0, false);
     assert_true(ledger_follow(test->ledger));
     assert_int_equal(count_blocks(test, COIN_OWN), 1);
-    ledger_set_tip(test->ledger, COIN_OWN, &(struct watch_tip){.height = 0});
+    ledger_set_tip(test->ledger, COIN_OWN, &(struct chain_query_tip){.height = 0});
     follow(test);
     assert_int_equal(count_blocks(test, COIN_OWN), 1);
-    assert_int_equal(ledger_questions(test->ledger, COIN_OWN, &(struct watch_question){0}, 1), 0);
+    assert_int_equal(ledger_questions(test->ledger, COIN_OWN, &(struct chain_query_question){0}, 1),
+                     0);
     follow(test);
     assert_int_equal(count_blocks(test, COIN_OWN), 2);
 }

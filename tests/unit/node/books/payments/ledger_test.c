@@ -26,14 +26,14 @@ UNIT_TEST(mature_blocks_leave_with_a_reorganisation_during_an_outage, set_up, te
 UNIT_TEST(answer_about_an_earlier_tip_is_asked_again, set_up, tear_down)
 {
     struct test *test = *state;
-    struct watch_question question;
+    struct chain_query_question question;
     const struct hash256 id = id_at(test, 5);
     add(test, 5, id);
-    ledger_set_tip(test->ledger, COIN_AUX, &(struct watch_tip){.id = id, .height = 5});
+    ledger_set_tip(test->ledger, COIN_AUX, &(struct chain_query_tip){.id = id, .height = 5});
     assert_int_equal(ledger_questions(test->ledger, COIN_AUX, &question, 1), 1);
     test->branch = 1;
     ledger_set_tip(test->ledger, COIN_AUX,
-                   &(struct watch_tip){.id = id_at(test, 1000), .height = 1000});
+                   &(struct chain_query_tip){.id = id_at(test, 1000), .height = 1000});
     ledger_receive(test->ledger, COIN_AUX, &(struct ledger_answer){&question, &id, NULL, NULL});
     assert_int_equal(ledger_find(test->ledger, COIN_AUX, &id)->state, BLOCK_IN_CHAIN);
     answer_at(test, 1000);
@@ -80,10 +80,10 @@ UNIT_TEST(times_of_unread_blocks_are_gaps, set_up, tear_down)
 UNIT_TEST(answer_does_not_judge_a_block_that_came_after_the_question, set_up, tear_down)
 {
     struct test *test = *state;
-    struct watch_question question;
+    struct chain_query_question question;
     const struct hash256 id = id_at(test, 5);
     add(test, 5, id);
-    ledger_set_tip(test->ledger, COIN_AUX, &(struct watch_tip){.id = id, .height = 5});
+    ledger_set_tip(test->ledger, COIN_AUX, &(struct chain_query_tip){.id = id, .height = 5});
     assert_int_equal(ledger_questions(test->ledger, COIN_AUX, &question, 1), 1);
     test->branch = 1;
     const struct ledger_block *later = add_three_outputs(test, 5);
@@ -94,7 +94,7 @@ UNIT_TEST(answer_does_not_judge_a_block_that_came_after_the_question, set_up, te
 UNIT_TEST(answer_about_a_block_that_has_left_the_ledger_is_ignored, set_up, tear_down)
 {
     const struct test *test = *state;
-    const struct watch_question question = {.is_by_id = true, .id = {{9}}};
+    const struct chain_query_question question = {.is_by_id = true, .id = {{9}}};
     ledger_receive(test->ledger, COIN_AUX, &(struct ledger_answer){.question = &question});
     assert_null(ledger_find(test->ledger, COIN_AUX, &question.id));
 }
@@ -141,7 +141,7 @@ UNIT_TEST(mature_block_stays_mature_while_the_chain_is_shorter, set_up, tear_dow
 UNIT_TEST(only_a_new_tip_or_a_new_daemon_brings_new_questions, set_up, tear_down)
 {
     struct test *test = *state;
-    struct watch_question question;
+    struct chain_query_question question;
     add_three_outputs(test, 5);
     add(test, 4, id_at(test, 4));
     assert_int_equal(answer_some(test, 5, 1) + answer_some(test, 5, 9), 2);
@@ -155,10 +155,10 @@ UNIT_TEST(only_a_new_tip_or_a_new_daemon_brings_new_questions, set_up, tear_down
 // The daemon reports this tip, and then has no block at any height that it is asked for.
 static void answer_without_a_block(struct test *test, int64_t tip)
 {
-    struct watch_question questions[WATCH_QUESTIONS_MAX];
+    struct chain_query_question questions[CHAIN_QUERY_QUESTIONS_MAX];
     ledger_set_tip(test->ledger, COIN_AUX,
-                   &(struct watch_tip){.id = id_at(test, tip), .height = tip});
-    size_t count = ledger_questions(test->ledger, COIN_AUX, questions, WATCH_QUESTIONS_MAX);
+                   &(struct chain_query_tip){.id = id_at(test, tip), .height = tip});
+    size_t count = ledger_questions(test->ledger, COIN_AUX, questions, CHAIN_QUERY_QUESTIONS_MAX);
     assert_true(count > 0);
     for (size_t i = 0; i < count; i++)
         ledger_receive(test->ledger, COIN_AUX, &(struct ledger_answer){.question = &questions[i]});
@@ -236,7 +236,7 @@ UNIT_TEST(claim_is_unseen_after_the_daemon_has_lacked_it_at_three_tips, set_up, 
         assert_int_equal(test->questions, tip <= 3);
         assert_int_equal(ledger_is_unseen(claim), tip >= 3);
     }
-    const struct watch_question question = {.is_by_id = true, .id = claim->id};
+    const struct chain_query_question question = {.is_by_id = true, .id = claim->id};
     ledger_receive(test->ledger, COIN_AUX,
                    &(struct ledger_answer){.question = &question, .id = &claim->id});
     assert_false(ledger_is_unseen(claim));
@@ -341,10 +341,10 @@ static void count_check(void *count, struct ledger_block *block, enum block_stat
 UNIT_TEST(answer_judges_only_its_height_and_reports_only_finds, set_up, tear_down)
 {
     struct test *test = *state;
-    struct watch_question questions[2];
+    struct chain_query_question questions[2];
     size_t checks = 0;
     const struct ledger_block *low = add_three_outputs(test, 1), *high = add_find(test, 2);
-    ledger_set_tip(test->ledger, COIN_AUX, &(struct watch_tip){.id = high->id, .height = 2});
+    ledger_set_tip(test->ledger, COIN_AUX, &(struct chain_query_tip){.id = high->id, .height = 2});
     assert_int_equal(ledger_questions(test->ledger, COIN_AUX, questions, 2), 2);
     ledger_receive(test->ledger, COIN_AUX,
                    &(struct ledger_answer){&questions[1], &low->id, count_check, &checks});

@@ -155,13 +155,13 @@ static void a_midstate_continues_where_it_was_taken(void **context)
     fill(data, sizeof data, 8);
     for (size_t blocks = 0; blocks <= SIZE_MAX_TESTED / 64; blocks++) {
         for (size_t size = blocks * 64; size <= SIZE_MAX_TESTED; size++) {
-            struct sha256 prefix, rest;
+            struct sha256 prefix, remainder;
             struct hash256 hash, expected = sodium_double(data, size);
             sha256_init(&prefix);
             sha256_update(&prefix, data, blocks * 64);
-            sha256_init_from_midstate(&rest, &prefix.state, blocks);
-            sha256_update(&rest, data + blocks * 64, size - blocks * 64);
-            sha256d_final(&rest, &hash);
+            sha256_init_from_midstate(&remainder, &prefix.state, blocks);
+            sha256_update(&remainder, data + blocks * 64, size - blocks * 64);
+            sha256d_final(&remainder, &hash);
             assert_hash_equal(&hash, &expected);
         }
     }

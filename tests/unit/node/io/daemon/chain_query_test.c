@@ -14,7 +14,7 @@ struct answers {
     struct hash256 ids[HEIGHTS + 1]; // by height
 };
 
-static void on_answered(void *context, const struct watch_question *question,
+static void on_answered(void *context, const struct chain_query_question *question,
                         const struct hash256 *id)
 {
     struct answers *answers = context;
@@ -34,7 +34,7 @@ static void on_block(void *context, const uint8_t *bytes, size_t size, const cha
 
 static bool is_idle(struct harness *harness)
 {
-    return !watch_is_busy(harness->backend);
+    return !chain_query_is_busy(harness->backend);
 }
 
 static void begin(struct harness *harness)
@@ -49,15 +49,15 @@ static void heights_are_asked_for_together_or_one_by_one(void **state)
     for (int kind = BATCH_TAKEN; kind <= BATCH_REFUSED; kind++) {
         struct harness harness;
         struct answers answers = {.count = 0};
-        struct watch_question questions[HEIGHTS + 1];
+        struct chain_query_question questions[HEIGHTS + 1];
         harness_init(&harness, 1);
         fake_daemon_mine(harness.daemons[0], HEIGHTS - 10, 1);
         fake_daemon_settings(harness.daemons[0])->batch = (enum fake_batch)kind;
         begin(&harness);
         for (int64_t i = 0; i <= HEIGHTS; i++)
-            questions[i] = (struct watch_question){.height = i + 1};
-        watch_ask(harness.backend, questions, HEIGHTS + 1,
-                  &(struct watch_events){&answers, on_answered, on_block});
+            questions[i] = (struct chain_query_question){.height = i + 1};
+        chain_query_ask(harness.backend, questions, HEIGHTS + 1,
+                        &(struct chain_query_events){&answers, on_answered, on_block});
         harness_run_until(&harness, is_idle);
         assert_int_equal(answers.count, HEIGHTS + 1);
         assert_int_equal(answers.unknown, 1); // above the tip
@@ -74,15 +74,15 @@ static void daemon_reports_which_blocks_it_has(void **state)
     (void)state;
     struct harness harness;
     struct answers answers = {.count = 0};
-    struct watch_tip tip;
+    struct chain_query_tip tip;
     harness_init(&harness, 1);
     begin(&harness);
-    assert_true(watch_tip(harness.backend, &tip));
+    assert_true(chain_query_tip(harness.backend, &tip));
     assert_int_equal(tip.height, 10);
-    const struct watch_question questions[] = {{.is_by_id = true, .id = tip.id},
-                                               {.is_by_id = true, .id = {{7}}}};
-    watch_ask(harness.backend, questions, 2,
-              &(struct watch_events){&answers, on_answered, on_block});
+    const struct chain_query_question questions[] = {{.is_by_id = true, .id = tip.id},
+                                                     {.is_by_id = true, .id = {{7}}}};
+    chain_query_ask(harness.backend, questions, 2,
+                    &(struct chain_query_events){&answers, on_answered, on_block});
     harness_run_until(&harness, is_idle);
     assert_int_equal(answers.count, 2);
     assert_int_equal(answers.unknown, 1);
@@ -97,15 +97,15 @@ static bool is_refused(struct harness *harness)
 
 static bool is_on_long_chain(struct harness *harness)
 {
-    struct watch_tip tip;
-    return watch_tip(harness->backend, &tip) && tip.height == HEIGHTS;
+    struct chain_query_tip tip;
+    return chain_query_tip(harness->backend, &tip) && tip.height == HEIGHTS;
 }
 
 static bool is_on_short_chain(struct harness *harness)
 {
-    struct watch_tip tip;
+    struct chain_query_tip tip;
     assert_false(is_on_long_chain(harness));
-    return watch_tip(harness->backend, &tip);
+    return chain_query_tip(harness->backend, &tip);
 }
 
 // Both daemons have the anchor. Then the first one has a longer chain without it.
@@ -128,8 +128,8 @@ static void daemon_that_loses_the_anchor_is_refused_with_its_answers_and_its_tip
         struct harness harness;
         struct answers answers = {.count = 0};
         begin_with_swap(&harness, (enum fake_batch)kind);
-        watch_ask(harness.backend, &(struct watch_question){.height = 7}, 1,
-                  &(struct watch_events){&answers, on_answered, on_block});
+        chain_query_ask(harness.backend, &(struct chain_query_question){.height = 7}, 1,
+                        &(struct chain_query_events){&answers, on_answered, on_block});
         harness_run_until(&harness, is_idle);
         assert_int_equal(answers.count, 0);
         assert_false(is_on_long_chain(&harness));
@@ -161,15 +161,15 @@ static void only_an_error_reply_counts_as_a_refusal_of_a_block(void **state)
     (void)state;
     struct harness harness;
     struct answers answers = {.count = 0};
-    const struct watch_events events = {&answers, on_answered, on_block};
+    const struct chain_query_events events = {&answers, on_answered, on_block};
     const struct hash256 id = {{7}};
     harness_init(&harness, 1);
     begin(&harness);
-    watch_request_block(harness.backend, 0, &id, &events);
+    chain_query_request_block(harness.backend, 0, &id, &events);
     harness_run_until(&harness, is_idle);
     assert_int_equal(answers.refusals, 1);
     harness_kill(&harness, 0);
-    watch_request_block(harness.backend, 0, &id, &events);
+    chain_query_request_block(harness.backend, 0, &id, &events);
     harness_run_until(&harness, is_idle);
     assert_int_equal(answers.refusals, 1);
     harness_clear(&harness);

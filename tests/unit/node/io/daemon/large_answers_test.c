@@ -60,7 +60,7 @@ static void on_block(void *context, const uint8_t *bytes, size_t size, const cha
 
 static bool is_idle(struct harness *harness)
 {
-    return !watch_is_busy(harness->backend);
+    return !chain_query_is_busy(harness->backend);
 }
 
 static void block_is_read_as_far_as_its_coinbase_can_reach(void **state)
@@ -70,8 +70,9 @@ static void block_is_read_as_far_as_its_coinbase_can_reach(void **state)
     struct buffer body;
     size_t size = 0;
     begin(&harness, &body, "getblock", "{\"result\":\"", "\",\"error\":null,\"id\":1}");
-    watch_request_block(harness.backend, 0, &(struct hash256){{7}},
-                        &(struct watch_events){.context = &size, .block_arrived = on_block});
+    chain_query_request_block(
+        harness.backend, 0, &(struct hash256){{7}},
+        &(struct chain_query_events){.context = &size, .block_arrived = on_block});
     harness_run_until(&harness, is_idle);
     assert_int_equal(size, BLOCK_PAYOUTS_SIZE_MAX);
     harness_clear(&harness);

@@ -354,10 +354,10 @@ static void connection_can_end_during_a_handshake(void **state)
     }
 }
 
-static struct net_rest answer_late(void *connection)
+static struct net_pause answer_late(void *connection)
 {
     tls_stream_write(connection, "late", 4);
-    return (struct net_rest){.ms = 0};
+    return (struct net_pause){.ms = 0};
 }
 
 static void echo_then_defer(void *context, struct net_connection *connection, const uint8_t *data,

@@ -24,17 +24,17 @@ struct crowd {
     size_t turn_begun, turn_most; // of bytes and ends
     size_t batches;
     struct net_connection *unanswered; // until the batch ends
-    struct net_rest rest;
+    struct net_pause pause;
 };
 
-static struct net_rest on_batch_ended(void *context)
+static struct net_pause on_batch_ended(void *context)
 {
     struct crowd *crowd = context;
     crowd->batches++;
     if (crowd->unanswered != NULL)
         net_connection_write(crowd->unanswered, "!", 1);
     crowd->unanswered = NULL;
-    return crowd->rest;
+    return crowd->pause;
 }
 
 static void on_received(void *context, struct net_connection *connection, const uint8_t *data,
@@ -173,12 +173,12 @@ static void next_batch_follows_the_rest_that_the_owner_wants(void **state)
     assert_false(net_turn_after_batch(crowd.pair.loop, on_batch_ended, &crowd));
     for (size_t i = 0; i < CLIENTS; i++)
         net_connection_prefer(crowd.connections[i]);
-    crowd.rest.ms = 20;
+    crowd.pause.ms = 20;
     int64_t begun_ms = net_loop_now(crowd.pair.loop).mono.ms;
     send_and_run(&crowd, 1);
     send_and_run(&crowd, 1);
     assert_in_range(crowd.batches, 2, CLIENTS / 4);
-    assert_true(net_loop_now(crowd.pair.loop).mono.ms >= begun_ms + crowd.rest.ms);
+    assert_true(net_loop_now(crowd.pair.loop).mono.ms >= begun_ms + crowd.pause.ms);
     close_crowd(&crowd);
 }
 
@@ -189,12 +189,12 @@ static void backlog_waits_for_urgent_work_of_the_owner(void **state)
     open_crowd(&crowd, true);
     for (size_t i = 0; i < CLIENTS; i++)
         net_connection_prefer(crowd.connections[i]);
-    crowd.rest.least_ms = 10;
+    crowd.pause.least_ms = 10;
     int64_t begun_ms = net_loop_now(crowd.pair.loop).mono.ms;
     send_and_run(&crowd, 1000);
     assert_true(crowd.batches > 3);
     assert_true(net_loop_now(crowd.pair.loop).mono.ms >=
-                begun_ms + 2 * (int64_t)crowd.rest.least_ms);
+                begun_ms + 2 * (int64_t)crowd.pause.least_ms);
     close_crowd(&crowd);
 }
 

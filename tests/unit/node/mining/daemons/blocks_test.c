@@ -70,10 +70,10 @@ static void block_that_a_daemon_has_lost_goes_to_it_again(void **state)
     // The daemon's chain ends below the block. The second answer comes before the result.
     for (int i = 0; i < 2; i++) {
         struct ledger *ledger = fixture->node.books.ledger;
-        struct watch_question question;
+        struct chain_query_question question;
         ledger_set_tip(
             ledger, COIN_OWN,
-            &(struct watch_tip){.id = {{(uint8_t)(1 + i)}}, .height = block->height - 1});
+            &(struct chain_query_tip){.id = {{(uint8_t)(1 + i)}}, .height = block->height - 1});
         assert_int_equal(ledger_questions(ledger, COIN_OWN, &question, 1), 1);
         chain_reader_answered(&fixture->node.mining.coins[COIN_OWN].blocks.reader, &question, NULL);
         assert_int_equal(block->state, BLOCK_IN_CHAIN);
@@ -86,8 +86,9 @@ static void block_is_not_submitted_again_during_its_first_submission(void **stat
     struct node_fixture *fixture = *state;
     struct ledger *ledger = fixture->node.books.ledger;
     const struct ledger_block *block = keep_block(fixture);
-    struct watch_question question;
-    ledger_set_tip(ledger, COIN_OWN, &(struct watch_tip){.id = {{1}}, .height = block->height - 1});
+    struct chain_query_question question;
+    ledger_set_tip(ledger, COIN_OWN,
+                   &(struct chain_query_tip){.id = {{1}}, .height = block->height - 1});
     assert_int_equal(ledger_questions(ledger, COIN_OWN, &question, 1), 1);
     chain_reader_answered(&fixture->node.mining.coins[COIN_OWN].blocks.reader, &question, NULL);
     assert_int_equal(submissions(fixture), 0);
@@ -246,10 +247,10 @@ static void result_of_a_block_of_a_peer_is_only_logged_and_a_good_one_is_no_warn
     end_observing(fixture, observed);
 }
 
-static uint64_t count_measured(const struct metrics_histogram *times)
+static uint64_t count_measured(const struct prometheus_histogram *times)
 {
     uint64_t count = 0;
-    for (size_t i = 0; i <= METRICS_BOUNDS_COUNT; i++)
+    for (size_t i = 0; i <= PROMETHEUS_BOUNDS_COUNT; i++)
         count += times->counts[i];
     return count;
 }
@@ -257,7 +258,7 @@ static uint64_t count_measured(const struct metrics_histogram *times)
 static void time_to_the_first_answer_of_a_daemon_is_measured_once(void **state)
 {
     struct node_fixture *fixture = *state;
-    const struct metrics_histogram *times =
+    const struct prometheus_histogram *times =
         &fixture->node.mining.coins[COIN_OWN].blocks.stopwatch->stages[STAGE_BLOCK];
     for (int i = 0; i < 2; i++) {
         struct ledger_block *block = keep_block(fixture);
@@ -277,13 +278,13 @@ static void time_to_the_first_answer_of_a_daemon_is_measured_once(void **state)
 static void place_above_chain(struct node_fixture *fixture, const struct ledger_block *block)
 {
     struct ledger *ledger = fixture->node.books.ledger;
-    struct watch_question questions[WATCH_QUESTIONS_MAX];
+    struct chain_query_question questions[CHAIN_QUERY_QUESTIONS_MAX];
     ledger_set_tip(ledger, COIN_OWN, NULL);
     ledger_set_tip(ledger, COIN_OWN,
-                   &(struct watch_tip){.id = {{1}}, .height = block->height + 200});
-    ledger_questions(ledger, COIN_OWN, questions, WATCH_QUESTIONS_MAX);
+                   &(struct chain_query_tip){.id = {{1}}, .height = block->height + 200});
+    ledger_questions(ledger, COIN_OWN, questions, CHAIN_QUERY_QUESTIONS_MAX);
     chain_reader_answered(&fixture->node.mining.coins[COIN_OWN].blocks.reader,
-                          &(struct watch_question){.height = block->height}, NULL);
+                          &(struct chain_query_question){.height = block->height}, NULL);
 }
 
 static void bytes_stay_until_the_daemon_has_shown_a_final_state(void **state)

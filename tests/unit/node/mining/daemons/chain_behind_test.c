@@ -11,23 +11,23 @@
 struct look {
     enum coin coin;
     struct block_template newest;
-    struct chain_lag lag;
+    struct chain_behind behind;
     bool is_tip_handed;
 };
 
 // The pool claims to be on Litecoin's main chain.
-static enum lag_state judge(struct node_fixture *fixture, struct look *look, int64_t minute)
+static enum behind_state judge(struct node_fixture *fixture, struct look *look, int64_t minute)
 {
     struct idle_node *node = &fixture->node;
     struct pool pool = fixture->pool;
     struct node_core core = node->core;
     pool.chain = chain_params_by_name("litecoin");
     core.pool = &pool;
-    const struct lag_evidence evidence = {
+    const struct behind_evidence evidence = {
         &core,      node->books.ledger, node->mining.coins[COIN_OWN].daemons.backend,
         look->coin, &look->newest,      look->is_tip_handed};
-    chain_lag_judge(&look->lag, &evidence, (struct now){.mono = {minute * MINUTE_MS}});
-    return look->lag.state;
+    chain_behind_judge(&look->behind, &evidence, (struct now){.mono = {minute * MINUTE_MS}});
+    return look->behind.state;
 }
 
 static void headers_below_the_usual_difficulty_do_not_lead(void **state)
@@ -37,30 +37,30 @@ static void headers_below_the_usual_difficulty_do_not_lead(void **state)
     struct header_node *tip = (struct header_node *)(uintptr_t)header_chain_best(headers);
     struct look look = {.newest = {.prev = tip->id, .height = tip->height + 1}};
     node_fixture_add_blocks(fixture, 6);
-    assert_int_equal(judge(fixture, &look, 0), LAG_SUSPECTED);
-    assert_int_equal(judge(fixture, &look, 60), LAG_SUSPECTED); // the daemon has not been asked
-    tip->usual_bits = 0x1d00ffff;                               // as on testnet4
-    assert_int_equal(judge(fixture, &look, 60), LAG_NONE);
+    assert_int_equal(judge(fixture, &look, 0), BEHIND_SUSPECTED);
+    assert_int_equal(judge(fixture, &look, 60), BEHIND_SUSPECTED); // the daemon has not been asked
+    tip->usual_bits = 0x1d00ffff;                                  // as on testnet4
+    assert_int_equal(judge(fixture, &look, 60), BEHIND_NO);
 }
 
 static void auxiliary_daemon_is_behind_after_twenty_minutes_without_any_share(void **state)
 {
     struct look look = {.coin = COIN_AUX,
                         .newest = {.prev = {{1}}, .time = 1360, .min_time = 1000}};
-    assert_int_equal(judge(*state, &look, 0), LAG_UNKNOWN);
-    assert_int_equal(judge(*state, &look, 19), LAG_UNKNOWN);
-    assert_int_equal(judge(*state, &look, 20), LAG_BEHIND);
+    assert_int_equal(judge(*state, &look, 0), BEHIND_UNKNOWN);
+    assert_int_equal(judge(*state, &look, 19), BEHIND_UNKNOWN);
+    assert_int_equal(judge(*state, &look, 20), BEHIND_PROVEN);
     look.newest.prev.bytes[0]++;
-    assert_int_equal(judge(*state, &look, 30), LAG_NONE);
-    assert_int_equal(judge(*state, &look, 49), LAG_NONE);
-    assert_int_equal(judge(*state, &look, 50), LAG_BEHIND);
+    assert_int_equal(judge(*state, &look, 30), BEHIND_NO);
+    assert_int_equal(judge(*state, &look, 49), BEHIND_NO);
+    assert_int_equal(judge(*state, &look, 50), BEHIND_PROVEN);
 }
 
 static void old_auxiliary_tip_counts_from_before_the_start(void **state)
 {
     struct look look = {.coin = COIN_AUX,
                         .newest = {.prev = {{1}}, .time = 3400, .min_time = 1000}};
-    assert_int_equal(judge(*state, &look, 0), LAG_BEHIND);
+    assert_int_equal(judge(*state, &look, 0), BEHIND_PROVEN);
 }
 
 static void block_of_a_borrower_is_no_sign_of_life(void **state)
@@ -71,7 +71,7 @@ static void block_of_a_borrower_is_no_sign_of_life(void **state)
     judge(*state, &look, 0);
     look.newest.prev.bytes[0]++;
     judge(*state, &look, 10);
-    assert_int_equal(judge(*state, &look, 20), LAG_BEHIND);
+    assert_int_equal(judge(*state, &look, 20), BEHIND_PROVEN);
 }
 
 #define LAG_TEST(name)                                                                             \

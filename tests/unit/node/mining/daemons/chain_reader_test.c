@@ -32,8 +32,8 @@ struct backend {
     uint64_t arrivals;
     // The open request
     bool is_busy;
-    struct watch_events events;
-    struct watch_question questions[WATCH_QUESTIONS_MAX];
+    struct chain_query_events events;
+    struct chain_query_question questions[CHAIN_QUERY_QUESTIONS_MAX];
     size_t count; // 0: it is for a block
     size_t daemon;
     int64_t height;
@@ -66,9 +66,9 @@ static struct hash256 id_at(int64_t height)
     return (struct hash256){{(uint8_t)height, (uint8_t)(height >> 8)}};
 }
 
-bool watch_tip(const struct backend *backend, struct watch_tip *tip)
+bool chain_query_tip(const struct backend *backend, struct chain_query_tip *tip)
 {
-    *tip = (struct watch_tip){.id = id_at(backend->tip), .height = backend->tip};
+    *tip = (struct chain_query_tip){.id = id_at(backend->tip), .height = backend->tip};
     return backend->tip > 0;
 }
 
@@ -78,13 +78,13 @@ const struct refused_branches *backend_refused_branches(struct backend *backend)
     return NULL;
 }
 
-bool watch_is_busy(const struct backend *backend)
+bool chain_query_is_busy(const struct backend *backend)
 {
     return backend->is_busy;
 }
 
-void watch_ask(struct backend *backend, const struct watch_question *questions, size_t count,
-               const struct watch_events *events)
+void chain_query_ask(struct backend *backend, const struct chain_query_question *questions,
+                     size_t count, const struct chain_query_events *events)
 {
     assert_true(!backend->is_busy && count > 0);
     memcpy(backend->questions, questions, count * sizeof(*questions));
@@ -93,8 +93,8 @@ void watch_ask(struct backend *backend, const struct watch_question *questions, 
     backend->is_busy = true;
 }
 
-void watch_request_block(struct backend *backend, size_t daemon, const struct hash256 *id,
-                         const struct watch_events *events)
+void chain_query_request_block(struct backend *backend, size_t daemon, const struct hash256 *id,
+                               const struct chain_query_events *events)
 {
     assert_false(backend->is_busy);
     backend->count = 0;
@@ -104,7 +104,7 @@ void watch_request_block(struct backend *backend, size_t daemon, const struct ha
     backend->is_busy = true;
 }
 
-bool watch_choose_daemon(const struct backend *backend, unsigned excluded, size_t *daemon)
+bool chain_query_choose_daemon(const struct backend *backend, unsigned excluded, size_t *daemon)
 {
     unsigned usable = backend->working & ~excluded;
     if (usable != 0 && (usable >> *daemon & 1) == 0)
@@ -112,7 +112,7 @@ bool watch_choose_daemon(const struct backend *backend, unsigned excluded, size_
     return usable != 0;
 }
 
-uint64_t watch_arrivals(const struct backend *backend)
+uint64_t chain_query_arrivals(const struct backend *backend)
 {
     return backend->arrivals;
 }
@@ -183,7 +183,7 @@ static void answer(struct test *test, size_t count, int64_t tip)
     assert_true(backend->is_busy && count <= backend->count);
     backend->is_busy = false;
     for (size_t i = 0; i < count; i++) {
-        const struct watch_question *question = &backend->questions[i];
+        const struct chain_query_question *question = &backend->questions[i];
         const struct hash256 id = id_at(question->height);
         backend->events.answered(backend->events.context, question,
                                  !question->is_by_id && question->height <= tip ? &id : NULL);
@@ -390,7 +390,7 @@ static void finish_scan(struct test *test)
     uint8_t bytes[HEADER_SIZE];
     const int64_t tip = test->backend.tip;
     ledger_set_tip(test->books.ledger, COIN_AUX,
-                   &(struct watch_tip){.id = id_at(tip), .height = tip});
+                   &(struct chain_query_tip){.id = id_at(tip), .height = tip});
     for (int64_t height = 1; height <= tip; height++) {
         make_header(height, bytes);
         ledger_scan_block(test->books.ledger, COIN_AUX, bytes, sizeof(bytes));

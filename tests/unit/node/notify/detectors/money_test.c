@@ -5,7 +5,7 @@
 
 struct fixture {
     struct farm farm;
-    struct watch_money *watch;
+    struct detector_money *detector;
 };
 
 static int set_up(void **state)
@@ -20,7 +20,7 @@ static int set_up(void **state)
                                                                  .sats = 1000};
     }
     farm->payments_count = farm->blocks_count = 2; // history
-    fixture->watch = watch_money_new(&farm->env, farm_happened, farm);
+    fixture->detector = detector_money_new(&farm->env, farm_happened, farm);
     *state = fixture;
     return 0;
 }
@@ -28,7 +28,7 @@ static int set_up(void **state)
 static int tear_down(void **state)
 {
     struct fixture *fixture = *state;
-    watch_money_free(fixture->watch);
+    detector_money_free(fixture->detector);
     maker_env_clear(&fixture->farm.env);
     free(fixture);
     return 0;
@@ -39,7 +39,7 @@ static void pass(struct fixture *fixture, int64_t ms)
     for (int64_t passed = 0; passed < ms; passed += MINUTE_MS) {
         farm_pass(&fixture->farm, MINUTE_MS);
         const struct look look = farm_look(&fixture->farm);
-        watch_money_look(fixture->watch, &look, 3600);
+        detector_money_look(fixture->detector, &look, 3600);
     }
 }
 
@@ -49,11 +49,11 @@ static void restart(struct fixture *fixture)
     struct buffer saved;
     buffer_init(&saved, 10000);
     struct codec codec = codec_writer(CODEC_PACKED, &saved);
-    watch_money_save(fixture->watch, &codec);
-    watch_money_free(fixture->watch);
-    fixture->watch = watch_money_new(&fixture->farm.env, farm_happened, &fixture->farm);
+    detector_money_save(fixture->detector, &codec);
+    detector_money_free(fixture->detector);
+    fixture->detector = detector_money_new(&fixture->farm.env, farm_happened, &fixture->farm);
     codec = codec_reader(CODEC_PACKED, saved.data, saved.size);
-    watch_money_load(fixture->watch, &codec);
+    detector_money_load(fixture->detector, &codec);
     assert_true(codec_is_done(&codec));
     buffer_clear(&saved);
 }
@@ -101,7 +101,7 @@ static void late_payment_is_news_unless_it_is_history_or_from_before_a_restore(v
     add_payment(fixture, 50);
     add_payment(fixture, 150);
     farm_expect(farm, "payment", 1);
-    paid_marks_doubt_up_to(watch_money_marks(fixture->watch, COIN_OWN), INT64_MAX);
+    paid_marks_doubt_up_to(detector_money_marks(fixture->detector, COIN_OWN), INT64_MAX);
     pass(fixture, MINUTE_MS);
     add_payment(fixture, 160);
     farm_expect(farm, "restored_payments", 1);
@@ -112,7 +112,7 @@ static void late_payment_is_news_unless_it_is_history_or_from_before_a_restore(v
 static void payment_whose_mark_has_given_way_is_history(void **state)
 {
     struct fixture *fixture = *state;
-    struct paid_marks *marks = watch_money_marks(fixture->watch, COIN_OWN);
+    struct paid_marks *marks = detector_money_marks(fixture->detector, COIN_OWN);
     pass(fixture, MINUTE_MS);
     add_payment(fixture, 200);
     for (int64_t i = 0; i < PAID_MARKS_MAX; i++)
@@ -201,17 +201,17 @@ static void payments_and_summary_have_all_addresses_of_a_full_book(void **state)
     struct farm *farm = &((struct fixture *)*state)->farm;
     static struct site_news news;
     farm->site_addresses = 4096; // as many as the book of miners holds
-    struct watch_money *watch = watch_money_new(&farm->env, site_happened, &news);
+    struct detector_money *detector = detector_money_new(&farm->env, site_happened, &news);
     for (int i = 0; i < 2; i++) {
         const struct look look = farm_look(farm);
-        watch_money_look(watch, &look, 0);
+        detector_money_look(detector, &look, 0);
         farm_pass(farm, 12 * HOUR_MS);
     }
     assert_non_null(strstr(news.payment.text, "To 4096 addresses, from blocks 1 to 2."));
     assert_int_equal(news.payment.sats, 8192000);
     assert_string_equal(news.summary.title, "4096 of 4096 workers mining");
     assert_non_null(strstr(news.summary.text, "0.08192 BTC in 8192 payments"));
-    watch_money_free(watch);
+    detector_money_free(detector);
 }
 
 static void look_once(struct fixture *fixture)
@@ -236,19 +236,19 @@ static void state_is_saved_after_each_change_and_only_then(void **state)
     farm->clock = &(struct book_clock){.is_confirmed = false};
     farm->is_ledger_behind = true;
     look_once(fixture); // the other coin begins
-    assert_true(watch_money_has_changed(fixture->watch));
+    assert_true(detector_money_has_changed(fixture->detector));
     farm->clock = NULL;
     look_once(fixture); // the day of the summary is noted
     look_once(fixture);
-    assert_true(watch_money_has_changed(fixture->watch));
+    assert_true(detector_money_has_changed(fixture->detector));
     farm->is_ledger_behind = false;
     for (int i = 0; i < 3; i++) {
         farm->blocks_count += i == 1;
         farm->payments_count += i == 2;
         look_once(fixture);
-        assert_true(watch_money_has_changed(fixture->watch));
+        assert_true(detector_money_has_changed(fixture->detector));
         look_once(fixture);
-        assert_false(watch_money_has_changed(fixture->watch));
+        assert_false(detector_money_has_changed(fixture->detector));
     }
 }
 
@@ -326,7 +326,7 @@ static size_t saved_size(struct fixture *fixture)
     struct buffer saved;
     buffer_init_fixed(&saved, bytes, sizeof(bytes));
     struct codec codec = codec_writer(CODEC_PACKED, &saved);
-    watch_money_save(fixture->watch, &codec);
+    detector_money_save(fixture->detector, &codec);
     return saved.size;
 }
 
@@ -342,7 +342,7 @@ static void only_known_addresses_with_payments_are_saved(void **state)
     fixture->farm.other_miner = &(struct view_miner){.workers_mining = 0};
     look_once(fixture);
     assert_int_equal(saved_size(fixture), empty);
-    watch_money_free(NULL);
+    detector_money_free(NULL);
 }
 
 int main(void)

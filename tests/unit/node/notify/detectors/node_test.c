@@ -2,31 +2,31 @@
 #include "node/notify/detectors/node.h"
 #include "tests/unit/node/notify/small_farm.h"
 
-static void pass(struct farm *farm, struct watch_node *watch, int64_t ms)
+static void pass(struct farm *farm, struct detector_node *detector, int64_t ms)
 {
     for (int64_t passed = 0; passed < ms; passed += 10000) {
         farm_pass(farm, 10000);
         const struct look look = farm_look(farm);
-        watch_node_look(watch, &look);
+        detector_node_look(detector, &look);
     }
 }
 
-static void pass_with(struct farm *farm, struct watch_node *watch,
+static void pass_with(struct farm *farm, struct detector_node *detector,
                       const struct view_problem *problem, int64_t ms)
 {
     farm->problems[0] = problem;
-    pass(farm, watch, ms);
+    pass(farm, detector, ms);
 }
 
-static void restart(struct farm *farm, struct watch_node *watch)
+static void restart(struct farm *farm, struct detector_node *detector)
 {
     struct buffer saved;
     buffer_init(&saved, 10000);
     struct codec codec = codec_writer(CODEC_PACKED, &saved);
-    watch_node_save(watch, &codec);
-    *watch = (struct watch_node){.happened = farm_happened, .context = farm};
+    detector_node_save(detector, &codec);
+    *detector = (struct detector_node){.happened = farm_happened, .context = farm};
     codec = codec_reader(CODEC_PACKED, saved.data, saved.size);
-    watch_node_load(watch, &codec, farm->now);
+    detector_node_load(detector, &codec, farm->now);
     assert_true(codec_is_done(&codec));
     buffer_clear(&saved);
 }
@@ -40,24 +40,24 @@ static void lasting_problem_is_reported_with_its_effects(void **state)
 {
     (void)state;
     struct farm farm;
-    struct watch_node watch = {.happened = farm_happened, .context = &farm};
+    struct detector_node detector = {.happened = farm_happened, .context = &farm};
     farm_open(&farm, 1);
     farm.problems[0] = &no_daemon;
-    pass(&farm, &watch, 50000);
+    pass(&farm, &detector, 50000);
     farm.problems[0] = NULL; // a restart of the daemon
-    pass(&farm, &watch, HOUR_MS);
+    pass(&farm, &detector, HOUR_MS);
     assert_int_equal(farm.events_count, 0);
     farm.problems[0] = &no_daemon;
     farm.problems[1] = &paused;
-    pass(&farm, &watch, HOUR_MS);
+    pass(&farm, &detector, HOUR_MS);
     assert_string_equal(farm.events[0].text, "No daemon 1.5.");
     assert_string_equal(farm.events[0].advice, "Repair it. Paused 1.5.");
     farm_expect(&farm, "problem", 1);
     farm.problems[0] = farm.problems[1] = NULL;
-    pass(&farm, &watch, HOUR_MS);
+    pass(&farm, &detector, HOUR_MS);
     assert_int_equal(farm.events[0].first.until.ms - farm.events[0].first.since.ms, HOUR_MS);
     farm_expect(&farm, "solved", 1);
-    assert_int_equal(watch.count, 0);
+    assert_int_equal(detector.count, 0);
     maker_env_clear(&farm.env);
 }
 
@@ -65,16 +65,16 @@ static void restart_does_not_repeat_a_problem(void **state)
 {
     (void)state;
     struct farm farm;
-    struct watch_node watch = {.happened = farm_happened, .context = &farm};
+    struct detector_node detector = {.happened = farm_happened, .context = &farm};
     farm_open(&farm, 1);
     farm.problems[0] = &no_daemon;
-    pass(&farm, &watch, HOUR_MS);
+    pass(&farm, &detector, HOUR_MS);
     farm_expect(&farm, "problem", 1);
-    restart(&farm, &watch);
-    pass(&farm, &watch, HOUR_MS);
+    restart(&farm, &detector);
+    pass(&farm, &detector, HOUR_MS);
     assert_int_equal(farm.events_count, 0);
     farm.problems[0] = NULL;
-    pass(&farm, &watch, HOUR_MS);
+    pass(&farm, &detector, HOUR_MS);
     farm_expect(&farm, "solved", 1);
     maker_env_clear(&farm.env);
 }
@@ -83,20 +83,20 @@ static void end_has_the_text_that_was_sent_also_after_a_restart(void **state)
 {
     (void)state;
     struct farm farm;
-    struct watch_node watch = {.happened = farm_happened, .context = &farm};
+    struct detector_node detector = {.happened = farm_happened, .context = &farm};
     struct view_problem problem = {
         .kind = PROBLEM_NETWORK, .text = "The node searches.", .advice = ""};
     farm_open(&farm, 1);
-    pass_with(&farm, &watch, &problem, 10000);
+    pass_with(&farm, &detector, &problem, 10000);
     problem.text = "DHT not reachable.";
-    pass_with(&farm, &watch, &problem, HOUR_MS);
+    pass_with(&farm, &detector, &problem, HOUR_MS);
     assert_string_equal(farm.events[0].text, "DHT not reachable.");
     farm_expect(&farm, "problem", 1);
     problem.text = "The node is syncing.";
-    pass_with(&farm, &watch, &problem, MINUTE_MS);
-    restart(&farm, &watch);
-    pass_with(&farm, &watch, &problem, MINUTE_MS);
-    pass_with(&farm, &watch, NULL, HOUR_MS);
+    pass_with(&farm, &detector, &problem, MINUTE_MS);
+    restart(&farm, &detector);
+    pass_with(&farm, &detector, &problem, MINUTE_MS);
+    pass_with(&farm, &detector, NULL, HOUR_MS);
     assert_string_equal(farm.events[0].text, "DHT not reachable.");
     farm_expect(&farm, "solved", 1);
     maker_env_clear(&farm.env);
@@ -106,25 +106,25 @@ static void urgent_problem_is_reported_at_once_and_not_again_while_it_comes_and_
 {
     (void)state;
     struct farm farm;
-    struct watch_node watch = {.happened = farm_happened, .context = &farm};
+    struct detector_node detector = {.happened = farm_happened, .context = &farm};
     const struct view_problem urgent = {
         .kind = PROBLEM_SHARE_REFUSED, .text = "Refused.", .advice = ""};
     farm_open(&farm, 1);
     farm.is_unchecked = true;
-    pass_with(&farm, &watch, NULL, HOUR_MS);
+    pass_with(&farm, &detector, NULL, HOUR_MS);
     farm.is_unchecked = false;
     assert_int_equal(farm.events_count, 0);
-    pass_with(&farm, &watch, &urgent, 10000);
+    pass_with(&farm, &detector, &urgent, 10000);
     farm_expect(&farm, "problem", 1);
     for (int i = 0; i < 10; i++) {
-        pass_with(&farm, &watch, NULL, 30000);
-        pass_with(&farm, &watch, &urgent, 10000);
+        pass_with(&farm, &detector, NULL, 30000);
+        pass_with(&farm, &detector, &urgent, 10000);
     }
     farm.is_unchecked = true;
-    pass_with(&farm, &watch, NULL, HOUR_MS);
+    pass_with(&farm, &detector, NULL, HOUR_MS);
     farm.is_unchecked = false;
     assert_int_equal(farm.events_count, 0);
-    pass_with(&farm, &watch, NULL, HOUR_MS);
+    pass_with(&farm, &detector, NULL, HOUR_MS);
     farm_expect(&farm, "solved", 1);
     maker_env_clear(&farm.env);
 }
@@ -133,15 +133,15 @@ static void intended_problem_and_pause_after_refused_work_are_no_news(void **sta
 {
     (void)state;
     struct farm farm;
-    struct watch_node watch = {.happened = farm_happened, .context = &farm};
+    struct detector_node detector = {.happened = farm_happened, .context = &farm};
     struct view_problem problem = {
         .kind = PROBLEM_DRAINED, .is_intended = true, .text = "Drained.", .advice = ""};
     farm_open(&farm, 1);
-    pass_with(&farm, &watch, &problem, HOUR_MS);
+    pass_with(&farm, &detector, &problem, HOUR_MS);
     assert_int_equal(farm.events_count, 0);
     problem = (struct view_problem){.kind = PROBLEM_WORK_REFUSED, .text = "Refused.", .advice = ""};
     farm.problems[1] = &paused;
-    pass(&farm, &watch, HOUR_MS);
+    pass(&farm, &detector, HOUR_MS);
     farm_expect(&farm, "problem", 1);
     maker_env_clear(&farm.env);
 }
@@ -150,7 +150,7 @@ static void fall_back_is_news_unless_the_message_of_its_cause_has_named_it(void 
 {
     (void)state;
     struct farm farm;
-    struct watch_node watch = {.happened = farm_happened, .context = &farm};
+    struct detector_node detector = {.happened = farm_happened, .context = &farm};
     const struct view_problem cause = {.kind = PROBLEM_WORK_REFUSED,
                                        .names_upstream = true,
                                        .text = "Refused, so they work for a.",
@@ -159,13 +159,13 @@ static void fall_back_is_news_unless_the_message_of_its_cause_has_named_it(void 
         .kind = PROBLEM_UPSTREAM, .text = "Miners work for a.", .advice = ""};
     farm_open(&farm, 1);
     farm.problems[1] = &effect;
-    pass_with(&farm, &watch, &cause, HOUR_MS);
+    pass_with(&farm, &detector, &cause, HOUR_MS);
     farm_expect(&farm, "problem", 1);
     farm.problems[1] = NULL;
-    pass(&farm, &watch, HOUR_MS);
+    pass(&farm, &detector, HOUR_MS);
     farm_expect(&farm, "solved", 1);
     farm.problems[1] = &effect;
-    pass(&farm, &watch, HOUR_MS);
+    pass(&farm, &detector, HOUR_MS);
     farm_expect(&farm, "problem", 1);
     maker_env_clear(&farm.env);
 }
@@ -174,15 +174,15 @@ static void long_advice_is_kept_whole(void **state)
 {
     (void)state;
     struct farm farm;
-    struct watch_node watch = {.happened = farm_happened, .context = &farm};
+    struct detector_node detector = {.happened = farm_happened, .context = &farm};
     char advice[900] = "";
     memset(advice, 'a', sizeof(advice) - 1);
     const struct view_problem problem = {
         .kind = PROBLEM_NETWORK, .text = "Alone.", .advice = advice};
     farm_open(&farm, 1);
-    pass_with(&farm, &watch, &problem, HOUR_MS);
-    restart(&farm, &watch);
-    assert_string_equal(watch.problems[0].advice, advice);
+    pass_with(&farm, &detector, &problem, HOUR_MS);
+    restart(&farm, &detector);
+    assert_string_equal(detector.problems[0].advice, advice);
     maker_env_clear(&farm.env);
 }
 
@@ -190,32 +190,32 @@ static void each_further_incident_is_reported_once_and_at_most_one_a_minute(void
 {
     (void)state;
     struct farm farm;
-    struct watch_node watch = {.happened = farm_happened, .context = &farm};
+    struct detector_node detector = {.happened = farm_happened, .context = &farm};
     struct view_problem block = {.kind = PROBLEM_BLOCK_REJECTED, .text = "First.", .advice = ""};
     farm_open(&farm, 1);
     block.happened_at = farm.now.wall;
-    pass_with(&farm, &watch, &block, HOUR_MS);
+    pass_with(&farm, &detector, &block, HOUR_MS);
     farm_expect(&farm, "problem", 1);
     block.text = "Second.";
     block.happened_at = farm.now.wall;
-    pass(&farm, &watch, 10000);
+    pass(&farm, &detector, 10000);
     assert_string_equal(farm.events[0].text, "Second.");
     farm_expect(&farm, "problem", 1);
     block.happened_at = farm.now.wall;
-    pass(&farm, &watch, 50000);
+    pass(&farm, &detector, 50000);
     assert_int_equal(farm.events_count, 0);
-    pass(&farm, &watch, 10000);
+    pass(&farm, &detector, 10000);
     farm_expect(&farm, "problem", 1);
-    restart(&farm, &watch);
-    pass(&farm, &watch, HOUR_MS);
+    restart(&farm, &detector);
+    pass(&farm, &detector, HOUR_MS);
     assert_int_equal(farm.events_count, 0);
     // The node stops before its next look.
     block.text = "Fourth.";
     block.happened_at = farm.now.wall;
-    restart(&farm, &watch);
-    pass(&farm, &watch, HOUR_MS);
+    restart(&farm, &detector);
+    pass(&farm, &detector, HOUR_MS);
     farm_expect(&farm, "problem", 1);
-    pass_with(&farm, &watch, NULL, HOUR_MS);
+    pass_with(&farm, &detector, NULL, HOUR_MS);
     assert_string_equal(farm.events[0].text, "Fourth.");
     farm_expect(&farm, "solved", 1);
     maker_env_clear(&farm.env);

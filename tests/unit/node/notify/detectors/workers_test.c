@@ -4,15 +4,15 @@
 
 struct fixture {
     struct farm farm;
-    struct watch_workers *watch;
+    struct detector_workers *detector;
 };
 
 static int set_up(void **state)
 {
     struct fixture *fixture = calloc(1, sizeof(*fixture));
     farm_open(&fixture->farm, 100);
-    fixture->watch =
-        watch_workers_new(&fixture->farm.env, farm_happened, &fixture->farm, fixture->farm.now);
+    fixture->detector =
+        detector_workers_new(&fixture->farm.env, farm_happened, &fixture->farm, fixture->farm.now);
     *state = fixture;
     return 0;
 }
@@ -20,7 +20,7 @@ static int set_up(void **state)
 static int tear_down(void **state)
 {
     struct fixture *fixture = *state;
-    watch_workers_free(fixture->watch);
+    detector_workers_free(fixture->detector);
     maker_env_clear(&fixture->farm.env);
     free(fixture);
     return 0;
@@ -32,7 +32,7 @@ static void pass(struct fixture *fixture, int64_t ms)
     for (int64_t passed = 0; passed < ms; passed += MINUTE_MS / 2) {
         farm_pass(&fixture->farm, MINUTE_MS / 2);
         const struct look look = farm_look(&fixture->farm);
-        while (!watch_workers_look(fixture->watch, &look))
+        while (!detector_workers_look(fixture->detector, &look))
             continue;
     }
 }
@@ -43,14 +43,14 @@ static void restart(struct fixture *fixture, int64_t down_ms)
     struct buffer saved;
     buffer_init(&saved, 1 << 20);
     struct codec codec = codec_writer(CODEC_PACKED, &saved);
-    watch_workers_save(fixture->watch, &codec);
-    watch_workers_free(fixture->watch);
+    detector_workers_save(fixture->detector, &codec);
+    detector_workers_free(fixture->detector);
     farm_pass(&fixture->farm, down_ms);
     fixture->farm.now.mono.ms = 77; // begins anew with the system
-    fixture->watch =
-        watch_workers_new(&fixture->farm.env, farm_happened, &fixture->farm, fixture->farm.now);
+    fixture->detector =
+        detector_workers_new(&fixture->farm.env, farm_happened, &fixture->farm, fixture->farm.now);
     codec = codec_reader(CODEC_PACKED, saved.data, saved.size);
-    watch_workers_load(fixture->watch, &codec, false, fixture->farm.now);
+    detector_workers_load(fixture->detector, &codec, false, fixture->farm.now);
     assert_true(codec_is_done(&codec));
     buffer_clear(&saved);
 }
@@ -414,10 +414,10 @@ static void clock_that_was_ahead_at_the_first_start_hides_no_worker(void **state
     fixture->farm.now.wall.ms -= 1000 * HOUR_MS;
     fixture->farm.clock = &(struct book_clock){.is_confirmed = false};
     only_worker(fixture);
-    assert_false(watch_workers_has_changed(fixture->watch));
+    assert_false(detector_workers_has_changed(fixture->detector));
     fixture->farm.clock = NULL;
     only_worker(fixture);
-    assert_true(watch_workers_has_changed(fixture->watch));
+    assert_true(detector_workers_has_changed(fixture->detector));
     report_away(fixture);
 }
 
@@ -439,7 +439,7 @@ static bool changes_within(struct fixture *fixture, int64_t ms)
 {
     restart(fixture, 0);
     pass(fixture, ms);
-    return watch_workers_has_changed(fixture->watch);
+    return detector_workers_has_changed(fixture->detector);
 }
 
 static void efficiency_is_saved_when_that_of_a_reported_worker_has_changed(void **state)
@@ -462,7 +462,7 @@ static void efficiency_is_saved_when_that_of_a_reported_worker_has_changed(void 
         worker->work += 300; // a tenth more
         pass(fixture, MINUTE_MS / 2);
     }
-    assert_true(watch_workers_has_changed(fixture->watch));
+    assert_true(detector_workers_has_changed(fixture->detector));
 }
 
 static void device_of_a_worker_without_trouble_survives_a_restart(void **state)
@@ -482,7 +482,7 @@ static struct buffer save(struct fixture *fixture)
     struct buffer saved;
     buffer_init(&saved, SIZE_MAX);
     struct codec codec = codec_writer(CODEC_PACKED, &saved);
-    watch_workers_save(fixture->watch, &codec);
+    detector_workers_save(fixture->detector, &codec);
     return saved;
 }
 
@@ -506,13 +506,13 @@ static void forgotten_worker_without_a_reported_trouble_is_not_saved(void **stat
     worker->is_forgotten = true;
     pass(fixture, MINUTE_MS);
     assert_int_equal(saved_size(fixture), empty);
-    watch_workers_free(NULL);
+    detector_workers_free(NULL);
 }
 
 static void load(struct fixture *fixture, struct buffer *saved)
 {
     struct codec codec = codec_reader(CODEC_PACKED, saved->data, saved->size);
-    watch_workers_load(fixture->watch, &codec, false, fixture->farm.now);
+    detector_workers_load(fixture->detector, &codec, false, fixture->farm.now);
     assert_true(codec_is_done(&codec));
     buffer_clear(saved);
 }
@@ -592,9 +592,9 @@ static void look_at_a_large_site_takes_several_turns_and_is_one_event(void **sta
     maker_env_clear(&farm->env);
     farm_open(farm, FARM_MAX);
     const struct look look = farm_look(farm);
-    assert_false(watch_workers_look(fixture->watch, &look));
-    assert_int_equal(farm->visited, WATCH_WORKERS_AT_ONCE - 1);
-    assert_true(watch_workers_look(fixture->watch, &look));
+    assert_false(detector_workers_look(fixture->detector, &look));
+    assert_int_equal(farm->visited, DETECTOR_WORKERS_AT_ONCE - 1);
+    assert_true(detector_workers_look(fixture->detector, &look));
     pass(fixture, MINUTE_MS);
     for (size_t i = 0; i < FARM_MAX; i++)
         farm_stop(farm, i);
@@ -603,10 +603,10 @@ static void look_at_a_large_site_takes_several_turns_and_is_one_event(void **sta
     // With no group due, a look makes three passes.
     const struct look later = farm_look(farm);
     size_t turns = 1;
-    while (!watch_workers_look(fixture->watch, &later))
+    while (!detector_workers_look(fixture->detector, &later))
         turns++;
     assert_int_equal(turns, 4);
-    assert_false(watch_workers_prepare(fixture->watch));
+    assert_false(detector_workers_prepare(fixture->detector));
     restart(fixture, 0);
     for (size_t i = 0; i < FARM_MAX; i++)
         farm->workers[i].is_mining = true;
@@ -614,7 +614,7 @@ static void look_at_a_large_site_takes_several_turns_and_is_one_event(void **sta
     farm_pass(farm, 2 * MINUTE_MS);
     const struct look last = farm_look(farm);
     while (farm->events_count == 0)
-        assert_false(watch_workers_look(fixture->watch, &last));
+        assert_false(detector_workers_look(fixture->detector, &last));
     // All facts can be read until the next call.
     const struct fact_source all = farm->events[0].all;
     for (size_t i = 0; i < FARM_MAX; i++) {

@@ -132,10 +132,10 @@ struct child_watch {
 
 static void *await_child(void *context)
 {
-    struct child_watch *watch = context;
+    struct child_watch *detector = context;
     char byte;
-    if (poll(&watch->pipe, 1, GUARD_MS) == 1 && read(watch->pipe.fd, &byte, 1) == 1)
-        atomic_store(&watch->is_running, true);
+    if (poll(&detector->pipe, 1, GUARD_MS) == 1 && read(detector->pipe.fd, &byte, 1) == 1)
+        atomic_store(&detector->is_running, true);
     return NULL;
 }
 
@@ -149,16 +149,16 @@ static void program_ends_with_its_children_when_it_is_late_or_cancelled(void **s
 
     install(fixture, "#!/bin/sh\ntrap '' TERM; (printf x; sleep 30) >\"$0.fifo\" & wait");
     assert_int_equal(mkfifo(fixture->fifo, 0600), 0);
-    struct child_watch watch = {{open(fixture->fifo, O_RDONLY | O_NONBLOCK), POLLIN, 0}, false};
+    struct child_watch detector = {{open(fixture->fifo, O_RDONLY | O_NONBLOCK), POLLIN, 0}, false};
     struct program_call call = {
-        .path = fixture->path, .timeout_ms = GUARD_MS, .is_cancelled = &watch.is_running};
-    assert_true(thread_start(&thread, await_child, &watch));
+        .path = fixture->path, .timeout_ms = GUARD_MS, .is_cancelled = &detector.is_running};
+    assert_true(thread_start(&thread, await_child, &detector));
     assert_int_equal(program_run(&call, fixture->answer), -1);
     pthread_join(thread, NULL);
-    assert_true(watch.is_running);
-    assert_int_equal(poll(&watch.pipe, 1, GUARD_MS), 1);
-    assert_int_equal(watch.pipe.revents, POLLHUP);
-    close(watch.pipe.fd);
+    assert_true(detector.is_running);
+    assert_int_equal(poll(&detector.pipe, 1, GUARD_MS), 1);
+    assert_int_equal(detector.pipe.revents, POLLHUP);
+    close(detector.pipe.fd);
 }
 
 // A subreaper inherits orphans, as process 1 of a container does.

@@ -110,7 +110,7 @@ static struct view_maturity maturity_of(const struct node_fixture *fixture,
 static void maturity_follows_from_the_tip_of_the_daemon(void **state)
 {
     struct node_fixture *fixture = *state;
-    ledger_set_tip(fixture->node.books.ledger, COIN_OWN, &(struct watch_tip){.height = 1000});
+    ledger_set_tip(fixture->node.books.ledger, COIN_OWN, &(struct chain_query_tip){.height = 1000});
     assert_string_equal(view_paid_maturity(fixture->node.view, COIN_OWN, 1, 0).state, "mature");
     assert_int_equal(maturity_of(fixture, (struct ledger_block){.height = 1, .state = BLOCK_MATURE})
                          .confirmations,
@@ -156,13 +156,13 @@ static void payment_of_either_source_is_mature_from_when_the_daemon_names_its_bl
     struct ledger_block *block = ledger_add_found(ledger, &facts);
     node_fixture_place(fixture, block, 1);
     assert_both_sources_have(fixture, block, "in_chain");
-    ledger_set_tip(ledger, COIN_OWN, &(struct watch_tip){.id = {{2}}, .height = 1000});
+    ledger_set_tip(ledger, COIN_OWN, &(struct chain_query_tip){.id = {{2}}, .height = 1000});
     assert_true(view_is_mature(view_paid_maturity(fixture->node.view, COIN_OWN, facts.height, 0)));
     assert_both_sources_have(fixture, block, "in_chain");
     node_fixture_place(fixture, block, 1000);
     assert_both_sources_have(fixture, block, "mature");
     ledger_set_tip(ledger, COIN_OWN,
-                   &(struct watch_tip){.id = {{3}}, .height = 6}); // it catches up
+                   &(struct chain_query_tip){.id = {{3}}, .height = 6}); // it catches up
     assert_both_sources_have(fixture, block, "mature");
 }
 
