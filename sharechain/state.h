@@ -1,39 +1,5 @@
 // Internal state of the share-chain engine, for its own files and their tests only.
-//
-// New objects
-//   sharechain.c     adding and announcing objects, queries
-//   coin_headers.c   adding the coin's headers
-//   mint.c           new shares
-//   waiting.c        objects that refer to missing ones
-//   lacking.c        what to request from peers
-//   cheap.c          which shares of peers are worth keeping
-//   share_check.c    validity of shares (section 5), with their coinbases (section 3)
-//   link_check.c     validity of links, credits (section 7), grains that the next link can include
-// The chain
-//   links.c          tree of links: ancestors, epochs; payout windows and plans
-//   best.c           the best link; recent work
-//   block_shares.c   the shares that meet the target of a block
-//   views.c          queries for reports
-//   breakdown.c      the work behind the payouts of a block
-//   serve.c          locators and skeletons for peers
-// Storage and history
-//   persist.c        writing to the store
-//   load.c           restoring from the store
-//   prune.c          removing old links and moving the root
-//   root.c           saving and restoring the roots of the own and the other chain
-//   old.c            skeletons of links below the root
-//   beside.c         another chain that is fetched beside the own one, and replaces it
-//   trust.c          data of such a chain that is accepted on trust
-//   tidy.c           work that is done in steps
-// Independent of this state
-//   pool/            the pool file and the built-in pools (section 1)
-//   headers/         the coin's block headers on all branches (section 6)
-//   store/           records, in LMDB or in memory
-//   share.c          the encoding of shares and bodies (sections 2 and 7)
-//   retarget.c       targets and weights (section 4)
-//   payout.c         from the weights of a window to coinbase outputs (section 8)
-//   skeleton.c       the proof of one old link; trail.c has the rules for a chain of them
-//   locator.c        the heights that a locator names
+// sharechain/README.md lists those files.
 #ifndef SHOAL_SHARECHAIN_STATE_H
 #define SHOAL_SHARECHAIN_STATE_H
 

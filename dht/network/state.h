@@ -1,11 +1,5 @@
 // Internals of the network engine, for network*.c only.
 //
-// Files: streams (streams.c), admission and faults of peers (peers.c), messages
-// (messages.c), answers (answers.c), DHT (dht.c), own address and clock
-// (address.c), connections through routers (punch.c), mainline DHT
-// (rendezvous.c), seeds (seeds.c), knocks over TCP (knock.c), twins
-// (twin.c), changes of rules (switch.c), borrowed templates (loans.c).
-//
 // Each call of the caller has two steps. First the engines process the input; they may mark streams
 // to be ended and put shares into the relay queue. Then `settle` in network.c ends those streams,
 // sends those shares, dials, answers and writes. So no engine is entered twice, and the order is

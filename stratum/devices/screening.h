@@ -1,5 +1,5 @@
 // Finds devices that fail on long coinbases, by comparing them with short ones
-// (docs/development/jobs.md, "The screening"). device.c acts on the verdict, and suspects.h keeps
+// (docs/development/jobs.md, "Screening"). device.c acts on the verdict, and suspects.h keeps
 // the evidence between connections.
 //
 // A job is *long* if its coinbase is longer than any that gave a valid share. A *control* is a solo

@@ -1,4 +1,4 @@
-"""Dependencies allowed between folders: the tables of docs/development/architecture.md."""
+"""Dependencies allowed between folders: the tables of node/README.md and dht/README.md."""
 
 import posixpath
 import re
