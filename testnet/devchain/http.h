@@ -1,4 +1,4 @@
-// Runs a daemon on an event loop: serves its RPC through node/io/http/http_server, with a password
+// Runs a daemon on an event loop: serves its RPC through node/io/http/server, with a password
 // and long polls, and generates its transactions.
 #ifndef SHOAL_TESTNET_DEVCHAIN_HTTP_H
 #define SHOAL_TESTNET_DEVCHAIN_HTTP_H

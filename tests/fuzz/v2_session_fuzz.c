@@ -237,7 +237,7 @@ static void choose(void *context, const struct stratum_session_line *session)
         choice->channel = session->channel;
 }
 
-static void actions(struct fuzzed_server *fuzzed)
+static void operate(struct fuzzed_server *fuzzed)
 {
     struct stratum_peer peer = {.ip = {IP_V4, {192, 0, 2, 1}}};
     struct choice choice = {.left = pick(fuzzed, 8)};
@@ -546,7 +546,7 @@ static void step(struct fuzzed_server *fuzzed)
         stratum_drained(fuzzed->stratum, fuzzed->clients[i].session, fuzzed->now);
         break;
     case 11:
-        actions(fuzzed);
+        operate(fuzzed);
         break;
     case 12:
         fuzzed->event_steps = (unsigned)pick(fuzzed, 4);

@@ -3,7 +3,7 @@
 import re
 from collections.abc import Iterator
 
-from layers import IMPURE, PURE
+from layers import IMPURE, PURE, layer_of
 from tree import Finding, Rule, Tree, line_of
 
 # Unbounded copies, parsing without errors, hidden state, and the clock that can jump.
@@ -27,8 +27,7 @@ CALL = re.compile(r"(?<![\w.>])(\w+)\s*\(")
 
 def banned_at(path: str) -> set[str]:
     names = set(BANNED)
-    folder = path.rpartition("/")[0]
-    if folder in PURE and not IMPURE.match(path):
+    if layer_of(path) in PURE and not IMPURE.match(path):
         names.update(BANNED_IN_PURE)
     if path.startswith(("tests/unit/", "tests/sim/")):
         names.update(BANNED_IN_TESTS)
@@ -54,6 +53,7 @@ RULES = [
         check_calls,
         refused=[
             *({"testnet/a.c": f"int b = {name} (c);"} for name in BANNED),
+            {"dht/sync/a.c": "int b = socket(c);"},
             *({"sharechain/a.c": f"int b = {name}(c);"} for name in BANNED_IN_PURE),
             *({"node/books/a.c": f"{name}(store, a);"} for name in RAW_STORE),
             {"sharechain/a.c": "store_get(store, a);"},

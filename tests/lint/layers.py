@@ -49,7 +49,8 @@ LIBRARIES = {
     "curl/": ["node/io/http/"],
     "miniupnpc/": ["node/io/net/"],
     "openssl/": ["node/io/http/", "node/api/accounts/totp", "node/coin/pow/sha256_openssl"],
-    "microhttpd.h": ["node/io/http/"],
+    "microhttpd.h": [f"node/io/http/{name}.c" for name in
+                     "accept answer connection core parts request stream".split()],
     "zlib.h": ["node/io/http/gzip"],
     "gnutls/": ["node/io/http/accept", "node/io/net/tls"],
     "lmdb.h": ["sharechain/store/lmdb"],

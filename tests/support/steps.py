@@ -101,7 +101,8 @@ WITHOUT_THREADS = "^(dht|sharechain|standings|stratum)_"
 # --release has these parts of three long runs, and --all has the rest.
 THREADS_CORE = "^(store|net|http)_"
 ARM_CORE = "^(base|coin|pow|store)_|^world_cluster$"
-V2_CORE = "^world_(cash|connect|extranonce|fallback|job_time|merged|needs|split|upstream|watch)[.]"
+V2_CORE = ("^world_(cash|connect|extranonce|fallback|job_time|merged|needs|screening|split|"
+           "upstream)[.]")
 SLOW_SCENARIOS = "black-holes,nat,flood,eclipse,churn,catch-up-120,catch-up-v2,decade,replay"
 # The scenarios of the credit watch, with their numbers of seeds. Seeds take three coins in turn.
 CREDIT_SEEDS = {"majority": 3, "mishaps": 100, "minority": 100, "search-credit": 100, "return": 100,
@@ -218,7 +219,8 @@ ALL = [
     Step("search-all", ["unit-build"], [[SEARCH, "--last-seed", "1000"]], is_patient=True),
     Step("search-fast", ["unit-build"], [[SEARCH, "--fast-blocks", "during", "--last-seed", "50"]],
          is_patient=True),
-    Step("watch-week", ["unit-build"], [["build/tests/unit/stratum_watch_test", "--week"]],
+    Step("screening-week", ["unit-build"],
+         [["build/tests/unit/stratum_devices_screening_test", "--week"]],
          count_one, is_patient=True),
     Step("healthy-week", ["unit-build"], [["build/tests/unit/world_test", "healthy_week"]],
          count_one, is_patient=True),

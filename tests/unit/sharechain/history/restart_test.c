@@ -1,6 +1,6 @@
 // A node that is killed again and again between any two puts, prunes, and sometimes loses its disk
 // must agree with a node that keeps running and keeps everything. A seed determines races, late
-// grains and small windows: `sharechain_restart_test FIRST COUNT` tries others.
+// grains and small windows: `sharechain_history_restart_test FIRST COUNT` tries others.
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

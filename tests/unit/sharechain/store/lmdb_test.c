@@ -1,5 +1,5 @@
 // Tests specific to the LMDB store: files, permissions, locks, schemas, batches, growth.
-// store_test.c tests the common behaviour; store_fault_test.c and tests/e2e test failing disks.
+// store_test.c tests the common behaviour; fault_test.c and tests/e2e test failing disks.
 #include "sharechain/store/store.h"
 
 #include <stdarg.h>

@@ -43,7 +43,7 @@ static size_t number_of(const struct hash256 *key)
     return number;
 }
 
-static void actions(struct map *map, struct model *model, uint64_t *seed, unsigned removals_in_8)
+static void operate(struct map *map, struct model *model, uint64_t *seed, unsigned removals_in_8)
 {
     size_t number = seeded_next(seed) % KEYS;
     struct hash256 key = key_of(number);
@@ -89,7 +89,7 @@ static void random_operations_agree_with_a_simple_model(void **state)
     uint64_t seed = 1;
     struct map *map = new_map(99);
     for (int i = 0; i < OPERATIONS; i++) {
-        actions(map, &model, &seed, i / 10000 % 2 == 0 ? 2 : 6); // fills and empties in turns
+        operate(map, &model, &seed, i / 10000 % 2 == 0 ? 2 : 6); // fills and empties in turns
         if (i % 5000 == 0)
             assert_same_content(map, &model);
     }
