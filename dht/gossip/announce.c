@@ -35,9 +35,9 @@ static void announce_fresh(struct gossip *gossip)
     gossip->fresh_count = 0;
 }
 
-// Sends the share to the peers that have unchoked us, or to all while it is young: then hardly any
-// copy is wasted, and each delay would delay the whole network. *rest are the peers that neither
-// have it nor got it.
+// Sends the share to the peers that have unchoked us, or to all peers while it is young, which
+// means that few nodes have it. Then hardly any copy is wasted, and each delay would delay the
+// whole network. Adds the peers that still lack the share to *others.
 static void push(struct gossip *gossip, const struct new_share *share, struct seen_entry *entry,
                  struct peer_set *others)
 {
@@ -62,7 +62,7 @@ static void push(struct gossip *gossip, const struct new_share *share, struct se
     shared_bytes_release(bytes);
 }
 
-// The entry of a share that is stored but was not relayed; otherwise NULL.
+// Marks the share as announced and returns its entry. NULL if it was announced before.
 static struct seen_entry *begin_to_announce(struct gossip *gossip, const struct new_share *share,
                                             struct now now)
 {
@@ -146,7 +146,8 @@ void gossip_announce_requested(struct gossip *gossip, const struct gossip_peer *
 
 void gossip_disk_answered(struct gossip *gossip)
 {
-    // An answer that is late again takes a place in the list that was passed already.
+    // The list is refilled in place: a request that must wait for the disk again is stored at an
+    // index that this loop has already passed.
     size_t count = gossip->late_count;
     gossip->late_count = 0;
     for (size_t i = 0; i < count; i++) {

@@ -1,20 +1,21 @@
 // Whole blocks: which copies are submitted, and how they are relayed.
 //
 // One copy of a block is enough if the chain can check all of it. Otherwise the first one may be
-// altered, so different copies are submitted too, until the daemon has the block. A peer gets only
-// one of its copies relayed: it cannot use up what the next nodes accept from this one.
+// altered, so different copies are submitted too, until the daemon has the block. Only one copy
+// from each peer is relayed, so that a single peer cannot use up the RELAYED_MAX copies that other
+// nodes accept from this node.
 #include <stdlib.h>
 #include "dht/gossip/state.h"
 #include "node/base/memory.h"
 #include "node/coin/pow/sha256.h"
 
 #define BLOCK_WAIT_MS 2000 // time for one connection to take a whole block, before the next gets it
-#define BLOCK_LOOK_MS 10   // interval of checks whether it has
+#define BLOCK_LOOK_MS 10   // interval of checks whether the next copy can be sent
 #define BLOCK_SMALL   65536 // total size of the copies sent at once; larger blocks go one at a time
 
 #define THIN_BYTES_PER_MS 100  // a little less than an up-link of 1 Mbit/s carries
-#define FULL_WAIT_MAX_MS  8000 // for a free up-link, as other traffic may keep it full
-#define PAUSE_FACTOR      3    // spare copies take one part in this many of a thin up-link
+#define FULL_WAIT_MAX_MS  8000 // longest wait for the up-link, which other traffic may keep full
+#define PAUSE_FACTOR      3    // spare copies (is_spare) use a third of a slow up-link
 #define PAUSE_MAX_MS      30000
 #define LOCAL_MS          5 // a peer with a shorter round trip may be on our side of the router
 
@@ -29,8 +30,9 @@ struct relayed_copy {
     unsigned first_slot;         // slot of the first receiver
     struct peer_set present;     // peers that were connected before the copy came
     struct mono_time sent_at;    // to the last receiver; MONO_NEVER before the first
-    bool has_pinged;             // since sent_at, like the next
-    bool is_thin;                // the up-link has seemed full, BLOCK_WAIT_MS or more later
+    bool has_pinged;             // the peers were pinged after sent_at
+    // The up-link is slow: it still seemed full BLOCK_WAIT_MS or more after sent_at.
+    bool is_thin;
 };
 
 struct gossip_block {
@@ -43,7 +45,7 @@ struct gossip_block {
     size_t relayed_count;
     struct relayed_copy relayed[RELAYED_MAX];
     size_t relayed_as[SUBMITTED_MAX]; // index in `relayed` plus one; 0: not relayed
-    struct peer_set sources;          // peers of which a copy is relayed
+    struct peer_set sources;          // peers that sent one of the relayed copies
     uint8_t received[PEER_SET_SLOTS]; // number of copies by slot
 };
 
@@ -177,7 +179,7 @@ bool gossip_block_receive(struct gossip *gossip, const struct gossip_peer *peer,
     struct gossip_block *entry = find_block(gossip, id, block.coin);
     if (entry == NULL)
         entry = add_block(gossip, id, block.coin);
-    entry->received[peer->slot]++; // also bounds the checks of megabytes that cost no points
+    entry->received[peer->slot]++; // also limits altered copies, which bring no penalty
     if (copy == CHAIN_COPY_ALTERED)
         return true;
     entry->is_final = copy == CHAIN_COPY_FINAL;
@@ -224,8 +226,9 @@ static bool probe_uplink(struct gossip *gossip, struct relayed_copy *copy, struc
     return false;
 }
 
-// Our daemon spreads the block itself, and needs a thin up-link for that. The remaining copies
-// matter only if it is cut off, which no peer can be trusted to rule out.
+// Whether the remaining copies are sent with pauses. Once our daemon has the block, it spreads the
+// block itself, and a slow up-link must be left free for it. Our copies then matter only if the
+// daemon is cut off from its network, which no peer can be trusted to rule out.
 static bool is_spare(const struct gossip_block *entry, const struct relayed_copy *copy)
 {
     return entry->is_accepted && copy->is_thin;
@@ -239,12 +242,14 @@ static bool may_send_block(struct gossip *gossip, const struct gossip_block *ent
 {
     if (copy->sent_at.ms == MONO_NEVER.ms)
         return true;
+    // Each connection holds a reference to `unsent` until it has sent the block, so
+    // references_count is one more than the number of unfinished copies.
     size_t small_count = BLOCK_SMALL / copy->unsent->size;
     if (mono_is_due(copy->patience, now)) {
         copy->slow_count++;
         copy->patience = MONO_NEVER;
-        // A router with a short queue delays no ping, but a second copy is slow behind it, too.
-        // Two peers that stall look the same.
+        // A router with a short queue does not delay pings, so two unfinished copies also count as
+        // a sign of a slow up-link. Two stalled peers have the same effect.
         copy->is_thin |= small_count == 0 && copy->unsent->references_count > 2;
     }
     if (copy->unsent->references_count > 1 + copy->slow_count + small_count)
@@ -298,8 +303,8 @@ static void send_block(struct gossip *gossip, struct gossip_block *entry, struct
                        struct now now)
 {
     const struct network_chain *chain = gossip->chain;
-    // A next block ends the pauses and not the copies: it may be our own, on a daemon that is cut
-    // off.
+    // When the daemon's tip moves on, the pauses end, but the remaining copies are still sent. The
+    // new tip may be our own block, on a daemon that is cut off from its network.
     entry->is_accepted = entry->coin == COIN_OWN && chain->is_daemon_tip != NULL &&
                          chain->is_daemon_tip(chain->context, &entry->id);
     if (send_copies(gossip, entry, copy, now)) {

@@ -1,6 +1,6 @@
 // What the network needs from the share-chain, as a table of functions. node/mining/chain_port
-// implements it, because dht/ does not depend on sharechain/. It handles shares only by their ids
-// and verdicts.
+// implements it, because dht/ does not depend on sharechain/. The network handles shares only by
+// their ids and verdicts.
 //
 // These functions must not call back into the network, except network_share_became_valid and
 // network_chain_moved. Ids are header ids (docs/protocol/protocol.md, section 2).
@@ -36,13 +36,14 @@ struct chain_tip {
     uint32_t height;
     struct u256 work;
     uint32_t oldest; // height of the oldest link that the node serves; 0: not stated
-    uint32_t level;  // c: the level of the coin at which recent work is counted
+    uint32_t level;  // the coin level at which recent work is counted (c in the protocol)
     // These two are set only for this node's own tip.
     struct u256 link_work; // work of the tip link alone
     bool is_damaged;       // the store lost part of the chain, so a chain of equal work is better
 };
 
-// Whether a chain with `work` beats this node's chain. Both sums must begin at the same cut.
+// Whether a chain with `work` beats this node's chain. Both sums must be counted from the same
+// starting point.
 static inline bool chain_is_outdone(const struct chain_tip *own, const struct u256 *work,
                                     const struct u256 *own_work)
 {

@@ -182,8 +182,9 @@ static void duplicate(struct gossip *gossip, struct gossip_peer *peer, struct se
     gossip_rank_sent(gossip, peer, entry, true, now);
 }
 
-// A peer might mark every share as young, to make all nodes push to all peers. So the number of
-// accepted steps is limited to the plausible one.
+// A peer might mark every share as young, to make all nodes push to all peers. So this returns at
+// most our own number of steps, and on average accepts the mark for at most one share in
+// GOSSIP_YOUNG_EVERY.
 static uint8_t believed_steps(struct gossip *gossip, uint32_t steps)
 {
     const unsigned most = YOUNG_BURST * GOSSIP_YOUNG_EVERY;
@@ -305,7 +306,7 @@ bool gossip_awaits_block(struct gossip *gossip, uint32_t number, const struct ha
                          enum coin coin)
 {
     const struct gossip_peer *peer = find_peer(gossip, number);
-    // A late read of the share has time to arrive while the block does.
+    // FOUND_LATER counts as yes: the disk can return the share while the block is being received.
     return peer != NULL && !gossip->is_quiet &&
            gossip_block_is_awaited(gossip, peer, id, coin) != FOUND_NO;
 }

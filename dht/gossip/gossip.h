@@ -31,9 +31,10 @@
 #define GOSSIP_YOUNG_EVERY      8   // at most one in this many shares of others is treated as young
 #define GOSSIP_HEDGE_MS         150 // wait before asking another peer; 3 round trips if longer
 #define GOSSIP_HEDGE_MAX_MS     2000
-#define GOSSIP_BROKEN_MAX       3 // unanswered WANTs in GOSSIP_RANK_SHARES shares to ignore a peer
-#define GOSSIP_IGNORE_MS        600000
-#define GOSSIP_WANTS_PEER_MAX   128 // outstanding requests per peer
+// A peer is ignored after this many unanswered WANTs within GOSSIP_RANK_SHARES shares.
+#define GOSSIP_BROKEN_MAX     3
+#define GOSSIP_IGNORE_MS      600000
+#define GOSSIP_WANTS_PEER_MAX 128 // outstanding requests per peer
 // Each peer's limit for announced ids and unrequested copies, in tokens per second and as a burst
 // (peer_message_tokens). The excess is dropped without a fault: an honest node can cause it.
 #define GOSSIP_HAVE_RATE 200

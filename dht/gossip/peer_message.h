@@ -27,7 +27,7 @@
 //
 // skeletons, bodies, shares and records are sequences of u16 (bodies: u32) size, little-endian, and
 // that many bytes. An answer leaves out what the node does not have and what does not fit; the
-// requester compares.
+// requester has to check what is missing.
 #ifndef SHOAL_DHT_GOSSIP_PEER_MESSAGE_H
 #define SHOAL_DHT_GOSSIP_PEER_MESSAGE_H
 

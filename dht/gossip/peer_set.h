@@ -1,5 +1,5 @@
-// Set of peers, by slot: a small number that a peer has while it is connected. Gossip and sync each
-// assign their own slots.
+// A bit set of peers, indexed by slot. A slot is a small number that a peer has while it is
+// connected. Gossip and sync each assign their own slots.
 #ifndef SHOAL_DHT_GOSSIP_PEER_SET_H
 #define SHOAL_DHT_GOSSIP_PEER_SET_H
 

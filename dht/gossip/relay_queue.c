@@ -84,8 +84,8 @@ void relay_queue_add(struct relay_queue *queue, const struct new_share *share,
     queue->bytes += item->size;
 }
 
-// When the first item of a rank may leave. Its tokens are taken afterwards, so that a large link
-// does not wait behind ever new small shares.
+// When the first item of a rank may leave. Its tokens are taken afterwards, so that a large link is
+// not starved by a steady flow of small shares.
 static struct mono_time ready_at(const struct relay_queue *queue, unsigned rank, struct now now)
 {
     struct token_bucket tokens = queue->tokens;

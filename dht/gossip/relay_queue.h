@@ -5,7 +5,7 @@
 //
 // Items leave in the order in which they came, so parents leave before their children. Only when
 // the rate holds back the oldest item do blocks, own shares and links overtake it. Used by
-// network.c only.
+// network/network.c only.
 #ifndef SHOAL_DHT_GOSSIP_RELAY_QUEUE_H
 #define SHOAL_DHT_GOSSIP_RELAY_QUEUE_H
 
@@ -21,7 +21,7 @@
 
 enum relay_rank { RELAY_GRAIN, RELAY_LINK, RELAY_OWN, RELAY_BLOCK, RELAY_RANKS_COUNT };
 
-// The bytes of share, body and block follow.
+// One queued share or block. `data` holds the bytes of the share, the body and the block.
 struct relay_item {
     struct relay_item *next;
     uint64_t number; // order of arrival, across all ranks

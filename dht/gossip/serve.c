@@ -12,7 +12,7 @@
 
 #define ITEMS_SIZE_MAX (PEER_ANSWER_BYTES_MAX - PEER_ANSWER_OVERHEAD)
 #define HEADER_PREV_AT 4
-// Of objects that the disk has not returned yet.
+// Assumed sizes of objects that the disk has not returned yet.
 #define SHARE_SIZE_GUESSED 400
 #define BODY_SIZE_GUESSED  4096
 
@@ -42,7 +42,8 @@ static enum found read_object(const struct network_chain *chain, const struct pe
                                             : chain->share_bytes(chain->context, &id, object);
 }
 
-// Asks the disk for the rest of the answer, once, so that it is not awaited object by object.
+// Starts the disk reads of all remaining objects together, so that the answer does not wait for
+// them one by one.
 static void read_ahead(const struct network_chain *chain, const struct peer_message *request,
                        struct serve_draft *draft, struct buffer *object)
 {
@@ -150,7 +151,7 @@ static void find_loose(const struct network_chain *chain, struct buffer *ids)
     free(found);
 }
 
-// False while a read is late.
+// Fills the draft. False while a read waits for the disk.
 static bool complete(const struct network_chain *chain, const struct peer_message *request,
                      struct serve_draft *draft)
 {

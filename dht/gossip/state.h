@@ -1,9 +1,9 @@
-// Internals of gossip, for gossip*.c only: gossip.c (peers, received shares), want.c
-// (requests), rank.c (choking), announce.c (relaying) and block.c (blocks).
+// Internals of gossip, for dht/gossip/ only: gossip.c (peers, received shares), want.c (requests),
+// rank.c (choking), announce.c (relaying) and block.c (blocks).
 //
-// An id is *announced* once a peer has sent it, or a copy that cannot be validated yet, and
-// *seen* once a valid copy is stored. Its data then moves from one table to the other. Each
-// announced id is charged to one peer and forgotten after a while.
+// An id is *announced* once a peer has sent the id, or a copy of the share that cannot be validated
+// yet. It is *seen* once a valid copy is stored. Its data then moves from one table to the other.
+// Each announced id is charged to one peer and forgotten after a while.
 #ifndef SHOAL_DHT_GOSSIP_STATE_H
 #define SHOAL_DHT_GOSSIP_STATE_H
 
@@ -37,7 +37,7 @@ struct gossip_peer {
     uint8_t slot;
     bool we_choke;
     bool is_choking_us;
-    bool is_last;           // it did not answer its last WANT
+    bool is_last;           // it left a WANT unanswered, so other peers are preferred
     bool has_round_trip;    // otherwise the round trip is measured by answers to WANT
     uint32_t round_trip_ms; // 0: not known
     struct token_bucket charged;
@@ -68,11 +68,13 @@ struct recent {
     struct peer_set senders;
 };
 
+// The id of a relayed share, and the peers to which it has yet to be announced.
 struct fresh {
     struct hash256 id;
     struct peer_set to;
 };
 
+// A peer's WANT whose answer waits for the disk.
 struct late_want {
     struct hash256 id;
     uint32_t peer;

@@ -3,7 +3,8 @@
 #define PING_TOKENS 150 // unread tokens that are worth a ping
 
 // The strictest receiver accepts 200 tokens a second, after a burst of 1000. Pushes and
-// announcements leave a reserve for links and answers, and these for own shares and blocks.
+// announcements leave a reserve for links and answers, which in turn leave a reserve for own shares
+// and blocks.
 static const struct token_limit allowed = {.count = 195, .per_ms = 1000, .burst = 980};
 #define RESERVE_URGENT 140
 #define RESERVE_LINKS  140
@@ -64,7 +65,7 @@ void throttle_received(struct throttle *throttle, const struct transport *transp
 {
     if (throttle->pinged == 0 || transport_awaits_pong(transport))
         return;
-    // The peer may have read all of them just now.
+    // The peer may have read all these messages just now, so their tokens are charged as of now.
     (void)token_bucket_fill(&throttle->read, &allowed, now.mono);
     token_bucket_charge(&throttle->read, &allowed, throttle->pinged);
     throttle->unread -= throttle->pinged;

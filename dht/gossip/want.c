@@ -65,7 +65,8 @@ static void remove_want(struct gossip_peer *peer, struct want *want)
     peer->wants_count--;
 }
 
-// Limited, so that a peer with slow pongs cannot block an id until it is forgotten.
+// How long to wait for this peer's answer before another peer is asked. The time is limited, so
+// that a peer with slow pongs cannot block an id until it is forgotten.
 static int64_t hedge_ms(const struct gossip_peer *peer)
 {
     int64_t ms =
