@@ -274,8 +274,9 @@ void dht_refresh_own(struct dht *dht, struct now now)
         dht->own_size = 0;
 }
 
-// The expiry tells when a record was signed. Our last signature is dated by the monotonic clock,
-// too: a board without a clock starts in the past, before the records of its earlier runs.
+// The expiry tells when a record was signed. A machine without a battery clock starts in the past,
+// so the records of its earlier runs would look newer than its present one. Therefore the time of
+// our last signature is also computed from the present time and its monotonic age.
 bool dht_is_of_twin(const struct dht *dht, const struct node_record *record, struct now now)
 {
     const struct wall_time last = {now.wall.ms - (now.mono.ms - dht->own_signed.ms)};
@@ -378,8 +379,8 @@ size_t dht_bucket_count(const struct dht *dht, unsigned bucket)
     return count;
 }
 
-// Node ids are spread evenly, and the table holds all nodes from the first bucket on that is not
-// full. So these buckets give an estimate of the total.
+// Node ids are spread evenly, and the first bucket that is not full, like all deeper ones, holds
+// every node in its range of ids. So these buckets give an estimate of the total.
 static size_t population_of(const struct routing_table *table)
 {
     unsigned first = 0;

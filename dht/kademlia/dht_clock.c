@@ -1,6 +1,6 @@
 // Estimates the error of our clock from refused records. A node whose clock is wrong by hours gets
-// no peer, and so no time from a HELLO. Nodes sign a new record every half hour, so if that of a
-// member is not valid at this time, one of the two clocks is wrong.
+// no peer, and so no time from a HELLO. Nodes sign a new record every half hour, so if a pool
+// member's record has expired or is dated in the future, one of the two clocks is wrong.
 //
 // One seed is enough, as the operator has chosen it. Other nodes must agree in several networks.
 #include <stdlib.h>
@@ -8,7 +8,7 @@
 
 #define REPORTED_MS 600000 // a node that cannot join asks again every minute
 
-// The place of this network, or else the oldest.
+// Returns the entry of this network, or else the oldest entry.
 static struct reported_time *place_of(struct dht *dht, struct address_group from)
 {
     struct reported_time *oldest = &dht->reported[0];

@@ -1,8 +1,8 @@
 // Fills the routing tables while the node joins.
 //
-// Answers contain other nodes. Those that fit a free slot are queried directly, and asked for more
-// nodes of the same bucket. This takes one message per slot. Look-ups bucket by bucket would need
-// three times as many, one after the other.
+// Answers name other nodes. Named nodes that fit a free slot are queried directly, and asked for
+// more nodes of the same bucket. This takes one message per slot. Look-ups bucket by bucket would
+// need three times as many, one after the other.
 #include <stdlib.h>
 #include <string.h>
 #include "dht/kademlia/dht_state.h"
@@ -129,8 +129,8 @@ static void remove_named(struct fill *fill, size_t i)
     fill->keys[i] = fill->keys[fill->count];
 }
 
-// An attacker who makes two keys with the same start gains nothing: a wrong address for a key has
-// the same effect.
+// Shortens a key to 64 bits, never 0. An attacker gains nothing by a collision: naming a key with a
+// wrong address has the same effect.
 static uint64_t key_of(const struct dht_key *key)
 {
     uint64_t start = key_start(key->bytes);

@@ -1,5 +1,5 @@
-// Knocks of this node: from an address to the keys of the node there (docs/protocol/wire.md,
-// Knock).
+// Sends knocks, which ask an address for the keys of the node that runs there
+// (docs/protocol/wire.md, Knock).
 //
 // Any member of the pool can seal the answer to a knock, with the record of any node. So that
 // answer only names the key for a PING, and nothing is kept until the PING is answered.
@@ -94,7 +94,8 @@ void dht_knock_proven(struct dht *dht, const struct query *proof, const struct d
     bool is_decoded = record_decode(answer->record.data, answer->record.size, &record);
     assert(is_decoded); // it was verified with the answer
     dht->stats.knocks_answered++;
-    // A new node may belong to a separate group of the pool, which its neighbours lead to.
+    // A new node may belong to a part of the pool that is cut off from ours, so ask it for its
+    // neighbours.
     if (proof->is_seed || routing_table_find_hint(dht_table_of(dht, &node.endpoint), &node) == NULL)
         dht_boot_from(dht, &node, true, now);
     if (dht->events.knock_answered != NULL)

@@ -1,4 +1,5 @@
-// Outgoing queries: sent, late, lost, answered.
+// Sends queries, and handles their answers and time-outs. A query is *late* once the node's usual
+// round trip has passed, and *lost* when it is given up.
 #include <string.h>
 #include "dht/kademlia/dht_state.h"
 

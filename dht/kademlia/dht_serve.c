@@ -24,8 +24,8 @@ static uint32_t count_one(struct request_rate *rate, struct now now)
     return rate->count;
 }
 
-// Whether the rate limits allow another datagram from this address, and if `is_unknown`, another
-// unknown sender.
+// Counts a datagram against one rate limit, and returns whether it is allowed. With `is_unknown`
+// the limit is the common one for unknown senders, otherwise the one for this address.
 static bool rate_allows(struct dht *dht, const struct ip *address, bool is_unknown, struct now now)
 {
     struct rates *rates = &dht->rates;

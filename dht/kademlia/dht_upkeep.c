@@ -10,8 +10,8 @@
 #define OWN_SEARCH_MS     300000
 #define PUBLISH_MS        2700000
 #define FILLED_BUCKETS    64
-#define SEEDS_MS          300000 // between two queries to nodes of earlier days
-#define SEEDS_LOST_MS     10000  // the same, if no node has answered for a minute
+#define SEEDS_MS          300000 // between two queries to a seed or a saved node
+#define SEEDS_LOST_MS     10000  // replaces SEEDS_MS if no node has answered for a minute
 #define SILENCE_MS        60000
 #define REMEMBER_MS       3600000 // keeps half of the saved nodes older than two days
 
@@ -54,7 +54,8 @@ static bool is_being_queried(const struct dht *dht, const struct hint *seed)
     return false;
 }
 
-// Each resolved address makes the node query all seeds, so most are being queried already.
+// Skips a seed that is being queried already. This is common, because each newly resolved seed
+// address makes the node query all seeds.
 static void query_seed(struct dht *dht, const struct hint *seed, struct now now)
 {
     static const struct dht_key unknown;
@@ -96,7 +97,7 @@ static void search_own(struct dht *dht, enum search_use use, unsigned paths, str
     dht_search(dht, &start, now);
 }
 
-// Starts look-ups in buckets without a recent one. False if there is none.
+// Starts look-ups in buckets that had no recent look-up. False if none was started.
 static bool refresh(struct dht *dht, struct now now)
 {
     bool is_due = false;
@@ -157,7 +158,7 @@ static void join_tick(struct dht *dht, struct now now)
     }
 }
 
-// Nodes of earlier days.
+// Queries one seed or saved node.
 //
 // All nodes of a table may be dead or on the smaller side of a network split. So the node keeps
 // querying seeds and nodes it knew days ago, one at a time, to find the others again.
@@ -223,8 +224,8 @@ static void ping(struct dht *dht, const struct contact *contact, struct now now)
 
 static void check_old(struct dht *dht, struct now now)
 {
-    // Of the nodes that stay for an hour, one in twelve is gone after five minutes, so tables
-    // contain few dead nodes.
+    // Each node is pinged about every five minutes. If nodes stay for an hour, only one in twelve
+    // leaves in that time, so the tables contain few dead nodes.
     uint64_t mean_ms = PING_ROUND_MS / (nodes_count(dht) + 1);
     uint64_t most_ms = 2 * mean_ms < PING_MS ? 2 * mean_ms : PING_MS;
     dht->upkeep.ping_at.ms = now.mono.ms + 1 + (int64_t)env_random_below(&dht->env, most_ms + 1);

@@ -37,7 +37,8 @@ struct path {
     bool is_idle; // no query to send until an event on this path
 };
 
-// A set for quick checks. It may report an element that was not added, but never misses one.
+// A bit set of hashes, for quick checks. It may report an element that was not added, but never
+// misses one.
 struct marks {
     uint64_t bits[MARKS_BITS / 64];
 };
@@ -165,7 +166,8 @@ static bool is_refused(const struct lookup *lookup, const struct path *path,
            (!lookup->config.is_crowded && near >= LOOKUP_NEAR_MAX);
 }
 
-// A nearer candidate replaces the farthest one that was not queried or was lost. path->count: none.
+// Returns the index for a new candidate. In a full path, it replaces the farthest candidate that
+// was lost, or that is farther away and not queried yet. LOOKUP_CANDIDATES_MAX: no room.
 static size_t find_position(const struct path *path, uint64_t distance)
 {
     if (path->count < LOOKUP_CANDIDATES_MAX)
@@ -217,8 +219,9 @@ void lookup_begin(struct lookup *lookup, const struct lookup_start *starts, size
     }
 }
 
-// Before the first answer: the fastest node among those nearly as near as the nearest one. Its
-// answer arrives a hop earlier. Not used by careful look-ups, which need not be fast.
+// Until the first answer arrives, returns the candidate with the shortest round trip among the
+// LOOKUP_QUICK_AMONG nearest. Its answer arrives a hop earlier. Not used by look-ups with several
+// paths, which need not be fast.
 static struct lookup_candidate *quickest_of(const struct lookup *lookup, struct path *path)
 {
     struct lookup_candidate *quickest = NULL;

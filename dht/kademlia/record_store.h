@@ -45,8 +45,9 @@ void record_store_free(struct record_store *store);
 // bytes.
 enum dht_status record_store_put(struct record_store *store, const struct record_put *put,
                                  struct now now);
-// Returns up to `count_max` records under a key that have not expired; a random selection if there
-// are more. The pointers are valid until the store changes.
+// Returns up to `count_max` records under a key; a random selection if there are more. Expired
+// records are included until record_store_expire has removed them. The pointers are valid until the
+// store changes.
 size_t record_store_get(struct record_store *store, const struct hash256 *key,
                         const struct env *env, struct bytes_view *out, size_t count_max);
 // Removes expired records. Call a few times an hour.

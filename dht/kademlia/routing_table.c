@@ -11,7 +11,7 @@
 #define GROUPS_BITS   9 // usually twice as many slots as nodes in a table
 #define GROUPS_SLOTS  (1u << GROUPS_BITS)
 
-// A node is removed only after these pings of ours have failed.
+// Times of the pings to a suspect, counted from its lost query. It is removed only if all fail.
 static const int64_t ping_ms[ROUTING_PINGS] = {250, 1000, 4000};
 
 _Static_assert(ROUTING_BUCKET_0_MAX <= ROUTING_LIST_MAX, "a list holds the largest bucket");
@@ -296,6 +296,7 @@ static void check_suspect(struct routing_table *table, unsigned i, size_t k, str
 {
     struct routing_list *list = &table->nodes[i];
     struct routing_node *node = &list->nodes[k];
+    // No other node has answered either, so our own connection may be down. Keep pinging.
     if (table->answered.ms < node->suspect_since.ms) {
         node->pings_sent = ROUTING_PINGS - 1;
         list->next_checks[k].ms = now.ms + ping_ms[ROUTING_PINGS - 1];

@@ -1,7 +1,7 @@
 // Round-trip time of a node and the time-out that follows from it, as in RFC 6298, with one
 // difference: the first variation is a quarter of the sample, not a half. A query that exceeds the
-// time-out only opens the next branch of a look-up; it is lost at RTT_GIVE_UP_MS. Plain data, one
-// per node in routing_table; zeros: not measured.
+// time-out only lets the look-up query another node as well; it is lost at RTT_GIVE_UP_MS. Plain
+// data, one per node in routing_table; zeros: not measured.
 #ifndef SHOAL_DHT_KADEMLIA_RTT_H
 #define SHOAL_DHT_KADEMLIA_RTT_H
 
