@@ -28,7 +28,7 @@
 #define LOAN_EXPIRY_MS     60000              // a loan ends this long after its last request
 #define LOAN_SILENT_MS     10000              // a lender has this long to answer a request
 #define LOAN_ROTATE_MS     180000 // after this time, the borrower looks for another lender
-#define LOAN_BEHIND_MS     60000  // a lender may be behind for this long
+#define LOAN_BEHIND_MS     60000  // a lender's template may be outdated for this long
 #define LOAN_KEPT_MS       300000 // a former lender stays connected, for blocks of its jobs
 #define LOAN_HAND_OVER_MS  120000 // a found block is repeated for this long
 #define LOAN_PAUSE_MS      10000  // wait before asking a peer again that had nothing to lend
@@ -72,6 +72,7 @@ struct loan_lender {
 };
 
 enum loan_verdict {
+    // The template builds on the best known tip.
     LOAN_CURRENT,
     // Usable if no lender has a better one: its prev has less work than the best header, or
     // an auxiliary one is lower than the template in use.
@@ -149,8 +150,9 @@ struct loan_borrower_events {
     // `lender` is now the present lender.
     void (*template_arrived)(void *context, enum coin coin, const struct loan_lender *lender,
                              const struct bytes_view *bytes);
-    // is_lost: it was the present lender, and none has taken its place. Otherwise the template of
-    // its successor has arrived already, or it was a candidate or a former lender with a fault.
+    // A loan has ended. is_lost: `lender` was the present lender, and has no successor. Otherwise
+    // its successor's template has arrived already, or the call reports a fault of a candidate or
+    // of a former lender.
     void (*lender_left)(void *context, enum coin coin, const struct loan_lender *lender,
                         enum loan_end end, bool is_lost);
     // Called once per network_hand_over; `block` has no bytes. The receipt is not verified.

@@ -21,9 +21,10 @@
 #define STEP_MS       1000
 #define ASK_MS        1000                 // between two candidates
 #define LOST_MS       (2 * LOAN_SILENT_MS) // from a late answer to the end of the present loan
-#define WANT_PEERS_MS 10000                // of a search, between two `peers_wanted`
-#define STILL_MS      600000               // on one tip, after which scouts look for newer headers
-#define AVOID_MAX_MS  86400000
+#define WANT_PEERS_MS 10000                // between two calls of `peers_wanted` during a search
+// Time without a new tip before scouts look for newer headers.
+#define STILL_MS     600000
+#define AVOID_MAX_MS 86400000
 
 // A new template makes jobs for all miners. Templates above this rate wait for the next step, by
 // which time newer ones may have replaced them.
@@ -74,7 +75,8 @@ static int64_t needed_until_ms(const struct standing *standing)
     return avoided_ms > standing->paused_until.ms ? avoided_ms : standing->paused_until.ms;
 }
 
-// A new node replaces the one that has been free to ask for the longest time.
+// Finds or creates the standing of a lender. A new one replaces the standing whose pause and
+// avoidance end earliest.
 static struct standing *get_standing(struct coin_loans *borrowing, const struct loan_lender *lender)
 {
     struct standing *standing = find_standing(borrowing, &lender->id);
@@ -89,8 +91,9 @@ static struct standing *get_standing(struct coin_loans *borrowing, const struct 
     return standing;
 }
 
-// Silence may be the fault of our own line, and a lender that was behind may have caught up. Such
-// lenders are better than none.
+// Avoids a lender after a fault. Only an invalid template or an undelivered block also bars it.
+// Silence may be the fault of our own connection, and a lender that was behind may have caught up,
+// so such lenders are still asked if there is no other.
 static void avoid(struct standing *standing, enum loan_end end, struct now now)
 {
     bool is_barred = end == LOAN_END_INVALID || end == LOAN_END_UNDELIVERED;
@@ -267,7 +270,7 @@ static bool is_failing(const struct loan *loan, struct now now)
     return mono_is_due(loan->silent_at, now) || has_passed(loan->usable_at, LOAN_SILENT_MS, now);
 }
 
-// Whether the search is for more than a rotation.
+// Whether the present loan is missing, failing or behind, rather than only due for rotation.
 static bool needs_lender(const struct coin_loans *borrowing, struct now now)
 {
     const struct loan *present = borrowing->present;
@@ -281,7 +284,7 @@ static bool is_searching(const struct coin_loans *borrowing, struct now now)
            (needs_lender(borrowing, now) || mono_is_due(borrowing->rotate_at, now));
 }
 
-// The candidate is usable.
+// Whether the candidate, whose template must be usable, should replace the present loan.
 static bool is_better(const struct coin_loans *borrowing, const struct loan *candidate,
                       struct now now)
 {
@@ -324,8 +327,9 @@ static void deliver(const struct peer_borrower *borrower, struct coin_loans *bor
                                   &(struct bytes_view){loan->bytes, loan->size});
 }
 
-// Nothing proves an auxiliary height, so a stranger could keep its loan with a false one. It must
-// give way to a lower tip that has grown since it was refused, as that of a stuck daemon does not.
+// The height of an auxiliary template cannot be verified, so an untrusted lender could keep its
+// loan by stating a false one. Therefore a candidate with a lower height wins too, if its height
+// has grown since it was last refused. The height of a stuck daemon does not grow.
 static bool has_growing_tip(const struct peer_borrower *borrower,
                             const struct coin_loans *borrowing, const struct loan *candidate,
                             const struct standing *standing)
@@ -345,8 +349,8 @@ static void consider(struct peer_borrower *borrower, struct coin_loans *borrowin
     }
     if (!loan_is_usable(candidate))
         return;
-    // If both are equally far behind, then so is the coin's network. The lender must not be blamed
-    // when the next block reaches another one first.
+    // If lender and candidate are equally far behind our best header, then so is the coin's
+    // network. The lender must not be blamed when the next block reaches another one first.
     if (present != NULL && loan_is_usable(present) && candidate->check.verdict != LOAN_CURRENT &&
         u256_compare(&candidate->check.rank, &present->check.rank) == 0)
         present->is_excused = true;
@@ -401,7 +405,8 @@ static const struct loan_peer *draw(const struct peer_borrower *borrower,
     return NULL;
 }
 
-// Keeps the connected ones, also while they have nothing to lend, and dials the others.
+// Keeps the connected named lenders as peers, even while they have nothing to lend, and dials the
+// others.
 static void seek_named(struct peer_borrower *borrower, bool is_needed, struct now now)
 {
     const struct peer_borrower_config *config = &borrower->config;
@@ -417,7 +422,8 @@ static void seek_named(struct peer_borrower *borrower, bool is_needed, struct no
     }
 }
 
-// has_tips: the node can mine empty blocks.
+// Asks the next candidate, and requests more peers if the search lasts. has_tips: scouts have
+// reported tips, so the node can mine empty blocks.
 static void search(struct peer_borrower *borrower, struct coin_loans *borrowing, bool has_tips,
                    struct now now)
 {
@@ -585,7 +591,8 @@ void peer_borrower_want(struct peer_borrower *borrower, enum coin coin, bool is_
         borrowing->standings = memory_new(STANDINGS_MAX, sizeof *borrowing->standings);
     borrowing->is_wanted = is_wanted;
     borrowing->ask_at = (struct mono_time){0};
-    // The loan survives a pause between two steps, but the node has dropped its template.
+    // If borrowing stops and starts again between two steps, the loan survives. The node has
+    // dropped its template, though, and must get it again.
     if (borrowing->present != NULL)
         borrowing->present->is_new = true;
     borrower->has_news = true;

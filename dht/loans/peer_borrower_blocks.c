@@ -1,6 +1,6 @@
 // Hands over found blocks. A block is sent to its lender at once, and again until a receipt arrives
-// or LOAN_HAND_OVER_MS have passed. Any connection with that node will do, and a lost one is
-// dialled again.
+// or LOAN_HAND_OVER_MS have passed. Any connection with that node will do, and a disconnected
+// lender is dialled again.
 #include <assert.h>
 #include <stdlib.h>
 #include "dht/loans/peer_borrower_state.h"
@@ -52,7 +52,8 @@ static void finish(const struct peer_borrower *borrower, struct unanswered_block
     borrower->config.node.handed_over(borrower->config.node.context, &block, receipt);
 }
 
-// An earlier release would ban the sender of a large block, so it does not count as connected.
+// Sends the block if it is due, or dials its lender. A peer whose release lacks loans does not
+// count as connected, because it would ban the sender of a large block.
 static void attempt(const struct peer_borrower *borrower, struct unanswered_block *hand_over,
                     struct now now)
 {

@@ -1,10 +1,10 @@
 // Fetches the header that a template builds on, and its ancestors, from the lender. Sync fetches
 // only headers that shares build on, and a pool may have no shares yet.
 //
-// Each loan requests a few at a time, so a silent peer delays no other. After a full answer with
-// new headers, one loan changes to large requests, whose hashes are computed beside the loop. The
-// candidates wait meanwhile, as they would bring the same headers. A scout may stall on purpose for
-// as long as it likes, so no loan waits for one.
+// Each loan requests a few headers at a time, so a silent peer delays no other. After a full answer
+// with new headers, one loan changes to large requests, whose hashes are computed on other threads.
+// The candidates wait meanwhile, as they would bring the same headers. A scout may stall on purpose
+// for as long as it likes, so no loan waits for one.
 //
 // A *poll* asks some peers, in turn, for the next few headers of their best chain. It needs no
 // loan.
@@ -91,7 +91,7 @@ static void use_answer(struct peer_borrower *borrower, struct loan *loan,
         peer_borrower_end_bulk(borrower, loan);
         return;
     }
-    // A long way to the lender's tip is not the lender's fault.
+    // This node lacks many headers. The time to fetch them does not count against the lender.
     loan->usable_at = now.mono;
     loan->current_at = now.mono;
     fetch->last = last;
@@ -141,7 +141,8 @@ void peer_borrower_poll_headers(struct peer_borrower *borrower)
     borrower->has_news = true;
 }
 
-// A peer that owes headers for a template is left out, because both answers have the same number.
+// A peer that owes headers for a template is left out, because its two answers would have the same
+// request number.
 void peer_borrower_send_polls(struct peer_borrower *borrower)
 {
     for (size_t i = 0; borrower->wants_poll && i < POLLED_PEERS && i < borrower->peers_count; i++) {

@@ -1,6 +1,7 @@
 // Offers found empty blocks to each peer, until the node withdraws them. No answer is awaited,
-// since a stranger's word would prove nothing. A connection gets a block at once, and again after
-// growing pauses. The pause stays short while the peer's template shows that its daemon lacks it.
+// since the answer of an untrusted peer would prove nothing. A connection gets a block at once, and
+// again after growing pauses. The pause stays short while the peer's template shows that its daemon
+// lacks it.
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>
@@ -61,7 +62,8 @@ void peer_borrower_free_offers(struct peer_borrower *borrower)
         peer_borrower_withdraw(borrower, &borrower->offers->id);
 }
 
-// Any release accepts and relays a block with its share, but only the first copy.
+// All releases accept and relay BLOCK, which includes the share, but only its first copy. So a peer
+// that supports EMPTY_BLOCK gets the repetitions only in that form.
 static void send_block(const struct peer_borrower *borrower, const struct offered_block *block,
                        const struct loan_peer *peer, bool is_first)
 {

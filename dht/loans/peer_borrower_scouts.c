@@ -7,8 +7,8 @@
 #include <stdlib.h>
 #include "dht/loans/peer_borrower_state.h"
 
-// A node with a daemon and no miners delivers no shares, so it would be the first to be replaced.
-// As many connections as a search adds are spared.
+// The number of scouts that are protected from being dropped; a search adds as many connections. A
+// peer with a daemon and no miners delivers no shares, so it would otherwise be dropped first.
 #define HELD_MAX 4
 
 struct loan *peer_borrower_find_scout(const struct peer_borrower *borrower, uint32_t peer)
@@ -25,7 +25,8 @@ static void remove_unwanted(struct peer_borrower *borrower, bool are_wanted, str
     size_t kept = 0;
     for (size_t i = 0; i < borrower->scouts_count; i++) {
         struct loan *scout = borrower->scouts[i];
-        // A peer's own record corrects the id by which it was dialled.
+        // The id is checked again, because a peer's own record can correct the id by which it was
+        // dialled.
         if (are_wanted &&
             peer_borrower_peer_of(borrower, &scout->peer.lender.id) == scout->peer.number &&
             !peer_borrower_may_lend(borrower, COIN_OWN, &scout->peer, now)) {

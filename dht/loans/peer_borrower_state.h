@@ -42,8 +42,9 @@ struct loan {
 struct standing {
     struct loan_lender lender;
     struct mono_time paused_until;
+    // After a fault: until then, it is asked only if a lender is needed and no other peer is left.
     struct mono_time avoided_until;
-    struct mono_time barred_until; // like avoided_until, but also if there is no other lender
+    struct mono_time barred_until; // not asked until then, even if there is no other lender
     enum loan_end barred_for;
     struct u256 refused_rank; // rank of its last template if refused as no better; else zero
     int64_t avoided_ms;       // how long it was avoided after its last fault

@@ -5,12 +5,14 @@
 #include <string.h>
 #include "node/base/memory.h"
 
-// More than these get no answer. Neither is a fault: a stalled connection delivers many at once,
-// and a borrower cannot tell whether its block fits a template that a third party has altered.
+// Requests and blocks above these rates get no answer. They are not penalised: a stalled connection
+// delivers many at once, and a borrower cannot tell whether its block fits a template that a third
+// party has altered.
 static const struct token_limit requests_allowed = {.count = 1, .per_ms = 1000, .burst = 16};
 static const struct token_limit blocks_allowed = {.count = 1, .per_ms = 1000, .burst = 8};
 
-// A receipt that takes longer, or has no slot, answers the borrower's next repetition.
+// How long, and how many, delayed receipts (LOAN_RECEIPT_LATER) are remembered. Beyond these
+// limits, the borrower gets its receipt when it repeats the block.
 #define OWED_MS  2000
 #define OWED_MAX 16
 
@@ -221,7 +223,7 @@ static void receive_block(struct peer_lender *lender, uint32_t peer, struct toke
         return;
     if (node->block_handed_over != NULL)
         receipt = node->block_handed_over(node->context, message->coin, &message->body);
-    // A miner has paid for such a block with work.
+    // Refund the token: a submitted block has cost a miner real work.
     if (receipt == LOAN_RECEIPT_SUBMITTED || receipt == LOAN_RECEIPT_LATER)
         token_bucket_charge(blocks, &blocks_allowed, -1);
     if (receipt == LOAN_RECEIPT_LATER)
