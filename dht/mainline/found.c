@@ -4,8 +4,9 @@
 #include "node/base/memory.h"
 
 #define ENTRIES_MAX 1024
-#define NAMERS_MAX  512 // more than a round has queries
-#define DRAWN_MAX   (MAINLINE_RESULTS_MAX / 2)
+// A *namer* is a DHT node whose answer may name endpoints.
+#define NAMERS_MAX 512 // more than a round has queries
+#define DRAWN_MAX  (MAINLINE_RESULTS_MAX / 2)
 
 enum entry_choice { ENTRY_OPEN, ENTRY_CHOSEN, ENTRY_PASSED_OVER };
 
@@ -13,7 +14,7 @@ struct found_entry {
     struct mainline_result result;
     enum entry_choice choice;
     bool has_valid_namer;
-    uint64_t lot;                       // decides between equals
+    uint64_t lot;                       // random number that breaks ties
     uint64_t named_by[NAMERS_MAX / 64]; // bit set of indexes into `namers`
 };
 
@@ -24,7 +25,7 @@ struct mainline_found {
     size_t count;
     struct endpoint namers[NAMERS_MAX];
     struct ip seen_as[NAMERS_MAX]; // our address as each of them reports it, if it does
-    bool is_valid[NAMERS_MAX];     // its id, by BEP 42
+    bool is_valid[NAMERS_MAX];     // the namer's id is valid by BEP 42
     struct found_entry entries[ENTRIES_MAX];
 };
 
@@ -53,7 +54,8 @@ static size_t namer_of(struct mainline_found *found, const struct endpoint *from
     return i;
 }
 
-// Any number of DHT nodes can choose ids next to a key, so one node with a valid id outweighs them.
+// Whether a new endpoint may replace this entry. Any number of DHT nodes can choose invalid ids
+// next to a key, so one namer with a valid id outweighs them all.
 static bool gives_way(const struct found_entry *entry, bool is_valid_namer)
 {
     return entry->has_valid_namer == is_valid_namer ? entry->result.namers <= 1 : is_valid_namer;
@@ -220,7 +222,8 @@ size_t mainline_found_rank(struct mainline_found *found, const struct endpoint *
                            struct mainline_result results[MAINLINE_RESULTS_MAX])
 {
     qsort(found->entries, found->count, sizeof found->entries[0], compare_entries);
-    // The draw comes first: false endpoints next to a true one would use up its network's room.
+    // The draw comes first: otherwise false endpoints could use up the limit for the /24 of a true
+    // one.
     size_t count = draw(found, own, results);
     for (size_t i = 0; i < found->count && count < MAINLINE_RESULTS_MAX; i++) {
         if (found->entries[i].choice == ENTRY_OPEN)

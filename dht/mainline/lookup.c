@@ -24,7 +24,7 @@ struct mainline_candidate {
     struct mainline_id distance; // the largest for a bootstrap node, until it answers
     struct endpoint endpoint;
     enum candidate_state state;
-    bool is_valid; // its id, by BEP 42
+    bool is_valid; // its id is valid by BEP 42
     uint8_t retries;
     struct sent_query *source; // whose answer named it; NULL: a saved or bootstrap node
     struct sent_query *query;  // the latest one to it
@@ -143,14 +143,15 @@ struct lookup_walk {
     size_t answered;
     size_t answered_valid;
     bool expects_valid; // one of the valid nodes that were passed may still answer
-    bool expects_any;   // the same for the 8 nearest of any id
+    bool expects_any;   // one of the 8 nearest nodes, valid or not, may still answer
     // The next node to query:
     struct mainline_candidate *valid;
     struct mainline_candidate *nearest; // among the 8 nearest, with an invalid id
     struct mainline_candidate *other;
 };
 
-// A liar names near nodes that do not exist. They wait for the nodes that others have named.
+// A malicious node names near nodes that do not exist. So the more nodes of an answer have failed,
+// the later its remaining nodes are queried.
 static unsigned distrust(const struct mainline_candidate *candidate)
 {
     return candidate->source == NULL ? 0 : candidate->source->misses / MISSES_TOLERATED;
@@ -166,7 +167,7 @@ static struct mainline_candidate *better(struct mainline_candidate *a, struct ma
     return a < b ? a : b;
 }
 
-// Passes the candidates up to the 8th valid node that has answered.
+// Walks over the candidates up to the 8th valid node that has answered.
 static struct lookup_walk walk_nearest(struct mainline_lookup *lookup)
 {
     struct lookup_walk walk = {0};

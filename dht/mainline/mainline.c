@@ -1,4 +1,6 @@
-// The schedule of rendezvous, and the course of a round. The timers of a searching node:
+// The schedule of rendezvous, and the course of a round. A node is *searching* while it has too few
+// peers, and its *ties* measure how well it is connected (struct mainline_standing). The timers of
+// a searching node:
 //
 //   search_at   a round at the start, 1, 2, 4 and 8 minutes after it, and then every 15 minutes
 //   block_at    a round soon after a new block
@@ -20,13 +22,13 @@
 #include "node/base/memory.h"
 #include "node/base/pacing/token_bucket.h"
 
-#define SEARCH_FIRST_MS 60000  // from the start of a search to its second round; doubles up to:
-#define SEARCH_LAST_MS  480000 // and from then on:
+#define SEARCH_FIRST_MS 60000  // time of a search's second round; doubles for each round
+#define SEARCH_LAST_MS  480000 // end of the doubling; later rounds are ANNOUNCE_MS apart
 #define ANNOUNCE_MS     900000 // DHT nodes keep an announcement for half an hour or more
 #define LOOK_UP_MS      21600000
-#define ANNOUNCERS      50    // of a pool, on average
+#define ANNOUNCERS      50    // average number of nodes that announce in a large pool
 #define BLOCK_SETTLE_MS 3000  // blocks follow each other while a node loads the coin's headers
-#define BLOCK_WAIT_MS   30000 // at most
+#define BLOCK_WAIT_MS   30000 // longest delay of the round for a new block
 #define RESOLVE_MS      10000 // a round waits this long for bootstrap addresses
 #define KNOCK_AGAIN_MS  20000 // routers close a path for UDP after 30 s or more
 #define NAMERS_MIN      2     // DHT nodes that must name an address for repeated knocks
@@ -41,10 +43,11 @@
 // Peers that come and go add at most a quarter to the 96 rounds of a day.
 static const struct token_limit heal_rounds = {.count = 1, .per_ms = 7200000, .burst = 12};
 
+// Extra rounds that find the pool again after a loss of peers or a change of address.
 struct mainline_heal {
-    struct mono_time at; // MONO_NEVER: nothing is to heal
+    struct mono_time at; // MONO_NEVER: no extra round is planned
     struct mono_time until;
-    size_t ties; // that end it
+    size_t ties; // healing ends when the node has this many ties again
     struct token_bucket rounds;
 };
 
@@ -71,7 +74,7 @@ struct mainline {
     struct mainline_id id;
     struct mainline_standing standing;
     struct ip returned;       // our address, as a knock that came back has shown it
-    struct ip seen_as;        // the same, as DHT nodes have last reported it
+    struct ip seen_as;        // our address, as DHT nodes have last reported it
     struct hash256 blocks[2]; // the current one, and the one before
     size_t blocks_count;
     struct mono_time before_until; // the block before is looked up until then
@@ -81,10 +84,10 @@ struct mainline {
 
     struct mainline_round round;
     struct mono_time search_since; // first round of the latest search; MONO_NEVER: none so far
-    struct mono_time search_at;    // next round of a searching node, as is the next
-    struct mono_time block_at;     // for a new block; MONO_NEVER: none
+    struct mono_time search_at;    // next round of a searching node
+    struct mono_time block_at;     // its round for a new block; MONO_NEVER: none
     struct mono_time block_since;  // first new block after the latest round
-    struct mono_time look_up_at;   // next round of another node, as is the next
+    struct mono_time look_up_at;   // next round of a node that is not searching
     struct mono_time announce_at;
     struct mono_time poll_at;
     struct mono_time knock_at;
@@ -92,7 +95,7 @@ struct mainline {
     struct mainline_probe probe;
     struct mainline_result results[MAINLINE_RESULTS_MAX]; // of the latest round that knocked
     size_t results_count;
-    size_t round_results_count; // those after them are of the latest poll
+    size_t round_results_count; // results from this index on come from the latest poll
     struct mainline_stats stats;
 };
 
@@ -251,7 +254,8 @@ static bool is_offline(const struct mainline *mainline)
     return mainline->probe.at.ms != MONO_NEVER.ms;
 }
 
-// One of two parted nodes must announce its new address before the other one looks it up.
+// Starts extra rounds. One is not enough: of two separated nodes, one must announce its new address
+// before the other looks it up.
 static void begin_healing(struct mainline *mainline, size_t ties, struct now now)
 {
     struct mainline_heal *heal = &mainline->heal;
@@ -262,8 +266,8 @@ static void begin_healing(struct mainline *mainline, size_t ties, struct now now
     mainline->probe.at = MONO_NEVER;
 }
 
-// The results of the last round stay: they may be nodes of releases that lack the fixed key. Those
-// for which there is no room get one knock.
+// Adds the results of a poll. The results of the last round stay, as they may be nodes of releases
+// that lack the fixed key. A new result that does not fit still gets one knock.
 static void add_polled(struct mainline *mainline, const struct mainline_result *polled,
                        size_t count, struct now now)
 {
@@ -403,8 +407,8 @@ static void begin_poll(struct mainline *mainline, struct now now)
     begin_round(mainline, 0, false, true);
 }
 
-// The rounds of a node that has only the pool's anchor are small, so polling all day would more
-// than double its traffic. It stops after ANCHOR_POLLS_MS.
+// The rounds of a node that has no block but the pool's anchor header are small, so polling all day
+// would more than double its traffic. It stops after ANCHOR_POLLS_MS.
 static struct mono_time next_poll_at(const struct mainline *mainline)
 {
     const struct mainline_standing *standing = &mainline->standing;
@@ -507,8 +511,9 @@ void mainline_set_block(struct mainline *mainline, const struct hash256 *block,
         mainline->blocks[mainline->blocks_count++] = *before;
 }
 
-// True if the announcements may no longer lead here. A node that only learns its address has not
-// moved, but a router that reports one again has its line back.
+// True if the announcements may no longer lead here. Learning the address for the first time is no
+// move. But if the router reports an address while the DHT is silent, the internet connection has
+// just returned.
 static bool has_moved(const struct mainline *mainline, const struct endpoint *own)
 {
     const struct endpoint *before = &mainline->standing.own;

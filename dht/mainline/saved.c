@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+// Ranks a node for replacement: 0 is silent, 1 has an invalid id, 2 has a valid id.
 static unsigned worth(const struct mainline_saved_node *node)
 {
     return node->is_silent ? 0 : 1 + node->is_valid;
