@@ -13,7 +13,7 @@
 #include "node/base/pacing/backoff.h"
 
 #define VOTE_MS          1200000 // lifetime of a vote
-#define YOUNG_MS         60000   // then fewer votes are enough, without contradiction
+#define YOUNG_MS         60000   // this long after the first vote, fewer votes suffice if all agree
 #define REQUESTED_MAX    4       // nodes asked to dial back before a check fails
 #define REFUSED_MIN      2       // of these, nodes that must report a failed connection
 #define FAILURES_MAX     2       // failed checks in a row before the address is dropped
@@ -131,9 +131,9 @@ static unsigned count_votes(const struct own_address *own, const struct ip *addr
     return count;
 }
 
-// An address wins with the votes of three networks, and half as many again as any other address.
-// Fewer are enough if no other node could be asked for a while, or if all nodes share one network
-// anyway.
+// An address wins with the votes of three networks, and more than 1.5 times as many as any other
+// address. Fewer are enough if no other node could be asked for a while, or if all nodes share one
+// network anyway.
 static bool has_won(const struct network *network, const struct own_address *own,
                     const struct ip *address, struct now now)
 {
@@ -171,6 +171,7 @@ void network_vote(void *context, const struct endpoint *teller, const struct end
     own->check_at = now.mono;
 }
 
+// Whether a check of this address is due.
 static bool is_in_question(const struct own_address *own, struct now now)
 {
     return !own->is_fixed && (is_set(&own->candidate) || is_set(&own->current)) &&

@@ -15,8 +15,10 @@
 
 #define ROUND_MS 200  // minimum time between two evaluations
 #define PAUSE_MS 2000 // after a pause this long, old pings do not count
-#define BURST_MS 50   // of the rate, available at once
-#define DISK_MS  1000 // without network_disk_answered, as while a damaged header is fetched
+#define BURST_MS 50   // the burst is what the rate allows in this time
+// A read is retried after this time even without network_disk_answered, for example while a damaged
+// header is fetched.
+#define DISK_MS  1000
 #define RATE_MIN (64 << 10)
 #define RATE_MAX (128 << 20)
 
@@ -183,7 +185,7 @@ static void send_answer(struct stream *stream, enum peer_message_type type,
     network_count_sent(stream->network, type, out->size);
 }
 
-// The request stays first while a read is late.
+// Answers the peer's oldest request. It stays in the queue while a read waits for the disk.
 static void answer(struct stream *stream, struct now now)
 {
     const struct stored_request *request = stream->requests;

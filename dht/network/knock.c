@@ -1,18 +1,19 @@
 // Finds nodes without datagrams: knocks at the TCP ports of seeds, and answers such knocks
 // (docs/protocol/p2p.md, Without UDP).
 //
-// The stream of a knock connects, sends the knock, and waits for the answer. Its records enter the
-// book. The stream then continues as a dial to the seed, unless that is connected or banned.
-// Each seed has a door, with one stream at a time and the result of the last one.
+// The stream of a knock connects, sends the knock, and waits for the answer. The records in the
+// answer enter the peer book. The stream then continues as a dial to the seed, unless the seed is
+// connected or banned. The state of each seed is called its *door*: it has at most one stream, and
+// the result of the last knock.
 #include <stdlib.h>
 #include <string.h>
 #include "dht/network/state.h"
 #include "node/base/memory.h"
 
-#define UDP_FIRST_MS  3000  // for a new seed to answer a datagram
-#define UDP_AGAIN_MS  8000  // the same after the last peer was lost; the DHT asks within 5 s
-#define LOOK_ALONE_MS 1000  // between two looks at the doors, without a peer
-#define LOOK_MS       30000 // with one
+#define UDP_FIRST_MS  3000  // time for a new seed to answer a datagram
+#define UDP_AGAIN_MS  8000  // time for UDP after the last peer was lost; the DHT asks within 5 s
+#define LOOK_ALONE_MS 1000  // interval of checks for due knocks, without a peer
+#define LOOK_MS       30000 // that interval with a peer
 
 _Static_assert(STREAM_KNOCK_SIZE == TRANSPORT_HANDSHAKE_1, "either can begin a stream");
 
@@ -32,8 +33,9 @@ static struct mono_time after_udp(const struct network *network, int64_t ms, str
     return mono_after(now.mono, network->config.has_ipv4 || network->config.has_ipv6 ? ms : 0);
 }
 
-// One address may have several keys, as from an old and a new invitation. A new key takes the door
-// that lets any node answer there. As in the DHT, a full list gives up another address of the seed.
+// One address may have several keys, as from an old and a new invitation. A seed with a key
+// replaces a door that has the same address and no key. As in the DHT, if the list is full, it
+// replaces a door with the same key and another address.
 void network_add_door(struct network *network, const struct network_seed *seed, struct now now)
 {
     if (network_find_door(network, seed) < network->doors_count)
@@ -105,7 +107,7 @@ void network_knock_tick(struct network *network, struct now now)
     network->knock_at = mono_after(now.mono, network_has_peer(network) ? LOOK_MS : LOOK_ALONE_MS);
 }
 
-// NULL if another seed has taken its place.
+// The door of this knock; NULL if another seed has replaced it.
 static struct seed_door *door_of(const struct stream *stream)
 {
     struct network *network = stream->network;
@@ -127,8 +129,8 @@ void network_knock_connected(struct stream *stream, struct now now)
     network_stream_write(stream, stream->knock->bytes, sizeof stream->knock->bytes);
 }
 
-// The address in the seed's record may not work from here, so a dial that still connects makes
-// way. False if another stream to the seed is further on.
+// Ends other dials to the seed that are still connecting, because the address in its record may not
+// work from here. False if such a dial has already connected.
 static bool displace_dials(const struct stream *stream, const struct transport_key *key)
 {
     const struct network *network = stream->network;

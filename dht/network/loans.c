@@ -18,7 +18,8 @@ static size_t list_peers(void *context, struct loan_peer peers[PEER_BORROWER_PEE
             !peers_view(network->peers, stream->number, &view) ||
             hash_is_zero(&view.connection.id.hash))
             continue;
-        // Of two dials that met, one connection is left, and it may count as the peer's.
+        // In hole punching both sides dial, so the resulting connection may be recorded as inbound.
+        // For loans it counts as outbound, because this node has dialled too.
         peers[count++] =
             (struct loan_peer){.number = stream->number,
                                .is_outbound = view.role != PEER_ROLE_NONE || stream->is_punch,
@@ -92,7 +93,7 @@ void network_make_loans(struct network *network)
 void network_receive_loan(struct stream *stream, const struct peer_message *message, struct now now)
 {
     struct network *network = stream->network;
-    if (message->coin >= COINS_COUNT) // of a later version
+    if (message->coin >= COINS_COUNT) // a coin of a later protocol version
         return;
     if (message->type == PEER_BORROW || message->type == PEER_HAND_OVER)
         peer_lender_receive(network->lender, stream->number, &stream->loan_budget, message, now);

@@ -6,12 +6,13 @@
 // Limit for answers and for links: one object of the largest size.
 #define ARRIVING_BYTES_MAX (PEER_ANSWER_BYTES_MAX + 256)
 
-// More than these is a fault. Earlier releases relay as fast as they can validate, and a stalled
-// connection delivers a minute's traffic at once, so the limit of gossip only bounds the time that
-// it takes to drop messages.
+// Traffic above these rates is penalised. Earlier releases relay as fast as they can validate, and
+// a stalled connection delivers a minute's traffic at once, so gossip_allowed is high. It only
+// bounds the time that it takes to drop messages.
 static const struct token_limit messages_allowed = {.count = 2000, .per_ms = 1000, .burst = 4000};
 static const struct token_limit gossip_allowed = {.count = 10000, .per_ms = 1000, .burst = 100000};
-// More than these is dropped. Links have a reserve in the bucket of shares.
+// Messages above these rates are dropped without a penalty. Links use the same bucket as shares,
+// with a larger burst.
 static const struct token_limit verdicts_allowed = {.count = 200, .per_ms = 1000, .burst = 1000};
 static const struct token_limit links_allowed = {.count = 200, .per_ms = 1000, .burst = 1100};
 static const struct token_limit blocks_allowed = {.count = 1, .per_ms = 2000, .burst = 30};
@@ -131,8 +132,8 @@ static void drop_link(struct stream *stream)
     stream->arriving[ARRIVING_LINK] = 0;
 }
 
-// Refuses other messages and unrequested answers before memory is allocated. An answer displaces an
-// incoming link, which can be requested again.
+// Refuses a large message that is not a requested answer, before memory is allocated. An answer
+// displaces an incoming link, which can be requested again.
 static bool admits_answer(struct stream *stream, const struct transport_announcement *announcement,
                           struct now now)
 {
@@ -196,9 +197,9 @@ static void receive_share(struct stream *stream, const struct peer_message *mess
         sync_poke(network->sync, now);
 }
 
-// A block costs work before it costs memory. The share in front is validated first. The block is
-// kept only if that share is valid and meets the coin's target, and if our daemon may lack the
-// block.
+// A peer must show proof of work before its block gets memory, so the share at the start of the
+// message is validated first. The block is kept only if that share is valid and meets the coin's
+// target, and if our daemon may lack the block.
 static bool admits_block(struct stream *stream, const struct transport_announcement *announcement,
                          struct now now)
 {
@@ -255,7 +256,8 @@ static bool drop_block(struct network *network, enum peer_message_type type, str
     return true;
 }
 
-// Blocks share memory instead of places, which slow senders could hold at no cost.
+// Arriving blocks are limited by their memory. With a fixed number of slots, slow senders could
+// occupy all slots at no cost.
 void network_limit_blocks(const struct stream *stream, struct now now)
 {
     while (stream->arriving[ARRIVING_BLOCK] > 0 && drop_block(stream->network, PEER_BLOCK, now))
@@ -432,8 +434,8 @@ void network_receive_message(struct stream *stream, uint8_t type, const uint8_t 
         return;
     }
     size_t tokens = peer_message_tokens(message.type, size);
-    // Chokes are rare. The other messages of gossip count against its own limit instead of that of
-    // small frames.
+    // Chokes are rare. The other messages of gossip count against gossip_allowed instead of the
+    // limit for small frames.
     if (tokens > 0 && message.type != PEER_CHOKE && message.type != PEER_UNCHOKE) {
         stream->frames++;
         if (!charge_gossip(stream, tokens, now))

@@ -9,8 +9,8 @@
 #include "node/base/telemetry/log.h"
 #include "node/base/memory.h"
 
-#define SAVED_VERSION  2 // without rendezvous, which earlier releases can read
-#define SAVED_MAINLINE 3 // the version with it
+#define SAVED_VERSION  2 // format without rendezvous; earlier releases can read it
+#define SAVED_MAINLINE 3 // format with the saved nodes of the mainline DHT
 #define SAVED_CHECKSUM 16
 #define SAVED_SIZE_MAX (DHT_SAVED_SIZE_MAX + PEERS_SAVED_SIZE_MAX + MAINLINE_SAVED_SIZE_MAX + 64)
 #define SETTLE_ROUNDS  (8 * STREAMS_MAX) // more rounds are an endless loop
@@ -431,7 +431,7 @@ void network_datagram(struct network *network, const struct endpoint *from, cons
 
 void network_flush(struct network *network, struct now now)
 {
-    // While the engine is busy, the current call sends them.
+    // While the engine is busy, the call in progress does this work at its end.
     if (network->is_busy || network->is_stopped ||
         (!network->has_moved && !network_loans_have_news(network) &&
          !mono_is_due(relay_queue_deadline(&network->relay_queue, now), now)))

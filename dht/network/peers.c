@@ -3,7 +3,7 @@
 #include <string.h>
 #include "dht/network/state.h"
 
-#define DIALS_ONCE 32     // calls started in one turn
+#define DIALS_ONCE 32     // dials started in one turn
 #define REQUEST_MS 120000 // between two requests for records
 
 // Points and reasons of all faults. PEERS_SCORE_BAN points are a ban.
@@ -159,8 +159,9 @@ void network_send_hello(struct stream *stream, struct now now)
         stream->sent_tip = network->tip.id;
 }
 
-// Send our own record first: a peer that was dialled by its key alone identifies itself with it.
-// The book of a node behind a proxy could tie it to its earlier runs, so it passes on no record.
+// Send our own record first: a peer that was dialled by its key alone identifies itself with it. A
+// node behind a proxy sends no other records, because the nodes that it knows could link it to its
+// earlier runs.
 void network_write_records(struct network *network, size_t count_max, struct now now,
                            struct buffer *out)
 {
@@ -292,7 +293,8 @@ void network_receive_records(struct stream *stream, const struct peer_message *m
         return;
     if (message->items.size == 0) // a request
         send_records(stream, now);
-    // The peer only passes on the records after the first, and any of them may claim its key.
+    // Only the first record identifies the peer. The others come from third parties, which may
+    // falsely claim the peer's key.
     for (size_t offset = 0, i = 0; peer_item_next(message, &offset, &item); i++) {
         struct node_record record;
         if (network_receive_record(stream->network, item, &record, now) && i == 0)

@@ -2,12 +2,13 @@
 // behind routers).
 //
 // A node that answered a knock at an address that its record lacks is dialled from our listening
-// port, again and again. It does the same. A router that keeps ports then takes the other node's
-// SYN for the answer to ours. streams.c decides which side begins the handshake.
+// port, again and again. That node dials us in the same way. A router that preserves port numbers
+// then accepts the other node's SYN as the answer to ours. streams.c decides which side begins the
+// handshake.
 #include <string.h>
 #include "dht/network/state.h"
 
-#define PUNCH_MS       60000 // of attempts for one node; also its longest wait after an answer
+#define PUNCH_MS       60000 // how long one node is dialled, and how long it may wait for its turn
 #define RUNNING_MAX    4
 #define ATTEMPT_GAP_MS 1000 // from start to start, if attempts are refused at once
 
@@ -69,7 +70,7 @@ void network_knock_answered(void *context, const struct endpoint *knocked,
     }
     if (punch == NULL)
         fix_seed(network, &wanted);
-    else if (punch->is_running) // is not prolonged, so that other nodes get their turn
+    else if (punch->is_running) // its time is not extended, so that other nodes get their turn
         punch->is_seed = punch->is_seed || (is_seed && has_key(punch, &wanted.dial.key));
     else
         *punch = wanted;
@@ -83,8 +84,9 @@ static void remove_punch(struct network *network, struct punch *punch)
     memmove(punch, punch + 1, (size_t)(punches->items + punches->count - punch) * sizeof *punch);
 }
 
-// An ordinary dial may run beside an attempt. If both succeeded, the peer would keep the newer
-// connection and we the older one. It has not admitted those that are ended here.
+// Ends the unfinished dials to this node. An ordinary dial may run beside a punch, and if both
+// succeeded, the peer would keep the newer connection and we the older one. The peer has not yet
+// admitted the connections that are ended here.
 static void end_dials(struct network *network, const struct punch *punch)
 {
     for (size_t i = 0; i < network->streams_count; i++) {

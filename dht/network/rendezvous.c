@@ -1,8 +1,8 @@
-// Connects rendezvous in the mainline DHT to the other engines: tells it how this node stands, and
-// knocks at the endpoints that it finds.
+// Connects rendezvous in the mainline DHT to the other engines: reports this node's address and
+// number of peers to it, and knocks at the endpoints that it finds.
 #include "dht/network/state.h"
 
-#define STANDING_MS     1000  // least time between two looks at the peers
+#define STANDING_MS     1000  // minimum time between two calls of update_standing
 #define CONNECT_WAIT_MS 10000 // for a knock to be answered, and then for a connection
 #define ANSWER_KEPT_MS  70000 // a node that has missed three knocks is gone
 
@@ -27,8 +27,8 @@ static void on_bootstrap_wanted(void *context, struct now now)
 void network_make_rendezvous(struct network *network)
 {
     const struct membership *membership = network->config.membership;
-    // Not is_crowded: that also holds for private pools on a real chain, which meet in the public
-    // DHT.
+    // is_crowded cannot be used here: it is also set for private pools on a real chain, which use
+    // the public DHT.
     bool is_test = membership->puzzle_bits == IDENTITY_PUZZLE_BITS_TEST;
     const struct mainline_config config = {.membership = membership,
                                            .scope = is_test ? MAINLINE_TEST : MAINLINE_PUBLIC,

@@ -19,7 +19,7 @@ void network_seed_key_reported(void *context, const struct endpoint *seed,
         if (!endpoint_equal(&door->seed.endpoint, seed))
             continue;
         door->is_tcp_only = false;
-        door->state = NETWORK_SEED_SILENT; // once this answer is old
+        door->state = NETWORK_SEED_SILENT; // reported only after this UDP answer has expired
     }
 }
 

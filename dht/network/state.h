@@ -1,9 +1,9 @@
-// Internals of the network engine, for network*.c only.
+// Internals of the network engine, for dht/network/ only.
 //
-// Each call of the caller has two steps. First the engines process the input; they may mark streams
-// to be ended and put shares into the relay queue. Then `settle` in network.c ends those streams,
-// sends those shares, dials, answers and writes. So no engine is entered twice, and the order is
-// fixed.
+// Each call into the network has two steps. First the engines process the input; they may mark
+// streams to be ended and put shares into the relay queue. Then `settle` in network.c ends those
+// streams, sends those shares, dials, answers and writes. So no engine is entered twice, and the
+// order is fixed.
 #ifndef SHOAL_DHT_NETWORK_STATE_H
 #define SHOAL_DHT_NETWORK_STATE_H
 
@@ -89,8 +89,8 @@ struct stored_request {
     uint8_t data[];
 };
 
-// Frequently used fields come first, as the data of thousands of streams does not fit into the
-// cache.
+// A TCP connection to another node, in any phase. Frequently used fields come first, as the data of
+// thousands of streams does not fit into the cache.
 struct stream {
     struct network *network;
     struct transport *transport; // NULL while connecting or knocking
@@ -267,7 +267,7 @@ struct network {
     struct peer_lender *lender;
     struct mainline *mainline; // NULL: no rendezvous
     bool wants_dial;
-    bool is_busy; // inside a call of the caller
+    bool is_busy; // a call into the network is in progress
     bool is_stopped;
     bool has_moved; // the share-chain changed
     bool is_quiet;  // gossip does not forward for now

@@ -7,11 +7,12 @@
 #include "node/base/collections/sorted.h"
 
 #define GOODBYE_SIZE 4096 // data sent before and with BYE
-// The caller's own time limit ends such a dial first, as only the caller sees a proxy that hangs.
+// Time limit for a dial through a proxy. It is longer than the caller's own limit, because only the
+// caller can detect that the proxy hangs.
 #define PROXIED_MS (NETWORK_PROXY_MS + CONNECT_MS)
 
 // Address by which inbound handshakes are counted. In crowded pools many nodes share one address,
-// so it is not limited.
+// so each port gets a made-up address of its own, which avoids the limits per address.
 static struct ip stranger_of(const struct network *network, const struct endpoint *from)
 {
     uint8_t bytes[16] = {0xfd, (uint8_t)(from->port >> 8), (uint8_t)from->port};
@@ -169,7 +170,8 @@ static bool free_handshake_slot(struct network *network, struct now now)
 struct stream *network_accept(struct network *network, const struct endpoint *from, struct now now)
 {
     const struct ip counted_as = stranger_of(network, from);
-    // Our own dial may have opened the router for this connection.
+    // Our own dial may have opened the router for this connection, which then does not prove that
+    // this node is reachable.
     if (!network_is_punching(network, from))
         network_reached(network, from, now);
     if (network->config.port == 0)
@@ -216,8 +218,8 @@ void network_stream_received(struct stream *stream, const void *data, size_t siz
     }
     if (stream->opening.is_awaited)
         remainder = network_receive_opening(stream, remainder, now);
-    // Two dials made one connection. Both nodes must count it the same way: as dialled by the one
-    // that began the handshake.
+    // In hole punching, the dials of both nodes form one connection. Both nodes must count it the
+    // same way: as dialled by the one that began the handshake.
     if (stream->lets_peer_begin) {
         stream->lets_peer_begin = false;
         stream->kind = STREAM_INBOUND;

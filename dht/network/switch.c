@@ -26,8 +26,9 @@ static bool is_open(const struct stream *stream, struct now now)
     return stream->phase == STREAM_OPEN;
 }
 
-// 0 if this node knows the change, or if no release can have announced it. Nothing withdraws the
-// warning of a change that has passed, so only peers that this node has chosen vote for one.
+// The level that this peer votes for. 0 if this node knows the change, or if it is too far ahead
+// for any release to announce it. A warning about a past change is never withdrawn, so only
+// outbound peers may vote for a past level.
 static uint32_t vote_of(const struct stream *stream, uint32_t coin_level)
 {
     const struct network_config *config = &stream->network->config;
@@ -93,7 +94,8 @@ bool network_has_current_rules(const struct network *network, struct now now)
 {
     const struct switch_votes *votes = &network->switch_votes;
     struct stream *witnesses[STREAMS_MAX];
-    // Votes are not counted without a claim, so the age of the connections stands in for them.
+    // Votes are counted only while there is a claim or a warning. Otherwise it is enough that
+    // VOTERS_MIN peers have been connected for MAJORITY_MS.
     bool has_majority = is_contested(network)
                             ? votes->has_majority
                             : network_witnesses(network, has_stayed, now, witnesses) >= VOTERS_MIN;
@@ -115,8 +117,8 @@ void network_count_switch(struct network *network, struct now now)
     bool has_lasted = has_majority && mono_is_due(mono_after(votes->since, MAJORITY_MS), now);
     // A node that returns after the change cannot follow its peers, and soon bans them.
     bool is_left_behind = level <= tip.level && !network_is_synced(network);
-    // A warning for another level ends at once. From the block of the change on, the remaining
-    // peers are old ones and know of none.
+    // A warning for another level ends at once. Once the change has taken effect, a majority for
+    // level 0 does not end the warning: the remaining peers all run old releases.
     if (level != 0 && level != votes->warned)
         warn(network, has_lasted || is_left_behind ? level : 0, now);
     else if (level == 0 && has_lasted && votes->warned > tip.level)

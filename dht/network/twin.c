@@ -34,8 +34,9 @@ static void send_notice(struct stream *stream, const struct node_record *record)
     shared_bytes_release(packed);
 }
 
-// Two nodes that dial each other at once have two connections, too. Of these, we have dialled one,
-// and it brings a record that is at least as new as that of the other.
+// Two nodes that dial each other at once have two connections, too. That is no sign of a twin. In
+// that case we have dialled the older connection, and the record received on it is at least as new
+// as `record`.
 static bool may_be_twin(const struct stream *older, const struct node_record *record)
 {
     return older->kind == STREAM_INBOUND ||
@@ -67,7 +68,8 @@ bool network_receive_twin(struct stream *stream, const struct peer_message *mess
         return false;
     if (!token_bucket_take(&stream->notices_received, &notices_allowed, 1, now.mono))
         return true;
-    // Our next dial proves this node to the twin, if it is soon, but not in the same second.
+    // Dial again soon, so that the twin gets a notice too. Our record must be newer than the
+    // twin's, so the dial must not be in the same second.
     if (token_bucket_take(&network->twin_redials, &notices_allowed, 1, now.mono))
         peers_redial_soon(network->peers, stream->number);
     if (!dht_is_of_twin(network->dht, &record, now) ||

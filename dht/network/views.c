@@ -2,8 +2,9 @@
 #include <string.h>
 #include "dht/network/state.h"
 
-// A node is synced once it has caught up with all peers, and while it follows them. If it falls far
-// behind, its chain grows by proven work. Losing all peers does not end mining; `alone` reports it.
+// A node is synced once it has caught up with all peers, and while it follows them. It is not
+// synced while a proven chain is far ahead. Losing all peers does not end mining; `alone` reports
+// it.
 bool network_is_synced(const struct network *network)
 {
     return (network->config.is_first_node || network->was_synced) &&
