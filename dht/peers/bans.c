@@ -39,7 +39,8 @@ bool peers_is_banned_node(const struct peers *peers, const struct node_id *id,
     return false;
 }
 
-// `key` NULL: any node of this address. A ban of the operator spares no node.
+// Whether the node is exempt from the ban of its address. `key` NULL: any node of this address. A
+// ban of the operator spares no node.
 static bool is_spared(const struct peers *peers, const struct ip *address,
                       const struct transport_key *key, struct now now)
 {
@@ -119,8 +120,7 @@ static int64_t next_length_ms(const struct peers *peers, const struct ban *new, 
             longest_ms = ban->length_ms;
     }
     int64_t length_ms = backoff_next(longest_ms, PEERS_BAN_MIN_MS, PEERS_BAN_MAX_MS);
-    return length_ms > PEERS_BAN_MIN_MS ? length_ms
-                                        : PEERS_BAN_MIN_MS; // an operator's may be short
+    return length_ms > PEERS_BAN_MIN_MS ? length_ms : PEERS_BAN_MIN_MS; // never below the minimum
 }
 
 void peers_ban(struct peers *peers, const struct ip *address, int64_t ms, struct now now)

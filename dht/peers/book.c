@@ -123,7 +123,8 @@ void peers_keep_reached(struct peers *peers, bool is_set)
     peers->keeps_reached = is_set;
 }
 
-// Without any connection, the failures may be those of our own line, or of Tor behind the proxy.
+// Without any connection, the failures may be caused by our own internet connection, or by Tor
+// behind the proxy.
 bool book_keeps(const struct peers *peers, const struct book_node *node)
 {
     return peers->keeps_reached && node->is_reached &&
@@ -296,8 +297,8 @@ static bool add(struct peers *peers, struct book_node *node)
 }
 
 // Updates a known node. If its endpoint is unchanged, our measurements stay valid. A new address
-// resets the failures only if the old one was reached, or its owner could make us dial again and
-// again.
+// resets the failures only if the old one was reached. Otherwise a node that keeps changing its
+// address could make us dial again and again.
 static bool renew(struct peers *peers, struct book_node *known, struct book_node *node)
 {
     struct book_node new = *node;
@@ -372,8 +373,9 @@ size_t peers_book_count(const struct peers *peers)
     return peers->book_count;
 }
 
-// Failures remain until a stable connection ends, and two nodes that dial each other at once can
-// cause one. A node that has answered our last dial and is still connected works all the same.
+// The count of failures is reset only when a stable connection ends, and two nodes that dial each
+// other at once can raise it. So it is ignored for a node that has answered our last dial and is
+// still connected.
 static bool is_failing(const struct peers *peers, const struct book_node *node)
 {
     if (node->failures == 0)

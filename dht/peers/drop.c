@@ -69,8 +69,8 @@ static bool has_candidate(const struct peers *peers, enum wish wish,
     return found.best != BOOK_NONE;
 }
 
-// If there are too many: peers that were only tried go first, then those whose slots were filled
-// by others.
+// The connection to close if there are too many outbound ones: a tried peer first, else a random or
+// kept peer whose role has more connections than slots.
 static struct connected_peer *find_surplus(const struct peers *peers,
                                            const struct outbound_counts *counts, struct now now)
 {
@@ -100,7 +100,8 @@ static struct connected_peer *rotate(struct peers *peers, const struct outbound_
     return worst;
 }
 
-// While a trial runs, events end it; rotation waits until then.
+// A running trial needs no timer of its own, as results of dials and pings advance it. Rotation
+// waits until it has ended.
 static struct mono_time drop_deadline(const struct peers *peers, bool is_running, struct now now)
 {
     struct mono_time deadline = is_running ? MONO_NEVER : peers->rotate_at;

@@ -1,8 +1,9 @@
 #include <stdlib.h>
 #include "dht/peers/state.h"
 
-// Protected from eviction, as in Bitcoin Core: peers that an attacker cannot imitate all at once,
-// by network, round trip, deliveries, work and age. Numbers of connections.
+// How many connections each quality protects from eviction. As in Bitcoin Core, there are several
+// qualities, because an attacker cannot be best in all: network, round trip, deliveries, work and
+// age.
 #define PROTECTED_NETWORKS   4
 #define PROTECTED_NEAR       4
 #define PROTECTED_DELIVERING 4
@@ -129,7 +130,8 @@ static struct connected_peer *choose_evicted(const struct peers *peers, struct n
     return find_loser(&candidates);
 }
 
-// A private address may stand for all peers: a proxy or a container's port forwarding hides theirs.
+// Private addresses have no limit: behind a proxy or a container's port forwarding, all peers seem
+// to come from one such address.
 bool inbound_is_source_full(const struct peers *peers, const struct ip *address,
                             const struct connected_peer *replaced)
 {
@@ -148,7 +150,8 @@ bool inbound_is_source_full(const struct peers *peers, const struct ip *address,
     return of_address >= PER_ADDRESS_MAX || of_network >= PER_NETWORK_MAX;
 }
 
-// With few slots, all peers are protected, and one of them holds a slot that is reserved for work.
+// Chooses a peer without proven work to evict. With few slots, choose_evicted protects all peers,
+// even one that occupies a slot reserved for nodes with proven work.
 static struct connected_peer *choose_without_work(const struct peers *peers, struct now now)
 {
     struct eviction_candidates candidates = {.count = 0};

@@ -9,7 +9,7 @@
 
 #define TRIED_AT_ONCE      4
 #define OTHER_FAMILY_MS    1000
-#define FIXED_RETRY_MAX_MS 300000 // shorter than for others: the operator chose them
+#define FIXED_RETRY_MAX_MS 300000 // shorter for fixed peers, as the operator chose them
 
 #define CONNECTIONS_OURS (PEERS_OUTBOUND_LIMIT + PEERS_EXTRA + PEERS_FIXED_MAX)
 
@@ -52,8 +52,8 @@ size_t outbound_kept_slots(const struct outbound_counts *counts)
     return counts->slots * PEERS_KEPT / PEERS_OUTBOUND;
 }
 
-// Missing kept peers are replaced by random ones, so an attacker gains nothing by erasing the state
-// of the last run, or by being known since the first one.
+// Kept slots that no peer of the last run fills become random slots. So an attacker gains nothing
+// by erasing the saved state, or by being known since the node's first run.
 size_t outbound_random_slots(const struct outbound_counts *counts)
 {
     size_t kept =
@@ -391,7 +391,8 @@ bool peers_dial_node(struct peers *peers, const struct node_id *id, struct now n
     return true;
 }
 
-// The peer would be dialled now if it had not connected first, so it gains nothing by that.
+// The peer is dialled only if it would also be dialled without its inbound connection, so it gains
+// nothing by connecting first.
 bool peers_dial_inbound(struct peers *peers, uint32_t peer, struct now now, struct peers_dial *dial)
 {
     struct connected_peer *connection = peers_find_connection(peers, peer);
@@ -517,7 +518,7 @@ void peers_failed(struct peers *peers, const struct transport_key *key, struct n
         node->is_lost = node->is_reached;
         node->called = now.mono;
     }
-    // A failed call ahead of the schedule does not count: the node was known to fail.
+    // A failed dial ahead of the schedule does not count: the node was known to fail.
     if (node != NULL && node->next_dial.ms <= now.mono.ms) {
         node_failed(peers, &dial.id, now);
         // Soon try the node's other address family once, as this machine may lack one of them.
@@ -529,8 +530,9 @@ void peers_failed(struct peers *peers, const struct transport_key *key, struct n
     peers_look_again(peers);
 }
 
-// The proxy has also ended all connections. Their nodes have answered their last calls, so they are
-// called again at once, also if the connection was too short to count.
+// A failing proxy also ends all connections, which is no fault of the peers. So if no connection is
+// left, the nodes that answered their last dial lose their back-off, even if their connection
+// lasted less than STABLE_MS.
 void peers_postpone(struct peers *peers, const struct transport_key *key, struct now now)
 {
     if (key != NULL)

@@ -160,7 +160,8 @@ static enum peers_admission check_duplicate(struct peers *peers, struct connecte
                                             const struct peers_connection *new, enum peer_role role,
                                             uint32_t *evicted)
 {
-    // Otherwise a host could enter through a second address, and then move its connections.
+    // Check the limit per address here too. Otherwise a host could connect from a second address,
+    // and then replace those connections from its first one.
     if (old->role == PEER_ROLE_NONE && new->way == PEER_INBOUND &&
         inbound_is_source_full(peers, &new->endpoint.address, old))
         return PEERS_FULL;

@@ -2,8 +2,8 @@
 // book of known nodes, chooses outbound peers, admits and evicts inbound ones, and counts faults
 // and bans.
 //
-// dht/network/network.c calls it. It opens and sends nothing. All its memory is bounded, and its
-// decisions depend on the calls and on env only.
+// dht/network/ calls it. It opens and sends nothing. All its memory is bounded, and its decisions
+// depend on the calls and on env only.
 #ifndef SHOAL_DHT_PEERS_PEERS_H
 #define SHOAL_DHT_PEERS_PEERS_H
 
@@ -50,6 +50,9 @@ struct peers;
 enum peer_way { PEER_INBOUND, PEER_OUTBOUND };
 // Purpose of an outbound connection.
 enum peer_role {
+    // NONE: inbound. TRIED: dialled to measure its round trip (drop.c). NEAR: has one of the
+    // shortest round trips. RANDOM: drawn from the book. KEPT: one of the best peers of the last
+    // run. SEED: a fixed peer (peers_add_fixed).
     PEER_ROLE_NONE,
     PEER_ROLE_TRIED,
     PEER_ROLE_NEAR,

@@ -1,7 +1,7 @@
 // Public nodes: the nodes of the book whose records offer work to the miners of others.
 //
 // A record may name any address, and an identity is cheap, so a stranger can offer hundreds of
-// nodes. The list for people therefore counts what is scarce: networks in which a node has really
+// nodes. The displayed list therefore counts what is scarce: networks in which a node has really
 // had a connection with this one. Other nodes get the last few places, because a node of a large
 // pool connects to only a part of it. The order of the networks is a secret of each node, so that
 // no choice of addresses wins everywhere.
@@ -22,8 +22,8 @@ static const struct connected_peer *find_connection(const struct peers *peers,
     return peers_find_node(peers, &node->record->id, &node->record->key);
 }
 
-// An open connection shows that a node runs, even if our own calls to it failed: when two nodes
-// call each other at once, one of the calls ends at once.
+// An open connection shows that a node runs, even if our own dials to it failed: when two nodes
+// dial each other at the same time, one of the two connections is closed immediately.
 static bool is_serving(const struct peers *peers, const struct book_node *node, struct now now)
 {
     struct node_record record;
@@ -47,8 +47,8 @@ bool peers_find_server(struct peers *peers, struct now now, struct endpoint *end
     return count > 0;
 }
 
-// A connection confirms only one address of a record; the other may be invented. We never call a
-// node that has called us, so its connection counts, too.
+// A connection confirms only one address of a record; the other may be invented. A node that has
+// dialled us is normally not dialled, so an inbound connection counts, too.
 static struct public_node describe(const struct peers *peers, const struct book_node *node)
 {
     const struct connected_peer *peer = find_connection(peers, node);

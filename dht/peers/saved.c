@@ -2,8 +2,9 @@
 //
 //   saved = u8 version=1, u16 count, count times (u8 flags, u16 size, record), bytes(8) checksum
 //
-// Flags: 1 one of our best peers, 2 reached before. Best peers come first. The checksum is a
-// BLAKE2b hash of all bytes before it. It detects damage, not manipulation: the file is our own.
+// Flags: 1 one of our best peers, 2 reached before, 4 IPv4 address confirmed, 8 IPv6 address
+// confirmed. Best peers come first. The checksum is a BLAKE2b hash of all bytes before it. It
+// detects damage, not manipulation: the file is our own.
 #include "dht/peers/peers.h"
 
 #include <sodium.h>

@@ -1,8 +1,8 @@
-// Internals of the peer manager, for peers*.c only.
+// Internals of the peer manager, for dht/peers/ only.
 //
-// Files: known nodes (book.c), saved state (saved.c), outbound connections
-// (outbound.c, drop.c), inbound ones (inbound.c), faults and bans
-// (bans.c), public nodes (public.c), and the list of connections (peers.c).
+// Files: known nodes (book.c), saved state (saved.c), outbound connections (outbound.c, drop.c),
+// inbound ones (inbound.c), faults and bans (bans.c), public nodes (public.c), and the list of
+// connections (peers.c).
 //
 // Arrays grow on demand. Pointers into them are valid until the next element is added.
 #ifndef SHOAL_DHT_PEERS_STATE_H
@@ -18,7 +18,7 @@
 #define UNMEASURED_MS    UINT32_MAX
 #define BOOK_NONE        SIZE_MAX
 #define LOST_KEPT_S      86400 // how long a lost node's record is kept after its expiry
-#define FAILURES_UNKNOWN 3     // failed dials before a node that was never reached is dropped
+#define FAILURES_UNKNOWN 3     // failed dials before a node that was never reached can be replaced
 #define FAILURES_REACHED 8     // the limit for a node reached before: about two hours of attempts
 
 // Contents of a node's record.
@@ -47,11 +47,11 @@ struct book_node {
     uint8_t failures;       // since the last stable connection
     uint8_t kept_rank;      // best peers of the last run have 1 and up; 0: not one of them
     bool is_reached;        // a handshake succeeded, in this run or an earlier one
-    uint8_t confirmed;      // enum book_address: the addresses at which a handshake succeeded
+    uint8_t confirmed;      // bit set (enum book_address): where a handshake succeeded
     bool is_lost;           // reached before, but the last dial failed
     bool is_public;         // the record has no private address
     bool has_both;          // has an IPv4 and an IPv6 endpoint
-    uint64_t key_start;     // see key_start
+    uint64_t key_start;     // first 8 bytes of the transport key, for quick searches
 };
 
 // Search keys of the nodes, in a small array of their own.
@@ -227,6 +227,7 @@ size_t outbound_near_slots(const struct outbound_counts *counts);
 size_t outbound_kept_slots(const struct outbound_counts *counts);
 size_t outbound_random_slots(const struct outbound_counts *counts);
 
+// The kind of node to dial: one for each role, or a node that was reached before and is now lost.
 enum wish { WISH_KEPT, WISH_RANDOM, WISH_TRIED, WISH_NEAR, WISH_LOST };
 
 // Candidates for one kind of outbound slot (enum wish), as indices into the book.
