@@ -1,7 +1,7 @@
 // Adds the first batch to the share-chain, SHARES_STEP shares in a tick, each link after its
 // grains. In this order nearly all referenced objects are present. The exceptions, such as a grain
-// that only a side link credits, are requested by lack.c. The batch is kept until its links
-// are valid, so that nothing has to be fetched twice.
+// that only a side link credits, are requested by lack.c. The batch is kept until its links are
+// valid, so that nothing has to be fetched twice.
 //
 // Nothing is added or judged while the share-chain waits for hashes or for the disk, and that time
 // is charged to no peer. Otherwise the batch starts again (fetch.c) if:
@@ -100,9 +100,9 @@ static bool lacks_body(struct sync *sync, const struct batch *batch, size_t link
     return sync_lack_has(sync, MISSING_BODY, id);
 }
 
-// The link does not become valid. The likely cause is the sender of the share that waits, which may
-// have altered what that refers to. If that peer has failed already, the sender of the link is
-// next.
+// The link does not become valid. The likely cause is the sender of the waiting share, which may
+// have altered the share's references. If that peer has failed already, the failure is charged to
+// the sender of the link.
 static void give_up_link(struct sync *sync, struct batch *batch, size_t link,
                          const struct lack *lack, struct now now)
 {
@@ -126,9 +126,10 @@ static void judge_suspects(struct sync *sync, struct batch *batch, struct now no
     batch->suspects_count = 0;
 }
 
-// Only a link that becomes valid restarts the time. Objects that arrive do not, because a peer can
-// invent each one so that it lacks a further one. If no peer has denied having the object, its
-// source may be only slow, so that does not count as a failure of its data.
+// Starts the batch again if its link has waited too long. The timer restarts only when a link
+// becomes valid. Arriving objects do not restart it, because a peer can invent an endless series of
+// objects that each need another. If no peer has denied having the object, its source may be only
+// slow, so that does not count as a failure of its data.
 static void check_time(struct sync *sync, struct batch *batch, size_t link, struct now now)
 {
     const struct lack *lack = sync_lack_worst(sync);

@@ -262,8 +262,8 @@ void sync_batch_suspect(struct batch *batch, size_t link)
 }
 
 // The suspect is compared with the stored body. The batch's latest copy would prove nothing,
-// because the link may have received its body in another way. If the disk is late, the body counts
-// as true.
+// because the link may have received its body in another way. If the disk has not returned the
+// stored body yet, the suspect counts as correct.
 bool sync_suspect_is_false(const struct suspect *suspect, const struct network_chain *chain)
 {
     struct buffer body;

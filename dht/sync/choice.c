@@ -76,8 +76,8 @@ static bool is_free(const struct sync_peer *peer, enum batch_stage stage, struct
     return sync_request_can(peer, now) && sync_request_count(peer, purpose, purpose) < most;
 }
 
-// All other batches wait for the first one. So that one goes to a peer that has answered before, if
-// possible: an attacker could take it, stay silent, and return with a new identity.
+// All other batches wait for the first one. So the first batch goes to a peer that has answered
+// before, if possible: an attacker could take it, stay silent, and return with a new identity.
 static bool is_better(const struct sync_peer *peer, const struct sync_peer *best, bool is_first)
 {
     if (best == NULL)

@@ -1,6 +1,6 @@
 // Fetches a proven chain in batches of consecutive links, from all peers that may have it. Each
-// batch goes through the stages of enum batch_stage (batch.h). Many are downloaded at once,
-// but add.c adds only the first one to the share-chain. What can go wrong with a batch:
+// batch goes through the stages of enum batch_stage (batch.h). Many are downloaded at once, but
+// add.c adds only the first one to the share-chain. What can go wrong with a batch:
 //
 //   a request times out     another peer is asked, or the same one again. The first batch does not
 //                           wait for that: after 2 s it is also requested from another peer
@@ -136,8 +136,9 @@ static bool can_vote(const struct sync_peer *peer, const struct batch *batch)
     return peer != NULL && peer->claims_more && peer->claim.oldest <= batch->heights[0];
 }
 
-// Whether the data of most peers has left the batch invalid. Only the voters on the clock count,
-// because an attacker cannot easily multiply them. If none of them can vote here, all peers count.
+// Whether the data of most peers has left the batch invalid. Only the peers from events.voters
+// count, one per network, because an attacker cannot easily multiply them. If none of them can vote
+// here, all peers count.
 static bool fails_with_most_peers(struct sync *sync, const struct batch *batch, struct now now)
 {
     uint32_t voters[SYNC_PEERS_MAX];
@@ -399,8 +400,8 @@ static void request_from_any(struct sync *sync, struct batch *batch, struct now 
     size_t link;
     if (!wants_request(sync, batch, now))
         return;
-    // An object counts as missing once all peers that answer lack it. Waiting for the late ones
-    // could take forever.
+    // An object counts as missing once all peers that answer lack it. Waiting for peers that have
+    // timed out could take forever.
     bool is_missing = batch->requests == 0 && !peer_set_is_empty(&batch->tried) &&
                       !sync_choice_has_source(sync, batch, 0);
     if (is_missing && batch->stage == BATCH_WANTS_SHARES && batch->rounds == 0 &&

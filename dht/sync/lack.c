@@ -41,7 +41,8 @@ bool sync_lack_has(const struct sync *sync, enum missing_kind kind, const struct
 }
 
 // An object that is no longer missing stays in the list until its request is answered, so that the
-// answer does not look unrequested. If the list is full, the peer is excused instead.
+// answer does not look unrequested. If the list is full, the entry is dropped, and
+// has_dropped_lacks prevents the penalty.
 static void keep_requested(struct sync *sync, const struct lack_list *old, struct lack_list *fresh)
 {
     size_t count = fresh->count;
@@ -259,7 +260,7 @@ static void request_set(struct sync *sync, struct lack_set *set, struct now now)
 
 void sync_lack_step(struct sync *sync, struct now now)
 {
-    // While a batch is being added, most of what the share-chain lacks is in the rest of that
+    // While a batch is being added, most of what the share-chain lacks is in the remainder of that
     // batch.
     if (sync_add_is_busy(sync))
         return;
@@ -323,7 +324,7 @@ struct lack_answer {
     const struct lack_list *list;
     const struct network_chain *chain;
     bool is_sync;
-    bool was_checked; // by the peer, so an invalid share is its fault
+    bool was_checked; // the peer must have checked these shares, so an invalid share is its fault
 };
 
 static bool was_requested(const struct lack_answer *answer, const struct hash256 *id)

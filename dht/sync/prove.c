@@ -2,7 +2,7 @@
 // a better chain to fetch.c. The states are those of enum proof_step:
 //
 //   NONE           -> WANTS_LINKS    claim.c has chosen a claim
-//   PAUSED         -> RESUMES        the same, while the proof of an earlier peer is kept
+//   PAUSED         -> RESUMES        claim.c has chosen a claim, and an earlier proof is kept
 //   PAUSED         -> NONE           no peer claims more work any longer
 //   RESUMES        -> WANTS_LINKS    the first answer either continues or replaces the kept proof
 //   WANTS_LINKS    -> WANTS_HEADERS  a skeleton builds on an unknown header
@@ -155,9 +155,9 @@ static void hold(struct proving *proving, enum proof_step step, struct now now)
     proving->held_since = now.mono;
 }
 
-// Charges the skeletons and headers of the proof to the budget of the peer's kind. A proof that
-// shows a better chain is refunded, except for the links that this node already has. Returns false
-// if the proof must pause because the budget is overdrawn.
+// Charges the skeletons and headers of the proof to the budget of all inbound or all outbound
+// peers. A proof that shows a better chain is refunded, except for the links that this node already
+// has. Returns false if the proof must pause because the budget is overdrawn.
 //
 // No budget applies with cumulative work, where LINKS_FREE bounds a proof, or if the own chain has
 // no recent work or is damaged, because the node then needs a whole chain.
@@ -393,7 +393,8 @@ static bool start_proof(struct sync *sync, const struct hash256 *from, struct no
     if (proving->proof != NULL)
         return true;
     // The link may have been pruned since the locator was sent. So the peer is penalised only if
-    // this node is sure that it never had the link, which it is not while the disk is late.
+    // this node is sure that it never had the link, which it cannot be while the read waits for the
+    // disk.
     if (!chain->has_link(chain->context, from) &&
         (chain->is_old_link == NULL || chain->is_old_link(chain->context, from) == FOUND_NO))
         penalise(sync, PEER_FAULT_BAD_PROOF, now);
@@ -402,7 +403,8 @@ static bool start_proof(struct sync *sync, const struct hash256 *from, struct no
     return false;
 }
 
-// The first answer after a pause has arrived. The kept proof is of use only if that continues it.
+// The first answer after a pause has arrived. The kept proof is of use only if this answer
+// continues it.
 static void check_resumed(struct sync *sync, const struct hash256 *from)
 {
     struct proving *proving = &sync->proving;
@@ -494,7 +496,8 @@ static void add_headers(struct sync *sync, const struct bytes_view *headers, str
         follow_remainder(sync, now);
     else if (verdict == VERDICT_LATER)
         keep_headers(proving, headers, now);
-    // Both are limits of ours, and no fault: three years of fast blocks need that many rounds.
+    // Ignored headers and too many rounds are limits of this node, so the peer is not penalised.
+    // Three years of fast blocks need HEADER_ROUNDS_MAX rounds.
     else if ((verdict == VERDICT_IGNORED && count > 0) ||
              proving->header_rounds == HEADER_ROUNDS_MAX)
         sync_prove_pause(sync, now);
@@ -522,7 +525,7 @@ static void release(struct sync *sync, struct now now)
 {
     struct proving *proving = &sync->proving;
     struct buffer headers = proving->headers;
-    // The step that began to hold would only get the same late answer from the disk again.
+    // Do not retry in the millisecond in which the wait began: the disk cannot have answered yet.
     if (now.mono.ms == proving->held_since.ms || !sync_is_ready(sync, proving->hashes))
         return;
     // The wait was caused by this node, so it must not make the peer count as slow.

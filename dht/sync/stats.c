@@ -2,7 +2,7 @@
 // depends on the estimate.
 #include "dht/sync/batch.h"
 
-#define PROOF_PERMILLE  100  // the proof counts as this part of catching up, the fetch as the rest
+#define PROOF_PERMILLE  100  // the proof's part of the progress; the fetch is the remainder
 #define MEASURED_MS_MIN 2000 // a shorter measurement gives no estimate
 
 void sync_progress_set(struct sync *sync, uint32_t done, uint32_t total, struct now now)
@@ -31,7 +31,8 @@ static void estimate(const struct sync *sync, struct sync_stats *stats)
     uint64_t part = is_fetching ? 1000 - PROOF_PERMILLE : PROOF_PERMILLE;
     stats->done_permille += (uint32_t)(part * progress->done / progress->total);
     int64_t passed_ms = progress->updated.ms - progress->started.ms;
-    // During the proof, the fetch is assumed to take as much longer as its part is larger.
+    // During the proof, the fetch is assumed to take nine times as long as the proof
+    // (PROOF_PERMILLE).
     int64_t all = is_fetching ? progress->total : (int64_t)progress->total * 1000 / PROOF_PERMILLE;
     if (passed_ms >= MEASURED_MS_MIN)
         stats->remaining_ms =

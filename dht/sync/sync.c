@@ -32,17 +32,17 @@
 // FALSE_CLAIM, unless its newer HELLO says so or the own chain has overtaken the claim. During a
 // fetch, such a peer only lacks the data, and others are asked.
 //
-// A slow disk. The share-chain is not ready while an object waits for a late read, or more than
-// 8 MB wait to be written. The proof then keeps its last answer and requests nothing more. The
-// first batch waits, while later ones are downloaded up to 32 MB in all. Both ask the share-chain
-// again every 4 ms. Missing objects and loose shares are added without that wait. Neither a wait
-// nor a late read leads to a penalty. But the wait counts towards OUTVOTED_MS (fetch.c), and a
-// late read of the link at which a proof starts ends that proof, so that the claim has to wait.
+// A slow disk. The share-chain is not ready while an object waits for a disk read, or more than 8
+// MB wait to be written. The proof then keeps its last answer and requests nothing more. The first
+// batch waits, while later ones are downloaded up to 32 MB in all. Both ask the share-chain again
+// every 4 ms. Missing objects and loose shares are added without that wait. Waiting for the disk
+// never leads to a penalty, but it counts towards OUTVOTED_MS (fetch.c). If the link at which a
+// proof starts must first be read from disk, that proof ends, and its claim is delayed.
 //
-// A time-out (after 10 s or more, request.c) is never penalised. A proof is paused for the
-// next peer, and the late peer's claim waits for 10 s or more. A batch, a missing object and the
-// search for loose shares go to the next peer. If no other peer may have a batch, a late one is
-// asked again, until fetch.c gives up.
+// A time-out (after 10 s or more, request.c) is never penalised. A proof is paused for the next
+// peer, and the claim of the peer that timed out waits for 10 s or more. A batch, a missing object
+// and the search for loose shares go to the next peer. If no other peer may have a batch, a peer
+// that timed out is asked again, until fetch.c gives up.
 //
 // Penalties. A peer is penalised only for what an honest one cannot have sent:
 //
@@ -55,7 +55,7 @@
 //                needs a header that the peer does not send. The peer may have just changed to a
 //                lighter chain, so it gets a second penalty only if it still claims that work later
 //
-// A peer that is late, lacks something, or sends an invalid share that it could not check itself,
+// A peer that times out, lacks something, or sends an invalid share that it could not check itself,
 // is only asked after the others.
 //
 // Invariants:
@@ -341,8 +341,9 @@ void sync_peer_closed(struct sync *sync, uint32_t number, struct now now)
     step(sync, now);
 }
 
-// Shares that become valid during such a fetch are not relayed, because the peers have them. This
-// includes the ancestors that a new share from gossip makes the node request.
+// Shares that become valid during the fetch of a chain that is far ahead are not relayed, because
+// the peers have them. This includes the ancestors that a new share from gossip makes the node
+// request.
 static bool fetches_far_ahead(const struct sync *sync)
 {
     return sync->fetching.proof != NULL && sync->fetching.is_far_ahead;
