@@ -1,7 +1,7 @@
 // Nodes of the DHT. A contact is a node that has proven its id to us. A hint is an unverified node
 // from another node's answer. Hints contain only the first bits of the id, enough to order them by
-// distance, so that 16 of them and a record fit into a datagram. Plain data; used by routing_table,
-// lookup, message and dht.
+// distance, so that 16 of them and a record fit into a datagram. Plain data; used mainly by
+// dht/kademlia/.
 #ifndef SHOAL_DHT_TRANSPORT_CONTACT_H
 #define SHOAL_DHT_TRANSPORT_CONTACT_H
 

@@ -5,8 +5,8 @@
 #include <string.h>
 #include "dht/transport/noise.h"
 
-// 64 lengths take three blocks of ChaCha20, an epoch four times as many. Block 12 makes the next
-// key.
+// The key stream for 64 lengths takes three ChaCha20 blocks. So the 256 frames between two key
+// changes use blocks 0 to 11, and block 12 gives the next length key.
 #define LENGTHS_KEPT   64
 #define BLOCKS_KEPT    3
 #define NEXT_KEY_BLOCK (BLOCKS_KEPT * FRAME_REKEY / LENGTHS_KEPT)

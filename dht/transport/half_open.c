@@ -83,7 +83,7 @@ static void enter_neighbourhood(struct half_open *table, struct neighbourhood *n
     neighbourhood->count++;
 }
 
-// The rate of this group, or the entry of its set to replace: the one that is full first.
+// The rate of this group, or the entry of its set to replace: the one with the most tokens left.
 static struct handshake_rate *find_rate(struct half_open *table, struct address_group group,
                                         struct mono_time now)
 {

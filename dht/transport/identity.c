@@ -60,7 +60,7 @@ bool node_puzzle_is_solved(const struct sign_key *key, uint64_t pow_nonce, unsig
     return puzzle_bits == 0 || first >> (64 - puzzle_bits) == 0;
 }
 
-// Computes public keys and secrets from the three seeds.
+// Derives the signing key pair from the seed, and the two X25519 public keys from their secrets.
 static void derive_keys(struct identity *identity, const uint8_t seed[32])
 {
     crypto_sign_seed_keypair(identity->sign_key.bytes, identity->sign_secret, seed);

@@ -6,7 +6,8 @@
 #include "dht/transport/state.h"
 
 #define LENGTH_KEYS_LABEL "shoal length"
-#define LEAST_MEMORY      64 // pings
+// least_ms adapts to a slower network path over about this many round trips.
+#define LEAST_MEMORY 64
 
 // Unread input of one call of transport_receive.
 struct input {

@@ -1,5 +1,5 @@
-// State of a connection, shared by transport.c (life cycle, output, time) and receive.c
-// (input). For these two files only.
+// State of a connection, shared by transport.c (life cycle, output, time) and receive.c (input).
+// For these two files only.
 #ifndef SHOAL_DHT_TRANSPORT_STATE_H
 #define SHOAL_DHT_TRANSPORT_STATE_H
 

@@ -1,7 +1,7 @@
 // A knock has two keys. Each member of the pool can derive the pool key. The seed key also needs
 // the secret of the seed's dht key, so the answer's proof is made with it: a record alone can name
 // any dht key. In a private pool, the seed key also seals a knock at a known seed, so that a
-// recorded knock shows no other member.
+// recorded knock cannot be replayed to other addresses to discover further members.
 #include "dht/transport/stream_knock.h"
 
 #include <assert.h>
@@ -140,7 +140,7 @@ enum stream_knock_result stream_knock_receive(struct stream_knock *knock,
     return is_other ? STREAM_KNOCK_OTHER_KEY : STREAM_KNOCK_ANSWERED;
 }
 
-// In a public pool, a handshake costs no key exchange here.
+// In a public pool, bytes that are an ordinary handshake are rejected without a key exchange.
 bool stream_knock_open(const uint8_t bytes[STREAM_KNOCK_SIZE], const struct identity *own,
                        const struct membership *membership, struct stream_knock_keys *keys)
 {
@@ -162,7 +162,7 @@ void stream_knock_answer(struct stream_knock_keys *keys, struct bytes_view recor
 {
     uint8_t *plain = out + NONCE_SIZE;
     assert(records.size <= STREAM_KNOCK_RECORDS_SIZE);
-    env_random_bytes(env, out, NONCE_SIZE); // a recorded knock may come again
+    env_random_bytes(env, out, NONCE_SIZE); // random nonce, as a knock may be replayed
     memset(plain, 0, STREAM_KNOCK_RECORDS_SIZE);
     memcpy(plain, records.data, records.size);
     make_proof(keys->proving, plain, plain + STREAM_KNOCK_RECORDS_SIZE);

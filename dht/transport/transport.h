@@ -36,10 +36,10 @@
 #define TRANSPORT_PING_MS         60000
 #define TRANSPORT_PING_ANSWER_MS  30000
 
-// Priorities. Frames of a lower lane go first, between the frames of a higher one; within a lane,
-// messages keep their order. A lane accepts a message while the whole queue is filled up to 8/8,
-// 7/8, 3/4 or 1/2, so bulk data cannot keep shares out. An empty lane accepts one message of any
-// allowed size.
+// Priorities. Lanes are listed from the most urgent to the least. An urgent frame can be sent
+// between the frames of a less urgent message; within a lane, messages keep their order. The lanes
+// accept messages until the whole queue is 8/8, 7/8, 3/4 and 1/2 full, so bulk data cannot keep
+// shares out. An empty queue accepts any one message that fits into queue_bytes_max.
 enum transport_lane {
     TRANSPORT_LANE_URGENT, // blocks, own shares, keep-alive
     TRANSPORT_LANE_SHARE,  // shares of others, announcements, requests
