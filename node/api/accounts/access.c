@@ -25,7 +25,7 @@ static bool take_lock(struct access *access, const char *data, struct error *err
     snprintf(path, sizeof(path), "%s/accounts.lock", data);
     access->lock = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
     int inherited = access->lock < 0 ? -1 : net_inherited_file(access->lock);
-    if (inherited >= 0) { // of the node that this process continues
+    if (inherited >= 0) { // in a live upgrade, the old process passes on its lock
         close(access->lock);
         access->lock = inherited;
     }
@@ -82,7 +82,7 @@ void access_close(struct access *access)
     bool is_idle = access_tasks_close(access, LAST_WAIT_MS);
     if (access->writer != NULL && is_idle)
         (void)net_lane_wait(access->writer, LAST_WAIT_MS);
-    // Not freed: the thread of an unresponsive disk still uses it, and the process is about to end.
+    // Leak `access` if a thread that hangs on the disk still uses it. The process is about to end.
     if (!is_idle || !net_lane_free(access->writer, 0))
         return;
     access_book_free(access->book);

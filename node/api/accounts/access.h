@@ -41,13 +41,13 @@
 
 struct access;
 
-// Reads the files, if they exist, and locks them. NULL with a sentence that names the file, the
-// problem and what to do. `env` is borrowed.
+// Reads the files, if they exist, and locks them. On failure returns NULL, and `error` names the
+// file, the problem and what to do. `env` is borrowed.
 struct access *access_open(const char *data, const struct env *env, struct error *error);
 // True if access_open accepts this content of accounts.json. Otherwise the count is 0.
 bool access_file_check(const struct buffer *text, size_t *accounts_count);
 void access_close(struct access *access); // NULL is allowed
-// The descriptor of the lock, for a process that continues this one.
+// The descriptor of the lock, for the new process of a live upgrade.
 int access_lock(const struct access *access);
 // Whether an admin account exists.
 bool access_has_admin(const struct access *access);
@@ -130,8 +130,8 @@ struct access_session {
     struct api_identity identity;
 };
 
-// Prepares the job. Unknown names take the same path at the same cost. False (400, 429) if there is
-// no job to run.
+// Prepares the password job of a sign-in. Unknown names take the same path at the same cost. False
+// (400, 429) if there is no job to run.
 bool access_login_begin(struct access *access, const struct access_attempt *attempt, struct now now,
                         struct access_login *login, struct api_problem *problem);
 // The client's identity, for the audit log.

@@ -1,4 +1,5 @@
-// Changes of accounts. Each edits a copy of the book, which replaces the old one when it is saved.
+// Changes of accounts. Each edits a copy of the book (the content of accounts.json), which replaces
+// the old one when it is saved.
 #include <assert.h>
 #include <sodium.h>
 #include <stdio.h>

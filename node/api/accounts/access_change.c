@@ -43,7 +43,7 @@ static bool write_line(const struct access *access, struct access_change *change
     return audit_write(access->audit, &entry, change->now, problem);
 }
 
-// After the line "done" was written: adds one that takes it back.
+// The audit log already says "done", but the change has failed. Adds a correction; returns false.
 static bool take_back(const struct access *access, struct access_change *change, const char *result)
 {
     struct api_problem second;

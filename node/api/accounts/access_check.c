@@ -150,7 +150,8 @@ static enum access_result check_token(struct access *access,
         snprintf(identity->token, sizeof(identity->token), "%s", token->id);
         return ACCESS_GRANTED;
     }
-    // Valid tokens still work, because all clients behind a proxy share one address.
+    // The lock-out applies only to wrong tokens, because all clients behind a proxy share one
+    // address.
     *retry_after_s = lockout_wait_s(access->tokens, NULL, address, now);
     if (*retry_after_s > 0)
         return ACCESS_LIMITED;

@@ -13,7 +13,7 @@
 
 #define VERSION         1
 #define FILE_SIZE_MAX   (1u << 20)
-#define TOKENS_MAX      16384 // of JSON
+#define TOKENS_MAX      16384 // tokens of the JSON parser, not API tokens
 #define NAME_CHARACTERS "abcdefghijklmnopqrstuvwxyz0123456789._-"
 
 struct access_account *access_account_find(struct access_book *book, const char *name)

@@ -80,8 +80,8 @@ static bool refuse(struct access *access, const struct access_login *login, stru
                            "works only once.");
 }
 
-// The account may have been removed or its password changed during the job. step: of the one-time
-// code; unchanged without one.
+// The account may have been removed or its password changed during the job. If the account uses
+// one-time codes, *step is set to the time step of the code.
 static bool is_right(const struct access *access, const struct access_login *login, struct now now,
                      int64_t *step)
 {

@@ -91,10 +91,11 @@ struct access {
 
 // access_file.c.
 
-// Loads the book; an empty one without a file. NULL with a sentence.
+// Loads the book; an empty one without a file. NULL with `error` set on failure.
 struct access_book *access_book_read(const char *path, struct log *log, struct error *error);
 void access_book_free(struct access_book *book); // wipes the memory
-// Parse a file's text into an empty book, and write it. False with a sentence that names the path.
+// decode parses a file's text into an empty book; on failure, `error` names the path. encode writes
+// the text.
 bool access_book_decode(const char *path, const struct buffer *text, struct access_book *book,
                         struct error *error);
 void access_book_encode(const struct access_book *book, struct buffer *out);

@@ -29,7 +29,8 @@ void access_task_free(struct access_task *task)
     free(task);
 }
 
-// A thread that gets no processor looks like one whose disk hangs.
+// The message names two causes, because an overloaded machine and a hanging disk look the same
+// here.
 static void refuse_blocked(struct access_task *task)
 {
     api_problem_set(&task->change.problem, 503, NULL,
@@ -90,7 +91,8 @@ static void run_saving(void *data, struct net_call *call)
     (void)access_change_save(saving->access, &saving->change, call);
 }
 
-// If the note fails too, it leaves a gap in the numbers of the audit log.
+// Lets a change with may_stay_unsaved succeed although saving has failed. Its audit line is queued
+// once more; if that fails too, it leaves a gap in the numbers of the audit log.
 static void accept_unsaved(struct access *access, struct access_change *change)
 {
     const struct audit_entry entry = {change->who, change->action, change->what, "done"};

@@ -20,7 +20,7 @@ struct audit {
     uint64_t size_max;
     struct net_lane *writer;
     atomic_uint_fast64_t dropped_count; // notes that were not queued; they leave a gap
-    pthread_mutex_t mutex;              // guards the rest; held during writes
+    pthread_mutex_t mutex;              // guards the members below; held during writes
     int file;                           // -1 if it could not be reopened
     uint64_t next_number;
 };
@@ -211,7 +211,8 @@ static int append(int file, const void *line, size_t size, bool must_sync)
     if (is_whole && (!must_sync || fdatasync(file) == 0))
         return 0;
     int error = is_whole || written < 0 ? errno : ENOSPC;
-    // The first error names the cause. What cannot be removed is ended before the next line.
+    // Remove the partial line, but report the first error. If the removal fails, end_last_line
+    // terminates the fragment before the next line is written.
     int ignored = ftruncate(file, status.st_size);
     (void)ignored;
     return error;
@@ -263,7 +264,8 @@ void audit_note(struct audit *audit, const struct audit_entry *entry, struct now
     free(note);
 }
 
-// Keeps the lines in order. On a busy machine or a hanging disk, the notes follow later.
+// Waits for the lines that audit_note has queued, so that the log stays in order. On a busy machine
+// or a hanging disk the wait times out, and they are written later.
 static void await_notes(struct audit *audit)
 {
     (void)net_lane_wait(audit->writer, NOTES_WAIT_MS);

@@ -2,9 +2,9 @@
 // action and result. At 4 MiB, audit.log (mode 0600) becomes audit.log.1 and a new file begins.
 // Line numbers continue across files and restarts.
 //
-// A caller writes the line before it makes a change, and makes no change if that fails; access.h
-// names the exception. All functions except audit_note may block on the disk: a node calls them off
-// the event loop.
+// A caller writes the line before it makes a change, and makes no change if that fails;
+// may_stay_unsaved in access.h is the exception. All functions except audit_note may block on the
+// disk: a node calls them off the event loop.
 #ifndef SHOAL_NODE_API_ACCOUNTS_AUDIT_H
 #define SHOAL_NODE_API_ACCOUNTS_AUDIT_H
 

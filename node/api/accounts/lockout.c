@@ -75,7 +75,7 @@ static ptrdiff_t address_find(const struct lockout *lockout, const char *address
     return -1;
 }
 
-// The index for a new address: a free entry, or the one with the oldest wrong attempt.
+// Takes an entry for a new address: a free entry, or the one with the oldest wrong attempt.
 static struct address_record *address_take(struct lockout *lockout, const char *address)
 {
     struct address_record *oldest = &lockout->addresses[0];

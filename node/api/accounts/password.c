@@ -4,7 +4,8 @@
 
 _Static_assert(PASSWORD_HASH_SIZE >= crypto_pwhash_argon2id_STRBYTES, "hashes do not fit");
 
-// Verification takes its limits from the hash, so the hash must have the interactive ones.
+// The hash that is checked for unknown names. Verification reads its cost limits from the hash, so
+// these must be libsodium's interactive limits, as in real hashes.
 static const char unused[] = "$argon2id$v=19$m=65536,t=2,p=1$c2hvYWwtbm9ib2R5LTE2YQ$"
                              "AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA";
 

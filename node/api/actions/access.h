@@ -14,7 +14,7 @@ struct access_call {
 };
 
 struct access_action {
-    struct api_route route; // has the minimum role; access.h makes the further checks
+    struct api_route route; // has the minimum role; accounts/access.h checks the other rights
     // Plans the change and puts the row of the answer. False with the change's problem. NULL for
     // the list of the audit log, which is read on another thread.
     bool (*run)(struct access_call *call, struct sink *answer);

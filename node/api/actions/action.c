@@ -86,7 +86,7 @@ struct operation *operation_new(struct node_actions *actions, const struct actio
 void operation_run(struct operation *operation)
 {
     const struct action *action = operation->action;
-    // With a problem, the task is refused.
+    // A task that already has a problem is still queued, and is refused at its turn.
     if (action->prepare != NULL && operation->task.change.problem.status == 0)
         action->prepare(operation);
     if (action->begin != NULL && operation->task.change.problem.status == 0)

@@ -36,7 +36,7 @@ struct node_actions {
     int argc; // arguments of the program, for a reload
     const char *const *argv;
     struct store_copy *copy;        // store copy for backup.h; NULL: none, or a part is being read
-    struct backup_archive *archive; // tar file of a download; NULL in the same cases
+    struct backup_archive *archive; // tar file of a download; NULL: none, or being read
     uint64_t copy_ticket;           // identifies the client that makes the backup
     uint64_t copy_damaged;          // records and pages that the last backup has found damaged
     struct net_lane *tests;         // runs the tests of settings; NULL before the first test
@@ -78,12 +78,12 @@ const struct action *action_find(const char *name);
 // An operation without values. Free it with access_task_free if it does not run.
 struct operation *operation_new(struct node_actions *actions, const struct action *action,
                                 const struct api_identity *who);
-// Executes the action as a task, which frees the operation. The answer is {"document": name, "now":
-// ..., ...}.
+// Executes the action as a task, which frees the operation. The answer is a JSON object with
+// "document" (the action's name), "now" and the action's own members.
 void operation_run(struct operation *operation);
 
-// Handles a line of the control socket: a command of this table, of access.h or of backup.h.
-// False if it is another one; then no answer follows.
+// Handles a line of the control socket: a command of this table, of actions/access.h or of
+// actions/backup.h. False for any other command; then no answer follows.
 bool action_answer(struct node_actions *actions, const char *line, size_t size,
                    const struct access_caller *caller);
 

@@ -11,7 +11,7 @@
 #include "node/mining/upgrade/upgrade.h"
 #include "sharechain/store/copy.h"
 
-#define ENTRIES_BYTES (5u << 18) // most parts have less
+#define ENTRIES_BYTES (5u << 18) // reserved for a part; most parts are smaller
 
 struct backup_task {
     struct access_task task; // must be first
@@ -70,8 +70,8 @@ static void free_part(void *files)
     free(part);
 }
 
-// New damage fails one backup, so that the owner keeps the earlier ones. It must not fail the next,
-// because a full or failing disk prevents its repair.
+// New damage fails one backup, so that the owner keeps the earlier ones. The next backup must
+// succeed despite the damage, because a full or failing disk prevents a repair of the store.
 static bool check_damage(struct node_actions *actions, const struct store_copy *copy,
                          struct api_problem *problem)
 {
@@ -149,7 +149,8 @@ static struct backup_part *make_part(struct node_actions *actions, bool is_first
     actions->copy = NULL;
     part->archive = actions->archive;
     actions->archive = NULL;
-    // Memory that the thread allocated itself would stay in an arena of its own.
+    // Allocate the buffers here: memory allocated by the reading thread would stay in that thread's
+    // malloc arena.
     buffer_init(&part->entries, DOCUMENT_SIZE_MAX);
     buffer_init(&part->document,
                 part->archive != NULL ? BACKUP_ARCHIVE_PIECE_MAX : DOCUMENT_SIZE_MAX);
@@ -218,7 +219,7 @@ static void run(struct node_actions *actions, const struct api_identity *who,
     task->actions = actions;
     task->is_first = is_first;
     task->is_download = is_download;
-    // An upgrade ends this process.
+    // No backup begins during an upgrade, which will end this process.
     if (is_first && actions->upgrade->attempt == NULL &&
         (actions->copy_ticket == 0 || actions->copy_ticket == caller->ticket)) {
         actions->copy_ticket = caller->ticket;

@@ -94,7 +94,8 @@ static bool write_beginning(struct backup_archive *archive, struct buffer *out)
     return is_listed;
 }
 
-// The node's own files have short names.
+// Adds a small file of the data directory. A name that is too long for tar is skipped; the node's
+// own files have short names.
 static bool write_small(struct backup_archive *archive, const char *name, struct buffer *out)
 {
     char path[BACKUP_PATH_SIZE];
@@ -115,7 +116,8 @@ static bool write_small(struct backup_archive *archive, const char *name, struct
     return size == 0;
 }
 
-// The document comes last: without it, a restore refuses the folder of a broken download.
+// Adds the next part of the store. BACKUP_DOCUMENT follows the last part: without it, a restore
+// refuses the folder of a broken download.
 static enum store_copy_part write_part(struct backup_archive *archive, struct store_copy *copy,
                                        struct buffer *out)
 {

@@ -1,6 +1,6 @@
 // A backup as a tar file (POSIX ustar), made piece by piece while it is downloaded. It unpacks to a
-// folder for `shoal restore`. Tar needs the size of each file in advance, so the store is there as
-// the parts of its copy (copy.h), one in each file; the restore joins them.
+// folder for `shoal restore`. Tar needs the size of each file in advance, so each part of the store
+// (store_copy_next) becomes a file of its own; the restore joins them.
 #ifndef SHOAL_NODE_API_ACTIONS_BACKUP_ARCHIVE_H
 #define SHOAL_NODE_API_ACTIONS_BACKUP_ARCHIVE_H
 

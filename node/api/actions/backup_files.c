@@ -61,7 +61,8 @@ static bool ends_with(const char *name, const char *end)
     return size >= end_size && strcmp(name + size - end_size, end) == 0;
 }
 
-// Lock files and unfinished files are left out, and names that the document cannot spell.
+// Lock files and unfinished files are left out, as are names that BACKUP_DOCUMENT cannot hold as
+// plain JSON text.
 bool backup_is_file_name(const char *name)
 {
     size_t size = strlen(name);
@@ -91,7 +92,7 @@ bool backup_is_part(const char *name)
     return fnmatch("store-[0-9]*.part", name, 0) == 0;
 }
 
-// The node's own files count also as symbolic links, such as those to a mounted secret.
+// The node's own files are listed even if they are symbolic links, for example to a mounted secret.
 static bool is_listed(int folder, const char *name)
 {
     struct stat status;
