@@ -59,7 +59,8 @@ static bool check_listed(const char *folder, const struct backup_files *files, s
     return true;
 }
 
-// A backup that lists no files. Its files show which others it must have.
+// A backup that is checked by parsing its files. Earlier releases wrote no list of files, so the
+// files that are present must show which others are required.
 struct unlisted_backup {
     const char *folder;
     struct backup_document *document;
@@ -136,8 +137,9 @@ static bool has_logged(const struct unlisted_backup *backup, const char *words)
     return is_found;
 }
 
-// The file is empty if the backup of a stopped node got no flags except the pool file. A node that
-// logs a backup runs, and has at least a daemon.
+// The file is empty if the backup of a stopped node got no flags except the pool file. If the audit
+// log records a backup, the node was running. It then had at least a daemon configured, so an empty
+// file is damaged.
 static bool is_config(const struct unlisted_backup *backup, const struct buffer *text)
 {
     if (text->size == 0)
@@ -157,7 +159,7 @@ static bool is_config(const struct unlisted_backup *backup, const struct buffer 
 static const struct {
     const char *name;
     bool (*is_intact)(const struct unlisted_backup *backup, const struct buffer *text);
-    bool is_guess; // from other files; a hash is better
+    bool is_guess; // the check infers from other files; skipped if the backup has hashes
 } parsers[] = {
     {BACKUP_POOL, is_pool, false},
     {IDENTITY_FILE_NAME, is_identity, false},
@@ -238,7 +240,8 @@ static void add_expected(const struct unlisted_backup *backup)
     struct backup_files *files = &backup->document->files;
     for (size_t i = 0; i < sizeof(always) / sizeof(always[0]); i++)
         expect(files, always[i]);
-    // A node creates both keys for miners at its start. The first release had neither.
+    // A node creates its Stratum V2 key and its TLS key at its start. The first release had
+    // neither.
     if (backup_has(backup->folder, AUTHORITY_FILE_NAME) ||
         backup_has(backup->folder, MINERS_TLS_FILE_NAME)) {
         expect(files, AUTHORITY_FILE_NAME);

@@ -9,7 +9,7 @@
 // files of the folder instead, and adds them to the document. False with an error that names the
 // file.
 bool backup_check(const char *folder, struct backup_document *document, struct error *error);
-// After backup_check: parses pool file, keys and accounts also if their hashes are right, since a
+// After backup_check: parses pool file, keys and accounts even if their hashes are right, since a
 // node does not start without them. Sets the pool.
 bool backup_check_usable(const char *folder, struct backup_document *document, struct pool *pool,
                          struct error *error);

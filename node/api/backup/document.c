@@ -6,7 +6,8 @@
 #include "sharechain/store/store.h"
 
 #define TOKENS_MAX (BACKUP_SMALL_MAX / 8)
-// Of a document without files. One with more members has lost the name "files" by damage.
+// The most members that a document of an earlier release has, which lacks "files". A larger
+// document without that member is damaged.
 #define EARLIER_MEMBERS 8
 
 static bool read_files(struct json_value list, struct backup_files *files)

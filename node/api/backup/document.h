@@ -1,4 +1,5 @@
-// BACKUP_DOCUMENT: what a backup is, and the size and SHA-256 of each of its files.
+// Reads BACKUP_DOCUMENT, the manifest of a backup. It has the pool id, and the size and SHA-256 of
+// each file.
 #ifndef SHOAL_NODE_API_BACKUP_DOCUMENT_H
 #define SHOAL_NODE_API_BACKUP_DOCUMENT_H
 

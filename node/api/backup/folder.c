@@ -144,7 +144,7 @@ static bool fail_copy(const struct backup_file *file, struct error *error)
                      file->name, strerror(errno));
 }
 
-// `to` is -1 if nothing is written.
+// Reads a file, sets its size and hash, and copies it to the descriptor `to`, unless that is -1.
 static bool read_through(const char *folder, struct backup_file *file, int to, struct error *error)
 {
     int from = backup_open(folder, file->name, error);
@@ -190,7 +190,7 @@ bool backup_read(const char *folder, const char *name, struct buffer *out, struc
     int file = backup_open(folder, name, error);
     if (file < 0)
         return false;
-    // All space at once: a growing buffer would leave copies of secrets in memory.
+    // Reserve all space at once, because a growing buffer would leave copies of secrets in memory.
     size_t total = (size_t)lseek(file, 0, SEEK_END);
     errno = EFBIG;
     ssize_t size = buffer_reserve(out, total) ? 1 : -1;
@@ -227,7 +227,7 @@ bool backup_sync(const char *folder, const char *name, struct error *error)
     return is_synced;
 }
 
-// One level: a backup has no deeper folders.
+// Descends only one level, because a backup has no deeper folders.
 static void remove_entries(const char *path, bool has_folders)
 {
     char inner[BACKUP_PATH_SIZE];
@@ -250,7 +250,7 @@ void backup_remove_files(const char *folder)
     remove_entries(folder, true);
 }
 
-// A link of this name may lead anywhere.
+// Does not follow a symbolic link, which may point anywhere.
 void backup_remove_folder(const char *folder)
 {
     struct stat status;

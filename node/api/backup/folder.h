@@ -6,7 +6,7 @@
 #include "node/base/error.h"
 
 // If root runs the command, uses the rights of the folder's owner from now on: files get that
-// owner, and links lead only where the owner may go. Calls do not nest.
+// owner, and symbolic links lead only where the owner may go. Calls do not nest.
 void backup_use_rights_of(const char *folder);
 void backup_use_own_rights(void);
 // Like the two functions above, for one file. backup_enter writes a path to FOLDER/NAME that is
@@ -32,7 +32,8 @@ int backup_create(const char *folder, const char *name, struct error *error);
 bool backup_measure(const char *folder, struct backup_file *file, struct error *error);
 // Like backup_measure, and appends the content to the file `to`, which it syncs and closes.
 bool backup_copy(const char *folder, struct backup_file *file, int to, struct error *error);
-// Reads a small file or a part. Initialises `out` in any case; release it with secret_clear.
+// Reads a small file or a part of the store (parts.h). Initialises `out` in any case; release it
+// with secret_clear.
 bool backup_read(const char *folder, const char *name, struct buffer *out, struct error *error);
 // Writes a file that only the folder's owner can read. It appears complete or not at all.
 bool backup_write(const char *folder, const char *name, const struct buffer *text,

@@ -13,7 +13,7 @@
 #include "node/config/values/invitation_text.h"
 #include "node/io/private_file.h"
 
-// Lists of keys, for the log.
+// Comma-separated names of settings, for the log. `struct error` serves only as a text buffer.
 struct sorted_keys {
     struct error kept, removed;
 };
@@ -42,7 +42,8 @@ static void remove_seed(struct config *setup, const char *seed)
         config_setup_remove(setup, "seed");
 }
 
-// A backup has the contents of an invitation as separate settings, which must not outlast it.
+// Removes the restored settings that repeat the invitation in `pool`. A backup has them as separate
+// keys, which would stay in force after the owner has removed the invitation.
 static void remove_invited(struct config *setup, const char *pool)
 {
     struct invitation invitation;

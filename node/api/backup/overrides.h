@@ -14,8 +14,9 @@
 #include "node/base/telemetry/log.h"
 #include "node/config/config.h"
 
-// CONFIG_SETUP_FILE begins with this from a restore until that start. Earlier releases wrote the
-// same text, so the files that they have restored are corrected, too.
+// CONFIG_SETUP_FILE begins with this line after a restore, until the first start has removed the
+// overridden values. Earlier releases wrote the same text, so the files that they have restored are
+// corrected, too.
 #define BACKUP_OVERRIDES_DUE "# Configuration of the node that was backed up."
 
 // Call it when a node has started with `config`, whose values it does not change. Blocks on the

@@ -55,7 +55,7 @@ bool backup_parts_join(const char *from, const struct backup_files *files, const
     char work[BACKUP_PATH_SIZE];
     struct backup_file joined = {.name = BACKUP_STORE};
     backup_path(data, WORK_FOLDER, work);
-    backup_remove_folder(work); // of an interrupted restore
+    backup_remove_folder(work); // left by an interrupted restore
     backup_use_rights_of(data);
     bool is_joined = mkdir(work, 0700) == 0 || backup_fail("create", data, WORK_FOLDER, error);
     backup_use_own_rights();

@@ -32,7 +32,8 @@ static void path_of(const char *data, const char *name, const char *ending,
     snprintf(out, BACKUP_PATH_SIZE, "%s/%s%s", data, name, ending);
 }
 
-// Changes the ending of a name, or deletes the file if `to` is NULL. Succeeds without the file.
+// Changes the ending of a name, or deletes the file if `to` is NULL. A missing file is not an
+// error.
 static bool move(const char *data, const char *name, const char *from, const char *to,
                  struct error *error)
 {
@@ -73,7 +74,8 @@ static bool is_leftover(const char *name)
            (strcmp(ending, BACKUP_STAGED) == 0 || strcmp(ending, BACKUP_REPLACED) == 0);
 }
 
-// Returns how many new and old versions of files remain.
+// Counts the leftover *.shoal-new and *.shoal-old files. With `deletes`, deletes them and counts
+// only the failures.
 static size_t count_leftovers(const char *data, bool deletes)
 {
     char path[BACKUP_PATH_SIZE];
@@ -104,7 +106,7 @@ static bool delete_leftovers(const char *data, struct error *error)
                                             : backup_fail("delete", data, "*.shoal-*", error);
 }
 
-// Can be repeated after an interruption.
+// Puts the old files back, as the journal lists them. Can be repeated after an interruption.
 static bool undo(const char *data, struct error *error)
 {
     struct buffer journal;

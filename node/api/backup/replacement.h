@@ -1,4 +1,4 @@
-// Replaces files of a data directory, all or none, also if the disk fails or the process is killed.
+// Replaces files of a data directory, all or none, even if the disk fails or the process is killed.
 //
 // 1. Each new file is written beside its place, as NAME.shoal-new. The directory itself is never
 //    renamed: it may be a mount point, and its store may be on another disk.
@@ -33,7 +33,8 @@ enum replacement_recovery {
 };
 // Undoes a replacement that was interrupted between steps 2 and 4.
 enum replacement_recovery replacement_recover(const char *data, struct error *error);
-// Deletes the files that an interruption at another time has left, unless the directory is in use.
+// Deletes the files that an interruption before step 2 or during step 4 has left, unless the
+// directory is in use.
 void replacement_tidy(const char *data);
 
 #endif

@@ -21,7 +21,8 @@ struct restoration {
     struct error *error;
 };
 
-// The configuration of a backup lacks the path of the pool file.
+// Writes the first lines of the restored settings. They set the path of the pool file, which a
+// backup omits.
 static bool begin_config(struct restoration *restore, int file)
 {
     if (dprintf(file,
@@ -60,8 +61,9 @@ static bool stage_mark(struct restoration *restore)
     return file >= 0;
 }
 
-// Accounts and keys of the replaced node must not stay valid. The keys for miners stay if the
-// backup has no list that shows whether it ever had them.
+// True if this file of the replaced node must be deleted because the backup lacks it: old accounts
+// and keys must not stay valid. The Stratum V2 and TLS keys are kept if the backup has no list of
+// files, since it is then unknown whether it ever had them.
 static bool is_stale(const struct backup_document *document, const char *name)
 {
     bool is_for_miners =

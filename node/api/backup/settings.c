@@ -31,10 +31,10 @@ struct fitting {
     const char *folder;
     const struct backup_machine *machine;
     struct config setup; // the settings of the backup
-    struct config fresh; // the same below file, environment and flags of this machine
+    struct config fresh; // `setup`, overridden by this machine's file, environment and flags
     struct net_loop *loop;
     struct error *note;
-    struct error overridden; // a list of keys
+    struct error overridden; // names of the backup's settings that this machine overrides
 };
 
 static bool is_locked(const struct fitting *fitting, const char *key)
@@ -75,7 +75,8 @@ static bool has_name(const struct config_list *names, const char *name)
     return false;
 }
 
-// The page stays where the browser has it open. The host names of the backup are added.
+// Keeps this machine's HTTP settings, so that the browser still reaches the dashboard. Adds the
+// host names of the backup.
 static void keep_page(struct fitting *fitting)
 {
     static const char *const keys[] = {"http-listen", "http-tls-cert", "http-tls-key", "http-plain",
@@ -96,7 +97,9 @@ static void keep_page(struct fitting *fitting)
     }
 }
 
-// The copy of a lost proxy counts. An earlier backup may have left the key with an empty value.
+// True if the owner has set a proxy in a browser. This includes a proxy that the settings file has
+// lost and that was read from its saved copy. An empty value, as an earlier backup may have left,
+// does not count.
 static bool has_chosen_proxy(const struct config *own)
 {
     return config_layer_of(own, "proxy") <= CONFIG_LAYER_SETUP && own->proxy[0] != '\0';
@@ -194,7 +197,8 @@ static const struct config_list *list_of(const struct config *config, const char
     return (const void *)((const uint8_t *)config + config_row_find(key)->offset);
 }
 
-// The node starts without IPv6 if peers have another address.
+// An IPv6 address in peer-listen is optional if that key has another address: the node starts
+// without it.
 static bool is_optional(const struct config *config, const struct config_list *list, size_t i)
 {
     return list == &config->peer_listen && list->count > 1 && list->items[i][0] == '[';

@@ -22,8 +22,8 @@ bool backup_settings_fit(const char *folder, const struct pool *pool,
                          const struct backup_machine *machine, struct error *note,
                          struct error *error);
 
-// For the command, before the commit of its restore to `data`: puts the proxy that the owner had
-// chosen in a browser into the staged CONFIG_SETUP_FILE (replacement.h).
+// `shoal restore` calls this before it commits the restore to `data`. Puts the proxy that the owner
+// had chosen in a browser into the staged CONFIG_SETUP_FILE (replacement.h).
 bool backup_settings_keep_proxy(const struct config *own, const char *data, struct error *error);
 // Calls `warn` for each port or certificate in `restored` that this machine cannot use now, unless
 // `own`, the machine's configuration, overrides it. Also warns if `own` turns off the proxy.

@@ -11,7 +11,8 @@
 #include "node/base/json/json.h"
 #include "node/base/memory.h"
 
-// A part has a megabyte or more, so the largest upload has fewer files.
+// Each part of the store has at least a megabyte, so even the largest upload stays below this
+// limit.
 #define ENTRIES_MAX 100000
 #define PATH_SIZE   260 // prefix and name of a header
 
@@ -22,7 +23,7 @@ struct backup_unpack {
     const char *folder;
     struct tar_header header;
     size_t header_size;     // received so far
-    uint64_t left, padding; // bytes of the current entry
+    uint64_t left, padding; // remaining bytes of the current entry
     int file;               // -1: the content is skipped
     size_t entries_count;
     bool has_ended;
@@ -88,8 +89,8 @@ static bool refuse_entry(const char *path, const char *fault, struct error *erro
                      json_text_is_plain(path, strlen(path)) ? path : "?", fault);
 }
 
-// The name in the folder; NULL if a backup has no such file. Any folders may come before it, as in
-// a tar file of the directory that `shoal backup` writes.
+// Returns the file name under which a tar entry is unpacked; NULL if a backup has no such file. Any
+// folders may come before it, as in a tar file of the directory that `shoal backup` writes.
 static const char *name_of(const char *path)
 {
     if (path[0] == '/' || strstr(path, "../") != NULL)
@@ -114,7 +115,7 @@ static bool create_file(struct backup_unpack *unpack, const char *path, struct e
         return refuse_entry(path, "appears twice", error);
     backup_path(unpack->folder, BACKUP_CHAIN, chain);
     if (is_store)
-        (void)mkdir(chain, 0700); // after a failure, the next step has the error
+        (void)mkdir(chain, 0700); // after a failure, backup_create reports the error
     unpack->file = backup_create(unpack->folder, name, error);
     return unpack->file >= 0;
 }
@@ -145,7 +146,7 @@ static bool begin_entry(struct backup_unpack *unpack, struct error *error)
     return create_file(unpack, path, error);
 }
 
-// Returns how many bytes belong to the current header, content or padding; 0 with an error.
+// Consumes bytes of the current header, content or padding. Returns their number, or 0 on error.
 static size_t take(struct backup_unpack *unpack, const uint8_t *bytes, size_t size,
                    struct error *error)
 {

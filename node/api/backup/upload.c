@@ -22,9 +22,10 @@
 
 #define UPLOAD_FOLDER "restore.upload"
 #define READY_FOLDER  "restore.ready"
-#define CLIENT_FILE   "restore.client" // in these folders: for the audit log
+#define CLIENT_FILE   "restore.client" // names the uploader, for the audit log
 #define CLIENT_TOKENS 16
-// The store is larger than its parts, and the restore copies it.
+// Free disk space needed, as a multiple of the upload's size. The store is larger than its parts,
+// and the restore copies it.
 #define ROOM_FACTOR 3
 #define ROOM_EXTRA  (16u << 20) // the running node keeps writing
 #define MEGABYTE    1000000
@@ -33,7 +34,7 @@ struct backup_upload {
     struct backup_machine machine;
     bool keeps_identity;
     char folder[BACKUP_PATH_SIZE];
-    int lock; // of the folder; -1 unless this upload has made it and must remove it
+    int lock; // locks the folder; -1 unless this upload has made it and must remove it
     struct backup_unpack *unpack;
 };
 
@@ -61,7 +62,8 @@ void backup_upload_free(struct backup_upload *upload)
     free(upload);
 }
 
-// -1 if the folder is missing, or an upload has it. Some network file systems have no locks.
+// Returns a descriptor that locks the folder; -1 if it is missing or another upload has locked it.
+// Other errors of flock are ignored, because some network file systems have no locks.
 static int lock_folder(const char *folder)
 {
     int lock = open(folder, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
@@ -224,8 +226,8 @@ static struct api_identity read_client(const char *folder)
     return who;
 }
 
-// The files need not be on disk: after a power failure, the restore finds a damaged one by its
-// hash, and the node keeps its own.
+// The uploaded files are not synced to disk. After a power failure, the restore detects a damaged
+// file by its hash, and the node keeps its current files.
 bool backup_upload_commit(struct backup_upload *upload, const struct api_identity *who,
                           struct error *error)
 {
@@ -260,7 +262,8 @@ bool backup_upload_restore(const char *data, struct error *error)
     return is_restored;
 }
 
-// The rename is on disk before a node runs: a second restore would undo that node's work.
+// Syncs the rename before a node runs. Otherwise a crash could repeat the restore, which would undo
+// that node's work.
 void backup_upload_discard(const char *data)
 {
     char ready[BACKUP_PATH_SIZE], folder[BACKUP_PATH_SIZE];

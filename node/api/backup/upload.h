@@ -17,7 +17,8 @@
 
 struct backup_upload;
 
-// Copies `machine`, and uses no file yet. Without keeps_identity, the node will create a new one.
+// Copies `machine`, and uses no file yet. Without keeps_identity, the node will create a new
+// identity.
 struct backup_upload *backup_upload_new(const struct backup_machine *machine, bool keeps_identity);
 // Removes its files unless it is committed. Accepts NULL.
 void backup_upload_free(struct backup_upload *upload);
@@ -36,8 +37,8 @@ bool backup_upload_commit(struct backup_upload *upload, const struct api_identit
 
 // True if step 3 is due.
 bool backup_upload_is_ready(const char *data);
-// Step 3. The upload is removed also after a failure, which leaves the files of the node. The audit
-// log gets the result.
+// Step 3. The upload is removed even if the restore fails; the node's files are then unchanged. The
+// audit log gets the result.
 bool backup_upload_restore(const char *data, struct error *error);
 // Removes a committed upload, and files left by an upload whose process has ended.
 void backup_upload_discard(const char *data);
