@@ -1,5 +1,5 @@
-// What documents show of a pool's auxiliary chain: which of its addresses stand beside each payout
-// address, and what a miner earns there.
+// What documents show of a pool's auxiliary chain: which auxiliary addresses appear in shares
+// together with each payout address, and what a miner earns there.
 #include "node/api/documents/parts.h"
 
 static const struct column beside_columns[] = {

@@ -221,7 +221,7 @@ struct found_page {
     uint64_t limit;
     size_t lost_total, others_total;
     struct ledger_list blocks;
-    size_t total, begin, end; // it is listed from the end
+    size_t total, begin, end; // the page lists the indices from end - 1 down to begin
     uint64_t next;
 };
 
@@ -266,7 +266,7 @@ static const struct column unseen_columns[] = {
 };
 static const struct schema unseen_schema = SCHEMA(unseen_row, unseen_columns);
 
-// The blocks of a coin that meet a condition, the lowest first. The caller frees them.
+// The blocks of a coin that meet a condition, the lowest first. The caller frees the array.
 static const struct ledger_block **select_blocks(const struct document_sources *sources,
                                                  enum coin coin,
                                                  bool (*is_wanted)(const struct ledger_block *),
@@ -288,7 +288,7 @@ static void put_unseen(struct sink *sink, const void *parent)
     const struct ledger_block **blocks =
         select_blocks(sink->context, COIN_AUX, ledger_is_unseen, &count);
     (void)parent;
-    while (count > 0) { // counts the blocks of the first one's miner, and keeps the others
+    while (count > 0) { // each pass counts and removes the blocks of one miner
         struct unseen_row row = {.payout = blocks[0]->payout_script};
         for (size_t i = 0; i < count; i++) {
             if (script_equal(&blocks[i]->payout_script, &row.payout))
@@ -335,7 +335,8 @@ static const struct schema lost_schema =
     SCHEMA(lost_row, lost_columns, .name = "LostBlock",
            .doc = "A block of the pool, of this node or of its borrower that is not in the chain.");
 
-// Races must not push a fault off the page.
+// Sorts blocks lost by a fault first, so that lost races do not push them off the page. Within each
+// group, the newest block comes first.
 static int compare_losses(const void *a, const void *b)
 {
     const struct ledger_block *left = *(const struct ledger_block *const *)a;
@@ -472,7 +473,7 @@ static const struct schema paid_schema = SCHEMA(block_row, paid_columns);
 
 struct history_page {
     const struct ledger_block **blocks;
-    size_t total, begin, end; // it is listed from the end
+    size_t total, begin, end; // the page lists the indices from end - 1 down to begin
     int64_t next;
 };
 
@@ -519,7 +520,7 @@ static void put_history(const struct document_sources *sources, struct document_
 }
 
 static const struct api_parameter history_parameters[] = {
-    {PARAMETER_LIMIT(100, 20)}, // each has all its outputs
+    {PARAMETER_LIMIT(100, 20)}, // low, because each block lists all its outputs
     {PARAMETER_FROM("Height of the first block on the page; 0: the newest.")},
     {PARAMETER_CHAIN},
 };

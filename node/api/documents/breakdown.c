@@ -7,7 +7,7 @@
 
 struct breakdown_request {
     struct hash256 id;
-    bool is_admitted; // to make a tally
+    bool is_admitted; // the request has passed the rate limit for new tallies
     struct breakdown_tally tally;
     struct breakdown saved;
 };
@@ -26,7 +26,8 @@ static const struct ledger_block *find_block(const struct document_sources *sour
     return block != NULL ? block : ledger_find(sources->books->ledger, COIN_OWN, id);
 }
 
-// NULL if the store has none, or the call is late.
+// Reads the saved breakdown, which has only this node's addresses. NULL if the store has none, or
+// the call must wait for the disk.
 static const struct breakdown *read_saved(const struct document_sources *sources,
                                           struct document_call *call,
                                           struct breakdown_request *request)
@@ -38,7 +39,8 @@ static const struct breakdown *read_saved(const struct document_sources *sources
     return document_found(call, found) ? &request->saved : NULL;
 }
 
-// The ledger of a large pool can drop a block before its links are pruned.
+// Returns the state of the request, and finds the block's share. Falls back to the saved breakdown,
+// because the ledger of a large pool can drop a block before its links are pruned.
 static struct breakdown_request *begin_request(const struct document_sources *sources,
                                                struct document_call *call)
 {
@@ -55,7 +57,8 @@ static struct breakdown_request *begin_request(const struct document_sources *so
     return request;
 }
 
-// NULL without the links, or if the call is late or has failed.
+// Computes the breakdown for all addresses, one step per attempt. NULL if the share-chain lacks the
+// window's links, or if the call needs another attempt or has failed.
 static const struct breakdown *make_whole(const struct document_sources *sources,
                                           struct document_call *call,
                                           struct breakdown_request *request)
@@ -143,7 +146,7 @@ struct breakdown_page {
     struct breakdown of;
     struct document_page page;
     bool is_aux, is_whole, has_window;
-    // Of the evidence
+    // Only for the document "evidence"
     const char *pool_file;
     struct column_bytes share;
     int64_t last_slow_height;

@@ -78,7 +78,7 @@ bool document_coins_read_address(const struct document_sources *sources, struct 
                             (!role->is_given || document_coins_is_aux(sources, each) == wants_aux);
     if (choose_coin(sources, call, allowed, coin, script))
         return call->status == 200;
-    // Also with "own", an address that only the auxiliary chain has stands for that coin.
+    // Even with coin=own, an address that is valid only on the auxiliary chain selects that chain.
     allowed[COIN_AUX] = document_coins_has(sources, COIN_AUX);
     if (!has_chain && choose_coin(sources, call, allowed, coin, script))
         return call->status == 200;
@@ -93,7 +93,9 @@ bool document_coins_read_address(const struct document_sources *sources, struct 
     return false;
 }
 
-// Real coins and test coins are never mined together. Coins of earlier pools come first.
+// The current pool's two coins belong together. For any other coin, searches for a partner with the
+// same proof of work, trying the coins of earlier pools first. Real coins and test coins are never
+// mined together.
 bool document_coins_find_other(const struct document_sources *sources, enum coin coin,
                                enum coin *other)
 {

@@ -128,7 +128,7 @@ static const struct schema link_schema = SCHEMA(credited_link, link_columns);
 struct credits_page {
     struct link_view tip;
     uint64_t from;
-    struct document_next *next; // set by the list
+    struct document_next *next; // set by put_links
 };
 
 static void put_links(struct sink *sink, const void *parent)

@@ -135,9 +135,9 @@ static const struct column dht_columns[] = {
 };
 static const struct schema dht_schema = SCHEMA(view_discovery, dht_columns, .name = "Dht");
 
-// Visitors see the payout addresses of this node's miners. Visitors that reach it by a name may
-// come through a proxy that keeps its IP address from them. The configuration decides, because a
-// visitor can choose the headers of a request.
+// Visitors see the payout addresses of this node's miners. If http-host is set, the node may be
+// behind a reverse proxy that hides its IP address, so visitors must not see that address too. The
+// configuration decides, because a visitor can forge the headers of a request.
 bool document_may_see_address(const struct document_sources *sources,
                               const struct document_call *call)
 {

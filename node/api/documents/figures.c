@@ -2,7 +2,8 @@
 #include <math.h>
 #include "node/api/documents/parts.h"
 
-// As in stratum/difficulty/rate.c, so that a new chart agrees with the hashrate.
+// A hashrate is averaged over at least this time, as in stratum/difficulty/rate.c, so that a new
+// chart agrees with the hashrate.
 #define STRETCH_MIN_S 5
 
 struct verdict_counts {
@@ -25,7 +26,8 @@ struct verdict_counts {
     VERDICT("unauthorized", STRATUM_UNAUTHORIZED, "For a user name that is not authorized.")
 #define UNLESS_ZERO(key, verdict, text) \
     COLUMN(key, verdict_counts, of[verdict], COUNT, text, .omit = IF_ZERO)
-// A count is never unset. The condition keeps the member optional, as the two schemas share a name.
+// IF_UNSET never omits a count. It only marks the member as optional in OpenAPI, where both schemas
+// have the name "Shares" and must agree.
 #define ALWAYS(key, verdict, text) \
     COLUMN(key, verdict_counts, of[verdict], COUNT, text, .omit = IF_UNSET, \
            .metric = METRIC_SERIES("shoal_shares_total", "verdict", key, NULL))
@@ -50,7 +52,7 @@ static const struct column node_shares_columns[] = {
 const struct schema document_node_shares_schema =
     SCHEMA(verdict_counts, node_shares_columns, .name = "Shares", .doc = SHARES_DOC);
 
-// The metrics are those of each worker.
+// The metrics in these columns are written once for each worker (metrics/workers.c).
 static const struct column figures_columns[] = {
     COLUMN("hashrate_1m", miner_figures, hashrates[RATE_1M], ESTIMATE,
            "Hashes per second, averaged over a minute.", .unit = UNIT_HASHRATE),
@@ -133,7 +135,8 @@ struct hour_walk {
     int64_t now_s;
 };
 
-// The row begins with the measured time, so that readers can join these short steps exactly.
+// Puts one step of the last hour. `begins_at` is when measuring began within the step, so that
+// clients can merge these short steps exactly.
 static void put_moment(void *context, const struct miner_stretch *stretch)
 {
     const struct hour_walk *walk = context;

@@ -1,11 +1,13 @@
-// The gap that forgotten addresses leave in the file of this node's miners. It is stated for as
-// long as a block of its time (forgotten.h) pays an address that the file leaves out.
+// Adds notes about forgotten addresses to the CSV file of this node's payments. After a restore, a
+// repair or a stop on a full disk, the node may have forgotten that an address mined here
+// (books/payments/forgotten.h). Such a period gets a note as long as one of its blocks pays an
+// address that the file leaves out.
 #include "node/api/documents/records.h"
 #include "node/base/text/calendar.h"
 #include "node/books/payments/payment_walk.h"
 #include "node/books/payments/forgotten.h"
 
-// Bounds the cost of a request. A search that does not end within these pages states the gap.
+// Bounds the cost of a request. If the search needs more pages, the note is added anyway.
 #define PAGES_MAX 4
 
 struct unknown_search {

@@ -113,7 +113,7 @@ static void put_invitation(const struct document_sources *sources, struct docume
     if (page.problem == NULL && invitation.seeds_count == 0 && !invitation.has_rendezvous)
         page.problem = own.is_behind_proxy ? BEHIND_PROXY : NO_WAY_IN;
     bool fits = page.problem != NULL || invitation_encode(&invitation, page.text);
-    assert(fits); // with one seed
+    assert(fits); // an invitation with at most one seed always fits
     SINK_PUT(sink, &page);
     invitation_clear(&invitation);
     explicit_bzero(&page, sizeof(page));

@@ -7,7 +7,8 @@
 
 #define DAY_S      86400
 #define LUCK_LINKS 32
-// Where each block has its own difficulty, it differs from its parent's by less than this part.
+// Relative difference up to which two difficulties count as equal. On a chain that retargets with
+// every block, a block differs from its parent by less.
 #define WORK_TOLERANCE 0.01
 // The times of a block and of the link that credits it differ by less than this.
 #define SAME_BLOCK_S 7200
@@ -36,8 +37,9 @@ static const struct column span_columns[] = {
 };
 static const struct schema span_schema = SCHEMA(luck_span, span_columns);
 
-// The work of a block when this link was found; 0 if unknown. The bits of a period would be days
-// old on a chain that adjusts them with every block.
+// The work of a block when this link was found; 0 if unknown. Uses the bits of the link's own tip:
+// on a chain that retargets with every block, the bits from the start of a difficulty period would
+// be days old.
 static double block_work_at(const struct document_sources *sources, const struct link_view *link)
 {
     struct header_chain *headers = sharechain_headers(sources->sharechain);
@@ -61,8 +63,8 @@ static bool is_in_same_spans(const struct luck_span *spans, size_t spans_count,
     return true;
 }
 
-// The average number of blocks for the credited work. Links with about the same difficulty and the
-// same spans are taken LUCK_LINKS at a time.
+// Adds to each span the number of blocks that its credited work finds on average. Links with about
+// the same difficulty and the same spans are taken LUCK_LINKS at a time.
 static void add_expected(const struct document_sources *sources, struct luck_span *spans,
                          size_t spans_count)
 {
@@ -98,7 +100,7 @@ static void add_found(const struct document_sources *sources, struct luck_span *
     }
 }
 
-// Earlier work is unknown.
+// Returns the time from which the node knows the pool's work.
 static int64_t known_since(const struct document_sources *sources)
 {
     struct link_view first;
@@ -163,7 +165,8 @@ static int64_t last_block_time(const struct document_sources *sources, bool *is_
     return 0;
 }
 
-// The part of this work that was done for slow blocks. That of pruned links is divided by time.
+// Returns the part of the round's work that was done before the coin changed to fast blocks. If
+// that change lies among the pruned links, their work is split in proportion to time.
 static double slow_work(const struct document_sources *sources, const struct link_view *tip,
                         const struct standings_round *round)
 {
@@ -179,8 +182,8 @@ static double slow_work(const struct document_sources *sources, const struct lin
     return pruned_s > slow_s ? older * slow_s / pruned_s : older;
 }
 
-// The standings keep sums of work that the pruned share-chain lacks. Returns the longest one that
-// has no work from before the pool's last block.
+// The standings keep sums of work that the pruned share-chain lacks. Returns the sum over the
+// longest period that includes no work from before the pool's last block.
 static struct standings_round counted_round(const struct standings *standings,
                                             const struct standings_view *all, int64_t last)
 {

@@ -1,6 +1,6 @@
 // What the files of the documents share: parameters, columns and schemas that several of them use,
-// and the functions that fill these. Live events and the answers of actions use some of them too.
-// A function `report_put_*` takes the sources from the context of its sink.
+// and the functions that fill these. Live events and the answers of actions use some of them too. A
+// function `document_put_*` takes the sources from the context of its sink.
 #ifndef SHOAL_NODE_API_DOCUMENTS_PARTS_H
 #define SHOAL_NODE_API_DOCUMENTS_PARTS_H
 
@@ -73,7 +73,7 @@ bool document_may_see_address(const struct document_sources *sources,
            "null: none. Values of unknown keys and other words of the password are left out.", \
            .null = IF_ZERO, .head = "ignored options")
 // The columns "workers_away", "workers_silent" and "workers_low" of a struct worker_counts. `whose`
-// continues their sentences.
+// is appended to their descriptions.
 #define COLUMNS_IDLE(row, counts, whose) \
     COLUMN_IDLE("away", row, counts, WORKER_AWAY, whose), \
     COLUMN_IDLE("silent", row, counts, WORKER_SILENT, whose), \
@@ -175,10 +175,10 @@ extern const struct schema document_earnings_schema, document_prospect_schema;
 
 // Whether the caller may see power and its cost: only the operator's own devices have figures.
 bool document_shows_power(const struct document_sources *sources, const struct document_call *call);
-// The height of the first link for which the pool's work is known. After a start, a node has no
-// grains of old links, so those links credit nothing.
+// The height of the first link for which the pool's work is known. A node that has joined the pool
+// later has no grains of old links, so those links credit nothing.
 uint32_t document_first_known(const struct document_sources *sources);
-// Whether addresses of connections may be shown.
+// True if the caller has a role, and may thus see private data such as IP addresses.
 bool document_is_private(const struct document_call *call);
 // Reads a hash parameter in display order (as explorers show it) or wire order; false if not given.
 bool document_hash(struct document_call *call, const char *name, bool is_display,

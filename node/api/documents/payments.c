@@ -21,8 +21,9 @@ bool document_payments_read(const struct document_sources *sources, struct docum
     return document_found(call, view_payments_read(sources->view, paid));
 }
 
-// True for a payout address whose miner can have auxiliary payments. One that came after the pool
-// of the auxiliary coin has no address for it.
+// True for a payout address whose miner can have auxiliary payments. If only an earlier pool paid
+// the auxiliary coin, the miner must have a recorded address for it: a miner that joined later has
+// none.
 static bool has_aux_side(const struct document_payments *payments)
 {
     return payments->paid.has_other && !payments->paid.is_aux &&

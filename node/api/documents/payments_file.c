@@ -1,8 +1,8 @@
-// The file of payments: the only place that decides its rows and notes. It leaves the node in three
-// ways. The document "payments_csv" is the finished file of one address; "payments_file" has that
-// file and its notes, which are thus of the same moment. The document "payment_rows" has the same
-// rows and notes in pages, also for all miners; `shoal payouts --csv` joins these, so that neither
-// a large file nor a large table of prices is ever in the node.
+// Builds the CSV file of payments; no other code decides its rows and notes. Three documents serve
+// it. The document "payments_csv" is the finished file of one address; "payments_file" has that
+// file and its notes, read at the same moment. The document "payment_rows" has the same rows and
+// notes in pages, also for all miners; `shoal payouts --csv` joins the pages, so that neither a
+// large file nor a large table of prices is ever in the node.
 #include <assert.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -61,7 +61,8 @@ static void add_gap(void *file, const struct document_gap *gap)
     payment_csv_add_note(file, "%s", gap->text);
 }
 
-// The first page has the gaps, but the disk may fail before a later one.
+// Only the first page lists the gaps. Later pages report just damaged records, because the disk may
+// have failed since.
 static void add_later_gap(void *file, const struct document_gap *gap)
 {
     if (strcmp(gap->cause, gap_cause_word(GAP_DAMAGED)) == 0)
@@ -99,7 +100,8 @@ static size_t count_before(const struct view_payments *paid, int64_t time_s)
     return count;
 }
 
-// Adds the rows of these seconds. The part that begins at 0 has the notes.
+// Adds the payments from from_s until before end_s. The first page (from_s is 0) also gets the
+// notes.
 static void add_address(const struct document_sources *sources,
                         const struct document_payments *payments, int64_t from_s, int64_t end_s,
                         struct payment_csv *file)
@@ -178,7 +180,8 @@ static enum found filter_payouts(void *context, const struct script *script, str
     return script_equal(next, script) ? FOUND_YES : FOUND_NO;
 }
 
-// An address of which the records name no miner is usually one of another shoal pool.
+// Accepts the auxiliary addresses that are paired with a miner of this node. An address without any
+// recorded miner usually belongs to another shoal pool.
 static enum found filter_by_pairs(void *context, const struct script *script, struct script *next)
 {
     const struct own_miners *miners = context;
@@ -228,7 +231,8 @@ static void add_miners(const struct document_sources *sources, struct document_c
     payment_page_clear(&page);
 }
 
-// Finds the first coin from this one on to which the cursor belongs; for NULL, any.
+// Resumes the walk at the cursor, trying each recorded coin from `first` on. With a NULL cursor,
+// begins at the first such coin. False if none fits.
 static bool resume(const struct document_sources *sources, struct payment_walk *walk,
                    enum coin first, const char *cursor)
 {

@@ -48,7 +48,7 @@ static const struct column power_columns[] = {
 };
 static const struct schema power_schema = SCHEMA(view_power, power_columns, .name = "Power");
 
-// An operator without accounts cannot sign in.
+// A node without an admin account shows power to all visitors, because its operator cannot sign in.
 bool document_shows_power(const struct document_sources *sources, const struct document_call *call)
 {
     return document_is_private(call) || sources->access == NULL ||

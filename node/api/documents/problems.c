@@ -68,7 +68,8 @@ struct banner_visit {
     enum api_role role;
 };
 
-// The problems of devices have their own list, so they must not hide a failing receiver.
+// The problems of devices have their own list, so a failing receiver takes their place in the
+// banner.
 static void put_banner(void *context, const struct view_problem *problem)
 {
     const struct banner_visit *visit = context;

@@ -1,4 +1,4 @@
-// The problems of the node in the status, in live events and in the probe of health.
+// The problems of the node in the status, in live events and in the health check.
 #ifndef SHOAL_NODE_API_DOCUMENTS_PROBLEMS_H
 #define SHOAL_NODE_API_DOCUMENTS_PROBLEMS_H
 

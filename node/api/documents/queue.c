@@ -5,8 +5,10 @@
 #include "node/io/net/loop.h"
 #include "sharechain/store/store.h"
 
-#define LOOK_MS 250 // without a wake-up, as when a damaged header is fetched from a peer
-// The first request gives way after this time, because it may be long or wait for a repair.
+// Retry interval if the store sends no wake-up, as when a damaged header is fetched from a peer.
+#define LOOK_MS 250
+// The first request moves behind the others after this time, because it may take long or wait for a
+// repair.
 #define FIRST_MS 1000
 
 struct document_queue {
@@ -25,7 +27,7 @@ static void look_in(struct document_queue *queue, int64_t ms)
         net_timer_start(queue->timer, mono_after(net_loop_now(queue->loop).mono, ms));
 }
 
-// `next` is NULL for the end.
+// Appends the request if `next` is NULL.
 static void insert_before(struct document_queue *queue, struct document_wait *next,
                           struct document_wait *wait)
 {
@@ -57,7 +59,7 @@ static void take(struct document_queue *queue, struct document_wait *wait)
     queue->public_count -= wait->role == API_PUBLIC ? 1 : 0;
 }
 
-// A request whose time is over, else the first one.
+// Returns a request that has timed out, or else the first in the queue.
 static struct document_wait *find_due(const struct document_queue *queue, struct now now)
 {
     struct document_wait *wait = TAILQ_FIRST(&queue->waits);

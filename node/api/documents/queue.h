@@ -1,9 +1,9 @@
 // The requests whose documents wait for data from the disk or have steps left (FOUND_LATER), from
-// the HTTP API and the control socket alike. Made by node.c; web_changes.c has a second one.
+// the HTTP API and the control socket alike. Made by node.c; web_changes.c has a second queue.
 //
 // A turn of the loop repeats one request, so their number does not delay miners. The first request
 // is repeated until it has its answer: the store keeps few fetched records, and many documents at
-// once would displace each other's. Signed-in clients come before the public.
+// once would evict each other's records. Signed-in clients come before the public.
 #ifndef SHOAL_NODE_API_DOCUMENTS_QUEUE_H
 #define SHOAL_NODE_API_DOCUMENTS_QUEUE_H
 

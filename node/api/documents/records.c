@@ -44,7 +44,8 @@ bool document_period_read(struct document_call *call, struct document_period *pe
     return false;
 }
 
-// Offsets of zones are below a day, so the day begins within one of its midnight in UTC.
+// Finds the first second of a local day by binary search. Zone offsets are below 24 hours, so it
+// lies within 24 hours of that day's midnight in UTC.
 static int64_t first_second(const struct zone *zone, int64_t day)
 {
     if (day == INT64_MIN || day == INT64_MAX)
@@ -152,7 +153,8 @@ static bool has_found_here(const struct ledger *ledger, enum coin coin, const st
     return false;
 }
 
-// The book of miners loses its last minute in a crash, and its idlest addresses when it is full.
+// True if the address has mined at this node. Found blocks count too, because the book of miners
+// loses its last minute in a crash, and its idlest addresses when it is full.
 static bool is_known_here(const struct document_sources *sources, const struct script *payout)
 {
     struct miner_view view;
@@ -169,7 +171,7 @@ bool document_has_guests(const struct document_sources *sources)
 }
 
 // The book forgets all guests before any address of the owner. At a node with guests, a forgotten
-// finder of a block therefore counts as one.
+// finder of a block therefore counts as a guest.
 bool document_is_guest(const struct document_sources *sources, const struct script *payout)
 {
     struct miner_view view;
@@ -282,7 +284,7 @@ static void put_payees(const struct document_sources *sources, struct document_c
     document_found(call, payments_read_payees(sources->store, page.coin, &after, &page.scripts));
     if (call->status == DOCUMENT_LATE)
         return;
-    // The loop goes on after a late read, so that the store fetches those of all rows at once.
+    // Continue after FOUND_LATER, so that the store fetches the records of all rows at once.
     for (size_t i = 0; i < page.scripts.count; i++) {
         page.rows[i] = (struct document_paid_payee){.payee = {page.coin, &page.scripts.items[i]}};
         document_found(call, document_find_miner(sources, &page.rows[i]));

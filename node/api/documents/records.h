@@ -25,10 +25,10 @@ struct document_period {
 };
 // Reads "since", "until" and "zone". False if one is invalid; the call has then failed.
 bool document_period_read(struct document_call *call, struct document_period *period);
-// The same period as its first second and the first one after it.
+// Converts the period to Unix times: its first second, and the first second after it.
 void document_period_bounds(const struct document_period *period, int64_t *since_s, int64_t *end_s);
 
-// "DOGE"; on test networks the name of the chain.
+// Returns the coin's ticker, such as "DOGE"; on test networks, the name of the chain.
 const char *document_coin_label(const struct document_sources *sources, enum coin coin);
 
 struct document_paid_payee {

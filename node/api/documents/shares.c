@@ -76,7 +76,7 @@ static void put_row(void *context, const struct share_view *view)
 struct shares_page {
     struct sharechain_counts counts;
     struct share_browse browse;
-    struct document_next *next; // set by the list
+    struct document_next *next; // set by put_rows
 };
 
 static void put_rows(struct sink *sink, const void *parent)
@@ -165,6 +165,7 @@ static const struct column credit_columns[] = {
 };
 static const struct schema credit_schema = SCHEMA(link_view, credit_columns);
 
+// True if the window is on the best chain and contains the link at this height.
 static bool holds(const struct document_sources *sources, const struct window_view *window,
                   uint32_t height)
 {

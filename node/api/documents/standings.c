@@ -103,7 +103,7 @@ static double difficulty_of(const struct document_sources *sources, const struct
 struct rank_row {
     size_t rank;
     struct standings_entry entry;
-    struct team team; // of an address: its main one
+    struct team team; // for an address: the team that it did most work for
     size_t members_count;
     double part, best_difficulty;
     bool has_shares;
@@ -162,7 +162,7 @@ static const struct column team_row_columns[] = {
 };
 static const struct schema team_row_schema = SCHEMA(rank_row, team_row_columns);
 
-// all_work: of all miners in the period.
+// `all_work` is the work of all miners in the period.
 static struct rank_row make_rank(const struct document_sources *sources,
                                  const struct standings_entry *entry, double all_work)
 {
@@ -190,7 +190,7 @@ struct ranking {
     double all_work;
     struct standings_entry *entries;
     size_t count;
-    const struct script *own; // whose entry is also given apart from the page; NULL: none
+    const struct script *own; // address whose rank is also reported separately; NULL: none
     struct document_page page;
 };
 
@@ -421,7 +421,7 @@ struct milestones_page {
     struct counted_links counted;
     const struct script *script; // NULL: of all addresses
     uint64_t from, limit;
-    struct document_next *next; // set by the list
+    struct document_next *next; // set by put_milestone_rows
 };
 
 static void put_milestone_rows(struct sink *sink, const void *parent)

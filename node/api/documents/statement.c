@@ -17,7 +17,7 @@
 #define DECIMALS_MAX 8
 #define MILLION      1000000
 #define ROWS_AT_ONCE 2048
-#define READ_AT_ONCE 16384 // workers of a day
+#define READ_AT_ONCE 16384 // workers per read of one day's work
 
 enum statement_stage { UNBEGUN, READING, GROUPING, DIVIDING, WRITING };
 
@@ -27,7 +27,7 @@ struct statement {
     int64_t first_day, last_day;
     int64_t sum, remainder; // in units of 10^-decimals
     int decimals;
-    int64_t price, price_shares; // the fixed price in these units, for so many shares
+    int64_t price, price_shares; // the method "fixed" pays `price` units per `price_shares` shares
     double last;                 // number of shares that PPLNS still counts
     struct statement_row *rows;
     size_t count, capacity;
@@ -35,11 +35,11 @@ struct statement {
 
     enum statement_stage stage;
     size_t effort;            // rows that this attempt has handled
-    int64_t day, charged_day; // the next one to read, and to charge to the budget of visitors
-    struct work_list list;    // of the day that was read last
-    bool is_within_day;       // the list has only its first workers
-    double counted;           // by all rows together
-    struct buffer text;       // of the rows that are written
+    int64_t day, charged_day; // next day to read; next day to charge to the visitors' budget
+    struct work_list list;    // workers of the day that was read last
+    bool is_within_day;       // `list` has only the first workers of that day so far
+    double counted;           // shares that the method counts, summed over all rows
+    struct buffer text;       // the rows written so far
     size_t written;
 };
 
@@ -82,7 +82,7 @@ static bool read_method(struct document_call *call, struct statement *statement)
            read_units(call, "price", DECIMALS_MAX, &statement->price);
 }
 
-// By default the current month.
+// Reads the period of the statement, which defaults to the current month.
 static bool read_days(const struct document_sources *sources, struct document_call *call,
                       struct statement *statement)
 {
@@ -109,7 +109,7 @@ static void insert(struct statement *statement, const struct work_list *day, siz
     }
     struct statement_row *rows = statement->rows;
     statement->count = at;
-    for (size_t i = day->count; i > 0; i--) { // from the end, as rows move there
+    for (size_t i = day->count; i > 0; i--) { // merge backwards, because rows move towards the end
         const struct worker_work *work = &day->items[i - 1];
         int order = -1;
         while (left > 0 && (order = strcmp(rows[left - 1].name, work->name)) > 0)
@@ -155,7 +155,8 @@ static bool read_workers(const struct books *books, struct document_call *call,
                    work_days_read_part(books->work_days, &statement->script, day, part, &more));
     if (call->status != DOCUMENT_LATE) {
         statement->is_within_day = more.count == READ_AT_ONCE;
-        // It holds rows from now on; see may_read.
+        // From now on the statement holds rows in memory, and may_read no longer stops it. Charge
+        // the visitors' budget in advance.
         if (statement->is_within_day && list->count + statement->count == 0)
             work_days_charge(books->work_days, 0, WORK_WORKERS_MAX);
         for (size_t i = 0; i < more.count; i++)
@@ -181,8 +182,8 @@ static struct coverage_work sum_day(const struct books *books, struct document_c
     return work;
 }
 
-// Reads from the last day back, because PPLNS counts the last shares. It goes on after a late read,
-// so that the next attempt finds many days. True after the first day.
+// Reads from the last day back, because PPLNS counts the last shares. Continues after FOUND_LATER,
+// so that the store fetches many days for the next attempt. True once all days are read.
 static bool read_work(const struct books *books, struct document_call *call,
                       struct statement *statement)
 {
@@ -235,7 +236,8 @@ static void divide(struct statement *statement)
         statement->remainder -= statement->rows[i].amount;
 }
 
-// The budget of visitors also limits how many of their statements hold rows at the same time.
+// Refuses a visitor's statement if the read budget of all visitors is spent, unless it already has
+// rows. The budget thus also limits how many of their statements hold rows in memory at once.
 static bool may_read(const struct document_sources *sources, struct document_call *call,
                      const struct statement *statement)
 {
@@ -436,7 +438,7 @@ static const struct api_parameter statement_csv_parameters[] = {
      .meaning = "Number of shares of difficulty 1 that count, for the method pplns."},
     {"by", API_WORD, .words = "worker group",
      .meaning = "Rows: workers, or groups of workers whose names begin alike."},
-    {PARAMETER_FORMAT}, // last: the document "statement" has all others
+    {PARAMETER_FORMAT}, // must be last: the document "statement" omits this parameter
 };
 
 const struct document statement_document = {

@@ -1,4 +1,5 @@
-// The document "work": the work of all workers by day, in pages. `shoal work` makes its file of it.
+// The document "work": the work of all workers by day, in pages. `shoal work` joins them into a
+// file.
 //
 // A page continues after the key of the last row, and not after a number of rows, so that workers
 // that appear meanwhile make no row repeat or disappear.
@@ -77,8 +78,8 @@ struct work_page {
     char next[CURSOR_TEXT_SIZE]; // "" on the last page
 };
 
-// Adds the workers of the key after this name, as far as the page has room. False if the read is
-// late.
+// Adds the workers of the key's day and address whose names follow `after`, until the page is full.
+// False if the read must wait for the disk.
 static MUST_USE bool add_rows(const struct document_sources *sources, const struct work_key *key,
                               const char *after, struct work_list *list, struct work_page *page)
 {
@@ -156,7 +157,8 @@ static void put_work(const struct document_sources *sources, struct document_cal
     enum found found = read_rows(sources, &list, &page);
     if (found != FOUND_NO)
         write_cursor(&page.cursor, page.next);
-    // A late read ends a page that has rows: each repetition would read all of them again.
+    // Wait for the disk only if the page is empty. Otherwise send it as it is, because each new
+    // attempt would read all its rows again.
     if (page.count == 0)
         document_found(call, found);
     if (call->status == 200)

@@ -1,5 +1,6 @@
-// The document "work_scope": what a database needs besides the rows of "work". It tells the
-// operator's addresses from those of guests, and states whether a restore has set the totals back.
+// The document "work_scope": what an external database needs when it imports the document "work".
+// It distinguishes the operator's addresses from those of guests, and states whether a restore has
+// set the totals back.
 #include <stdlib.h>
 #include "node/api/documents/records.h"
 #include "node/base/text/calendar.h"
