@@ -32,7 +32,7 @@ bool settings_set(struct settings_change *change, const char *member, const char
 bool settings_set_member(struct settings_change *change, const char *member, const char *key);
 bool settings_set_list(struct settings_change *change, const char *member, const char *key,
                        const struct config_list *list);
-// True if a higher layer sets the key.
+// True if a flag, the environment or the configuration file sets the key.
 bool settings_is_overridden(const struct settings_change *change, const char *key);
 // The configuration that has the value of a key, after the edits so far.
 const struct config *settings_holder(const struct settings_change *change, const char *key);

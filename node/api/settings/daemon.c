@@ -22,7 +22,8 @@ static const struct config_daemons *daemons_of(const struct config *config, bool
     return is_aux ? &config->aux_daemon : &config->daemon;
 }
 
-// Without a pool, that of the public or a new one on the chain of the daemon. NULL: none.
+// Returns the pool's auxiliary chain, or NULL. Before a pool is chosen, assumes the public pool of
+// the daemon's chain, or else a new pool on it.
 static const struct aux_chain *aux_chain_of(const struct settings_change *change)
 {
     struct pool public;
@@ -32,7 +33,7 @@ static const struct aux_chain *aux_chain_of(const struct settings_change *change
     return pool_built_in_find(chain->name, &public) ? public.aux_chain : aux_chain_usual(chain);
 }
 
-// Before the first start knows its chain, any one serves to read a URL.
+// During the first start, the chain may still be unknown. Any chain then serves to parse a URL.
 static const struct chain_params *chain_of(const struct settings_change *change, bool is_aux)
 {
     if (is_aux)
@@ -135,7 +136,8 @@ static bool edit_typed(struct settings_change *change, bool is_aux)
     return is_set;
 }
 
-// False with found->error, if there is one.
+// Looks for a usable daemon of the chain on this machine. After a failure, found->error may have
+// the reason.
 static bool find_local(const struct settings_change *change, bool is_aux,
                        struct trial_daemon *found)
 {
@@ -166,7 +168,8 @@ static bool edit_local(struct settings_change *change, bool is_aux)
                            found.url, caution.text, chain->daemon_product);
 }
 
-// Neither a locked key nor a missing daemon is a problem.
+// Sets the daemon on this machine, if there is one. Neither a locked key nor a missing daemon is a
+// problem.
 static bool try_local(struct settings_change *change, bool is_aux)
 {
     struct error ignored;
@@ -215,7 +218,8 @@ static bool has_none(const struct settings_change *change)
     return json_text_equals(settings_value(change, "place"), "none");
 }
 
-// The first start changes no locked key, and would otherwise end in a node without work.
+// Turns borrowing on, and fails if the key is locked to off. At the first start, settings_set would
+// skip a locked key silently, which would leave the node without work.
 static bool set_borrowing(struct settings_change *change, const char *member)
 {
     struct error sentence;
@@ -242,7 +246,8 @@ static bool edit(struct settings_change *change, bool is_aux)
 static bool fail_daemon(struct settings_change *change, const struct trial_daemon *found)
 {
     const char *field = found->error.code == ERROR_LOGIN ? "password" : "url";
-    // The first start may not show the URL: it has found the daemon, or has it from its flags.
+    // Name no field at the first start: its page may have none for the URL, if the daemon was found
+    // automatically or set by a flag.
     if (change->is_first_start)
         return settings_fail(change, NULL, found->error.text);
     return settings_refuse(change, 400, field, "%s%s",

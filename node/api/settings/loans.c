@@ -20,14 +20,14 @@ static bool borrows_from_strangers(const struct config *config, const struct poo
            !config_has_trusted_lenders(config);
 }
 
-// The pages always ask for this. A program that was written for an earlier release does not, and
-// gets the standing warning instead.
+// True if the request has strangers=0, which the dashboard always sends. An API client written for
+// an earlier release omits it; its change is accepted, and the node shows a permanent warning.
 static bool forbids_strangers(struct settings_change *change)
 {
     return settings_member_switch(change, "strangers") == CONFIG_OFF;
 }
 
-// A node that borrows from strangers already, as earlier releases did, keeps all its cards.
+// A node that borrows from strangers already, as earlier releases did, can still save any card.
 bool settings_loans_check(struct settings_change *change)
 {
     const struct pool *earlier = change->left.chain != NULL ? &change->left : &change->pool;
@@ -111,8 +111,9 @@ static bool edit(struct settings_change *change)
            (stays_auto || settings_set_member(change, "lend", "lend-templates"));
 }
 
-// The list of lenders outlasts a change of pool, but their nodes need not follow. All members of a
-// private pool lend, and so does a trusted maker of the invitation.
+// The list of lenders outlasts a change of pool, but these nodes may not be in the new pool. True
+// if the node may thus have no lender there. All members of a private pool lend, and so does a
+// trusted maker of the invitation.
 static bool may_leave_lenders(const struct settings_change *change)
 {
     return !change->is_first_start && change->left.chain != NULL &&

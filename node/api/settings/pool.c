@@ -211,14 +211,15 @@ static bool stay_in_pool(struct settings_change *change, struct pool_wish *wish)
            set_joining(change, wish);
 }
 
-// True if the node could join this pool before the first start's answers. A proxy among them ends
-// the rendezvous.
+// True if the configuration from before the setup already lets the node join this pool. Rendezvous
+// does not count if the node now has a proxy, which turns it off.
 static bool had_way_in(const struct settings_change *change, const struct pool *pool)
 {
     return settings_has_way_in(&change->before, settings_proxy_is_set(change) ? NULL : pool);
 }
 
-// With a configured pool and no way to its other nodes, this node is the first one.
+// Handles a first start whose pool is already configured. If the node has no way to find other
+// nodes, it becomes the pool's first node.
 static bool complete_pool(struct settings_change *change, struct pool_wish *wish)
 {
     struct error ignored;
@@ -317,7 +318,8 @@ static bool keep_left(struct settings_change *change)
     return is_kept;
 }
 
-// The way to the first share stays short: seeds are asked only if the node depends on new ones.
+// Tests the pool at the first start. To keep the setup short, contacts the seeds only if they are
+// new and the node has no other way to join.
 static bool test_first(struct settings_change *change)
 {
     const struct config *fresh = &change->fresh;
@@ -335,7 +337,8 @@ static bool test_first(struct settings_change *change)
            (!is_hopeless && settings_seeds_test(change, true));
 }
 
-// In an earlier pool the node has saved peers, and with rendezvous it searches for them.
+// A seed need not answer if the node returns to an earlier pool, whose peers it has saved, or if it
+// can find peers by rendezvous.
 static bool test(struct settings_change *change)
 {
     char daemon[SETTINGS_RESULT_SIZE];

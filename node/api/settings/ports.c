@@ -73,7 +73,7 @@ void settings_ports_replace(struct config *config, enum settings_port which, uin
         *(which == SETTINGS_PORT_PEER ? &config->peer_listen : &config->stratum_listen) = addresses;
 }
 
-// Who else has this port in the configuration; NULL: no other key.
+// If another key has this port, returns whom it serves, such as "miners"; else NULL.
 static const char *other_user(const struct config *config, enum settings_port which, uint16_t port)
 {
     for (enum settings_port other = 0; other < SETTINGS_PORTS_COUNT; other++) {
@@ -100,7 +100,8 @@ static bool is_blocked_by_browsers(uint16_t port)
     return false;
 }
 
-// Tests only the addresses with the key's first port: a running node still has the others.
+// Tests only the addresses with the key's first port: a running node still listens on the other
+// ports.
 static bool is_free(const struct config *config, enum settings_port which, uint16_t port,
                     struct error *error)
 {
@@ -147,7 +148,8 @@ static bool read_port(struct settings_change *change, enum settings_port which,
     return true;
 }
 
-// The running node has its ports open, and the first start that of its page.
+// True if this process already listens on the port. A running node has all its ports open; during
+// the first start, only the HTTP port is open.
 static bool is_own(const struct settings_change *change, enum settings_port which, uint16_t port)
 {
     return (!change->is_first_start || which == SETTINGS_PORT_HTTP) &&

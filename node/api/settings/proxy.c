@@ -11,7 +11,8 @@ bool settings_proxy_is_set(const struct settings_change *change)
     return settings_holder(change, "proxy")->proxy[0] != '\0';
 }
 
-// A page has the stored value without its password, and sends that back.
+// True if the text is the stored proxy with its password hidden. The page shows that form, and
+// sends it back if the field is unchanged.
 static bool is_as_shown(const struct settings_change *change, const char *text)
 {
     char shown[CONFIG_TEXT_SIZE] = "";
@@ -21,8 +22,8 @@ static bool is_as_shown(const struct settings_change *change, const char *text)
     return strcmp(shown, text) == 0;
 }
 
-// The first start skips locked keys silently, and an empty one would leave the node without a
-// proxy.
+// Fails if the key is locked to an empty value. The first start would otherwise skip the key
+// silently, and leave the node without a proxy.
 static bool set_proxy(struct settings_change *change, const char *text)
 {
     struct error sentence;
@@ -32,8 +33,8 @@ static bool set_proxy(struct settings_change *change, const char *text)
     return settings_set(change, "proxy", "proxy", text);
 }
 
-// The switch alone removes the proxy. A field that is empty by mistake would otherwise expose the
-// node's address.
+// Only the switch "use" removes the proxy. A field that is empty by mistake would otherwise expose
+// the node's address.
 static bool edit_proxy(struct settings_change *change)
 {
     char text[SETTINGS_TEXT_SIZE];
@@ -79,7 +80,8 @@ bool settings_proxy_try(struct settings_change *change, const char *url)
                            proxy.name, proxy.reason);
 }
 
-// Settings takes seeds here, too: their own card would test them before the node has the proxy.
+// This card accepts seeds too, because the card of the seeds would test them before the node has
+// the proxy.
 static bool edit(struct settings_change *change)
 {
     char seeds[SETTINGS_TEXT_SIZE];
@@ -89,8 +91,9 @@ static bool edit(struct settings_change *change)
     return is_set;
 }
 
-// A restart with a new proxy has no way back. Only such a start reads this file, so its fault must
-// show while the node still serves the page.
+// Checks the file of the identity that the node uses behind a proxy. Only a start with a proxy
+// reads it, and such a start is not rolled back if it fails. A damaged file must therefore be
+// reported now, while the node still serves the page.
 static bool test_identity(struct settings_change *change)
 {
     struct identity identity;
@@ -117,7 +120,8 @@ static bool test(struct settings_change *change)
     bool keeps_peers = change->running.proxy[0] != '\0';
     if (change->is_first_start || (keeps_peers && !has_new_seeds))
         return true;
-    // The first node of a pool that has members would go on with a chain of its own.
+    // Without a seed, the first node of a pool that has members would go on with a chain of its
+    // own.
     if (change->has_had_peers && fresh->seed.count == 0)
         return settings_seeds_fail_behind_proxy(change);
     return settings_seeds_test(change, change->has_had_peers || !fresh->is_first_node);

@@ -146,7 +146,7 @@ static bool create_secret(struct settings_change *change, const char *member)
     return change->has_created_secret;
 }
 
-// Follows the other edits of the card.
+// Replaces the pool's secret by a new one. Must run after the other edits of the card.
 static bool replace_secret(struct settings_change *change)
 {
     struct error lock;
@@ -269,7 +269,7 @@ static bool test(struct settings_change *change)
     bool has_other_way =
         before->rendezvous != fresh->rendezvous || before->is_first_node != fresh->is_first_node ||
         (change->has_invited_rendezvous && swarm_wants_rendezvous(fresh, &change->pool));
-    // No seed knows that secret.
+    // No seed knows a newly created secret, so the seeds cannot be tested.
     if (change->has_created_secret && !change->has_invited_secret) {
         snprintf(change->result, sizeof(change->result),
                  "The other nodes need the new invitation of this one.");
@@ -278,7 +278,8 @@ static bool test(struct settings_change *change)
     if (fresh->seed.count > 0)
         return settings_seeds_test(change, !has_other_way);
     snprintf(change->result, sizeof(change->result), "The node needs no seed.");
-    // A founder never had a seed, and finds the nodes again that have joined it.
+    // The node that created the pool never had a seed. It reconnects to the peers that have joined
+    // it.
     return (change->has_had_peers && before->seed.count == 0) || settings_seeds_test(change, true);
 }
 

@@ -16,11 +16,13 @@
 #define TOKENS_MAX 128
 #define BELONG_MAX 3
 
-// No key names a program. The only paths are those of cookie files, which the node finds itself.
+// The keys that a browser may set. No key names a program. The only paths are those of cookie
+// files, which the node finds itself.
 static const struct {
     const char *key;
-    // Keys that lock it, too: the node would send their values to the new address, or use them in
-    // the new pool.
+    // If a flag, the environment or the configuration file sets one of these keys, `key` is locked
+    // too. Otherwise the node would send their values to the new address, or use them in the new
+    // pool.
     const char *belonging[BELONG_MAX];
 } keys[] = {
     {"daemon", {"daemon-user", "daemon-password"}},
@@ -177,8 +179,8 @@ bool settings_fail(struct settings_change *change, const char *member, const cha
     return settings_refuse(change, 400, member, "%s", text);
 }
 
-// At the first start, the owner has shown the code and nothing is stored that a new address or pool
-// could misuse. A key that belongs to another one locks nothing there.
+// The first start skips this check, so the `belonging` keys lock nothing there. The owner has
+// entered the setup code, and nothing is stored yet that a new address or pool could misuse.
 bool settings_check_lock(struct settings_change *change, const char *member, const char *key)
 {
     struct error sentence;
@@ -247,7 +249,8 @@ bool settings_write(struct settings_change *change, const char *path, const stru
             settings_refuse(change, 503, NULL, "Nothing was changed: %s", error.text));
 }
 
-// Puts back a proxy that the file has lost, so that no other change drops it.
+// Reads CONFIG_SETUP_FILE. If the file has lost its proxy, restores it from the saved copy, so that
+// an unrelated change does not drop the proxy.
 static bool read_setup(const struct settings_change *change, struct config *setup,
                        struct error *error)
 {
@@ -274,7 +277,8 @@ static bool read_files(struct settings_change *change)
                            "The configuration has an error; correct it first: %s", error.text);
 }
 
-// A change is tested with the proxy of the files, but the running node would apply it with its own.
+// Refuses any change while the configured proxy differs from the running node's. The change would
+// be tested with one proxy, and applied with the other.
 static bool check_proxy(struct settings_change *change)
 {
     return change->is_first_start || strcmp(change->before.proxy, change->running.proxy) == 0 ||
@@ -306,7 +310,8 @@ bool settings_has_changes(const struct settings_change *change)
     return different != NULL;
 }
 
-// The file has no escapes, so a few values with quotes would be read as something else.
+// Reads the new file back into `fresh`, and checks that no value has changed. The file has no
+// escapes, so a few values with quotes would be read as something else.
 static bool read_again(struct settings_change *change)
 {
     char path[CONFIG_PATH_SIZE + 8];
@@ -353,7 +358,8 @@ static void note_restart(void *context, const char *key)
     change->needs_restart = change->needs_restart || config_row_find(key)->reload == CONFIG_RESTART;
 }
 
-// A node that cannot start with the change returns to this copy (config_setup_settle).
+// Saves the old settings if the change needs a restart. A node that cannot start with the change
+// returns to them (config_setup_settle).
 static bool keep_way_back(struct settings_change *change)
 {
     char path[CONFIG_PATH_SIZE];
@@ -396,7 +402,8 @@ void settings_change_run(struct settings_change *change)
         private_file_abandon(change->path);
 }
 
-// The start tries again to write the copy, and reports one that could not be deleted as a problem.
+// Updates the saved copy of the proxy. Errors are ignored: the next start tries again to write the
+// copy, and reports a problem if an outdated copy could not be deleted.
 void settings_change_finish(const struct settings_change *change)
 {
     struct error ignored;

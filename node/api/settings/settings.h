@@ -100,9 +100,10 @@ bool settings_read_hashrate(const char *text, double *hashrate, struct error *se
 
 // The i-th key that a browser may set; NULL past the end.
 const char *settings_key(size_t i);
-// True with a sentence if a higher layer sets this key, or a key that belongs to it. running:
-// the node's pool, for the advice on the key `pool`; NULL for other keys, or before the first
-// start.
+// True if a browser may not set this key; `sentence` then says why. A key is locked if a flag, the
+// environment or the configuration file sets it or a related key, such as a daemon's password.
+// `running` is the node's pool, for the advice on the key `pool`; NULL for other keys, or before
+// the first start.
 bool settings_is_locked(const struct config *config, const struct pool *running, const char *key,
                         struct error *sentence);
 

@@ -1,5 +1,5 @@
 // The card of the devices that the node admits despite the coinbase limit of their kind. The button
-// "Try it anyway" adds one by its user agent, which is text of a stranger.
+// "Try it anyway" adds one by its user agent, which is untrusted input.
 #include <stdio.h>
 #include <string.h>
 #include "node/api/settings/card.h"

@@ -26,7 +26,8 @@ static bool has_pool(const struct config_list *urls, const struct pool_url *pool
     return false;
 }
 
-// A node of the own pool gets no password.
+// True if the edit adds a fall-back pool. Another node of this pool does not count, because it is
+// sent no password.
 static bool has_new_pool(const struct settings_change *change)
 {
     const struct config_list *urls = &change->setup.upstream_url;
@@ -56,8 +57,9 @@ static bool edit_pools(struct settings_change *change)
     return settings_set_list(change, "urls", "upstream-url", &pools);
 }
 
-// The pool where the owner mines today may have accounts, or mine another coin. The default user,
-// the miner's payout address at this node, would then be refused or never be paid.
+// Requires a user name for the fall-back pool. The pool where the owner mines today may have
+// accounts, or mine another coin. The default user, the miner's payout address at this node, would
+// then be refused or never be paid.
 static bool check_old_user(struct settings_change *change)
 {
     char user[SETTINGS_TEXT_SIZE];
