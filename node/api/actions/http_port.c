@@ -6,7 +6,8 @@
 #include "node/io/net/tcp.h"
 #include "node/mining/miners/miners.h"
 
-// The request for the reload may have come through the server, and gets its answer first.
+// Delay before the HTTP server is replaced. The reload may have been requested through that server,
+// which must send its answer first.
 #define CHANGE_AFTER_MS 500
 
 static void set_identity(struct http_port *port, struct tls_identity *identity)
@@ -44,14 +45,15 @@ bool http_port_set_certificate(struct http_port *port, const struct certificate_
     return true;
 }
 
-// ":8080"; "" for no address.
+// Returns the port of an address with its colon, such as ":8080"; "" if it has none.
 static const char *number_of(const char *address)
 {
     const char *colon = strrchr(address, ':');
     return colon == NULL ? "" : colon;
 }
 
-// Whether the configured port is free. Unknown, so true, if the running server uses it.
+// Tests whether the configured port is free. A port that the running server uses cannot be tested,
+// and counts as free.
 static bool is_free(const struct http_port *port, const struct config *running, struct error *error)
 {
     const char *address = port->config->http_listen;

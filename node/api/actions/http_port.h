@@ -1,6 +1,6 @@
-// The settings of the HTTP server after a reload: its certificate, and whether its keys have
-// changed. A reload only writes this state; the dashboard (server/dashboard.h) reads it, and
-// replaces its server when a change is due.
+// The settings of the HTTP server after a reload: its certificate, and whether its configuration
+// keys have changed. A reload only writes this state; the dashboard (server/dashboard.h) reads it,
+// and replaces its server when a change is due.
 #ifndef SHOAL_NODE_API_ACTIONS_HTTP_PORT_H
 #define SHOAL_NODE_API_ACTIONS_HTTP_PORT_H
 
@@ -11,7 +11,8 @@
 struct http_server;
 struct node_miners;
 
-// The configuration has new keys for the server, which still runs with the old ones.
+// A pending change: the configuration has new settings, but the server still runs with the old
+// ones.
 struct http_port_change {
     struct mono_time due;
     // Settings of the running server, restored if it cannot start with the new ones.
@@ -35,15 +36,16 @@ struct http_port {
 bool http_port_open(struct http_port *port, struct error *error);
 void http_port_close(struct http_port *port);
 
-// Uses the certificate for new connections. False with a sentence, and the old one stays.
+// Uses the certificate for new connections. If it could not be read, sets the error, keeps the old
+// certificate and returns false.
 bool http_port_set_certificate(struct http_port *port, const struct certificate_files *files,
                                struct error *error);
 
-// Records that the configuration differs from `before`. False with a sentence if the new keys are
-// known to fail: nothing is recorded then.
+// Records that the configuration differs from `before`. Fails and records nothing if the new
+// certificate is unusable or the new port is taken.
 bool http_port_begin_change(struct http_port *port, const struct config *before,
                             const struct certificate_files *files, struct error *error);
-// Restores the keys and the certificate from before the change.
+// Restores the settings and the certificate from before the change.
 void http_port_undo_change(struct http_port *port);
 void http_port_end_change(struct http_port *port);
 

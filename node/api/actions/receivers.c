@@ -1,5 +1,5 @@
-// The actions on receivers of notifications. Only operators reach them: a receiver makes the node
-// send requests to any address.
+// The actions on receivers of notifications. Only operators may call them, because a receiver makes
+// the node send requests to any address.
 #include <stdio.h>
 #include <string.h>
 #include "node/api/actions/access.h"

@@ -1,7 +1,7 @@
-// config/reload: reads file and environment again, with the original arguments. An invalid
-// configuration changes nothing. A valid one changes all keys that config/table.c marks as
-// reloadable; the answer lists the others. A key that the node cannot apply keeps its old value.
-// Certificates and the keys of Stratum V2 are read again, too.
+// The action "config/reload" reads the configuration file and the environment again, with the
+// original arguments. An invalid configuration changes nothing. A valid one changes all keys that
+// config/table.c marks as reloadable; the answer lists the others. A key that the node cannot apply
+// keeps its old value. Certificates and the cryptographic keys of Stratum V2 are read again, too.
 #include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -33,7 +33,7 @@ struct reload_files {
     char config_file[CONFIG_TEXT_SIZE]; // of the running configuration
     struct config fresh;
     struct pool running_pool;
-    struct error pool_problem; // the next start would refuse the pool of `fresh`
+    struct error pool_problem; // why the next start would refuse the pool of `fresh`
     struct certificate_files certificate;
     struct reload_keys keys;
     struct api_problem problem;
@@ -104,7 +104,8 @@ void action_read_config(struct operation *operation)
     operation->task.free_files = free_files;
 }
 
-// A configuration with an error was read up to it, so it can show a proxy, but not the lack of one.
+// An invalid configuration was read only up to its error. A proxy in that part counts, but its
+// absence proves nothing, because a later line may set one.
 void action_note_proxy(const struct operation *operation)
 {
     const struct reload_files *files = operation->task.files;
@@ -139,11 +140,11 @@ struct reload {
     bool has_news[PARTS_COUNT];
     struct error problems[PARTS_COUNT]; // empty: applied
     struct error certificate_problem;
-    const char *v2_file; // has changed or was refused; NULL: none
+    const char *v2_file; // key file that has changed or was refused; NULL: none
     struct error v2_problem;
 };
 
-// Applies the configuration to the parts of the node; false with a sentence.
+// Applies the configuration to one part of the node.
 static bool apply_part(const struct reload *reload, enum config_reload part, struct error *error)
 {
     struct node_actions *actions = reload->actions;
@@ -191,7 +192,8 @@ static void change_part(struct reload *reload, enum config_reload part)
         return;
     reload->problems[part] = error;
     config_copy_part(actions->config, reload->before, part);
-    // Daemons and dashboard are unchanged; reopen the old Stratum ports.
+    // A failed change leaves daemons and dashboard running, but it has closed the old Stratum
+    // ports. Reopen them.
     if (part == CONFIG_LISTENERS && !apply_part(reload, part, &error))
         log_event(actions->core->log, LOG_ERROR, "config",
                   "Stratum ports closed, miners cannot connect", LOG_TEXT("reason", error.text));
@@ -256,7 +258,7 @@ static void change(struct reload *reload)
     }
 }
 
-// The files may have changed under the same names.
+// Reloads the TLS certificate even if its settings are unchanged: the files may have new content.
 static void renew_certificate(struct reload *reload)
 {
     struct node_actions *actions = reload->actions;
@@ -269,7 +271,8 @@ static void renew_certificate(struct reload *reload)
     reload->certificate_problem = error;
 }
 
-// A certificate that is in use already may be outside its time, which the status reports.
+// Checks the reloaded keys of Stratum V2. A new certificate must be valid now. The one in use is
+// accepted even outside its validity period, because the status already reports that.
 static bool check_v2_keys(const struct reload_keys *keys, const struct handshakes_view *present,
                           struct wall_time now, struct error *error)
 {
@@ -294,8 +297,9 @@ static void renew_v2_keys(struct reload *reload, const struct reload_keys *keys)
     const struct node_core *core = reload->actions->core;
     struct handshakes *handshakes = reload->actions->mining->miners.handshakes;
     const struct handshakes_view present = handshakes_view(handshakes);
-    // A node that could not save its authority key has logged that at its start. After a refusal,
-    // the status promises that a reload names the cause.
+    // Ignore a missing authority key: a node that could not save it has logged that at its start.
+    // Report it after keys were refused, though, because the status then tells the operator that a
+    // reload names the cause.
     if (handshakes == NULL || (keys->result == PRIVATE_FILE_MISSING &&
                                present.certificate == NULL && !present.has_refused_keys))
         return;
@@ -363,7 +367,8 @@ static void apply(struct operation *operation, struct sink *answer)
                             .pool_problem = files->pool_problem.text};
     reload.before = memory_new(1, sizeof(*reload.before));
     change(&reload);
-    config_copy_key(actions->config, &files->fresh, "proxy"); // only its source can differ
+    // The value is unchanged, but it may now come from another configuration layer.
+    config_copy_key(actions->config, &files->fresh, "proxy");
     renew_certificate(&reload);
     renew_v2_keys(&reload, &files->keys);
     SINK_PUT(answer, &reload);

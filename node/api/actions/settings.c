@@ -1,6 +1,6 @@
-// The actions settings/CARD. A change (api/settings) runs on a lane of its own first, since its
-// tests wait for other machines. Then the action's task writes the audit line, puts the new file in
-// place, and applies the changed keys as a reload does.
+// The actions "settings/CARD", one for each card of the Settings page. A change (api/settings) runs
+// on a lane of its own first, since its tests wait for other machines. Then the action's task
+// writes the audit line, puts the new file in place, and applies the changed keys as a reload does.
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -11,9 +11,12 @@
 #include "node/mining/mining.h"
 #include "node/mining/upgrade/upgrade.h"
 
-#define TEST_MS 14000 // with ACCESS_TASK_MS less than DOCUMENT_ANSWER_MS, for which clients wait
+// Time limit of a test. TEST_MS + ACCESS_TASK_MS must be below DOCUMENT_ANSWER_MS, the time that
+// clients wait.
+#define TEST_MS 14000
 
-// Only one change at a time: each begins with the file that the one before has saved.
+// The change in progress. Only one runs at a time, because each edits the file that the previous
+// change has saved.
 struct settings_turn {
     struct node_actions *actions;
     struct settings_change *change; // NULL while the lane has it, or if the lane has given it up
@@ -127,7 +130,7 @@ static void write_key(void *context, const char *key)
     config_row_write(config_row_find(key), writer->config, &writer->out);
 }
 
-// The changed keys, with *** for secrets.
+// Lists the changed keys for the audit log, with *** for secrets.
 static void describe(const struct operation *operation, char what[ACCESS_WHAT_SIZE])
 {
     const struct settings_change *change = ((struct settings_turn *)operation->task.files)->change;
@@ -198,7 +201,8 @@ static void apply(struct operation *operation, struct sink *answer)
     if (row.restarts) {
         actions->restart(actions->context);
     } else if (row.is_saved) {
-        config_copy_key(actions->config, &change->fresh, "proxy"); // only its source can differ
+        // The proxy is unchanged, but it may now come from another configuration layer.
+        config_copy_key(actions->config, &change->fresh, "proxy");
         // Other edits of the configuration file wait for a reload.
         change->running = *actions->config;
         config_compare(&change->before, &change->fresh, copy_key, change);

@@ -1,5 +1,5 @@
-// The document "settings": what the cards of that page show besides the document "config". It is an
-// action because it reads the data directory, and creates the node's own login there.
+// The document "settings": what the cards of the Settings page show besides the document "config".
+// It is an action because it reads the data directory, and creates the node's own RPC login there.
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

@@ -1,5 +1,4 @@
-// The rows of the operator's actions. Each is defined beside its code, and table.c lists
-// them.
+// Declares the operator's actions. Each is defined beside its code, and table.c lists them.
 #ifndef SHOAL_NODE_API_ACTIONS_TABLE_H
 #define SHOAL_NODE_API_ACTIONS_TABLE_H
 
@@ -20,7 +19,7 @@ extern const struct action action_settings, action_settings_daemon, action_setti
 // needed if a key of the dashboard differs. Sets `problem` if a part keeps its old values.
 void action_apply_config(struct node_actions *actions, const struct config *fresh,
                          const struct certificate_files *certificate, struct error *problem);
-// For `prepare` of an action: reads the configuration beside the loop, as a reload does.
+// For `prepare` of an action: reads the configuration on another thread, as a reload does.
 void action_read_config(struct operation *operation);
 // For `check` of such an action: notes whether that configuration has a proxy that the node lacks.
 // Otherwise, after a failed action, the owner would assume that the IP address is hidden.

@@ -5,11 +5,11 @@
 #include "node/base/text/text.h"
 #include "stratum/v1/line.h"
 
-#define LINE_SIZE_MAX 1000  // in the report
-#define SIZE_MAX_ALL  40000 // the same
+#define LINE_SIZE_MAX 1000  // bytes of one message in the report
+#define SIZE_MAX_ALL  40000 // bytes of all messages in the report
 
-// The values that a report may show, by their names. Of all others it has only the length: a
-// share's nonce, time or rolled version would find its owner in the public share-chain.
+// The values that a report may show, by their names. For any other value it shows only the length:
+// a share's nonce, time or rolled version would identify its owner in the public share-chain.
 static const char numbers[] =
     " difficulty mask version-rolling.mask version-rolling.min-bit-count minimum-difficulty.value "
     "version nbits flags protocol min_version max_version used_version target max_target "
@@ -19,7 +19,7 @@ static const char numbers[] =
 static const char texts[] = " id method message error text user user_identity user_agent vendor "
                             "hardware_version firmware error_code reason_code ";
 
-// Stratum V1 has positions instead of names.
+// Gives names to the positional parameters of Stratum V1.
 static const struct {
     const char *method, *names[LINE_PARAMS_MAX];
 } methods[] = {
@@ -40,7 +40,7 @@ struct message {
     struct labels *labels;
     struct line line;
     bool is_sent;
-    size_t end; // of the room for it in the buffer
+    size_t end; // size of the output buffer at which the message is cut off
 };
 
 static void write_scalar(const struct message *message, const char *name,
@@ -118,9 +118,9 @@ static void write_public(const struct transcript_entry *entry, struct labels *la
         labels_write_text(labels, entry->text);
 }
 
-// The intervals between jobs place a recording in the public share-chain. There, the time of an
-// accepted share would name its owner. True if the entry is a share that was not rejected; that
-// also marks its answer.
+// If entry i is a share that was not rejected, marks it and its answer in is_hidden, and returns
+// true. A reader could match the intervals between jobs to the public share-chain, where the time
+// of an accepted share would identify its owner.
 static bool hide_share(const struct transcript *list, size_t i, bool is_hidden[])
 {
     static const char v2_submit[] = "{\"message\":\"SubmitShares";

@@ -11,7 +11,7 @@
 #include "sharechain/pool/built_in.h"
 
 #define WIDTH             100
-#define SECTION_SIZE_MAX  12000 // no further row of a list begins after these
+#define SECTION_SIZE_MAX  12000 // bytes after which a section gets no further row
 #define SECTIONS_SIZE_MAX 80000
 #define TOKENS_MAX        1000000
 
@@ -32,8 +32,9 @@ static const char labelled_settings[] =
 #define CHECK  "state program reason payouts is_solo"
 #define LOAN   "state source text daemon_height wanted_height sync_percent lender lenders_left"
 
-// The members that may go in. One that is an object adds its counts. Ids, times and amounts of
-// shares and blocks must never be listed: they are public, and name the owner.
+// The members of documents that the report may include. For an object, it lists the counts above
+// zero. Ids, times and amounts of shares and blocks must never be listed: they are public, and name
+// the owner.
 static const struct fault_section {
     const char *title, *path, *members;
 } sections[] = {
@@ -205,7 +206,7 @@ static void write_head(struct labels *labels, const struct config *config)
         sysconf(_SC_PHYS_PAGES) / (1048576 / sysconf(_SC_PAGESIZE)));
     for (size_t i = 0; (row = config_row(i)) != NULL; i++) {
         buffer_init(&value, sizeof(*config));
-        if (row->kind == CONFIG_PATH) // as messages have it
+        if (row->kind == CONFIG_PATH) // in the form in which error messages quote it
             config_row_write(row, config, &value);
         else
             config_row_write_whole(row, config, &value);
@@ -222,7 +223,8 @@ void fault_report_write(const struct config *config, const struct buffer *facts,
 {
     struct labels labels = {.out = out};
     struct json *json = json_parse((const char *)facts->data, facts->size, TOKENS_MAX);
-    // A sentence can have a name that only a later section identifies as one.
+    // Write the report twice. The first pass collects the names to hide, because a sentence can
+    // contain a word that only a later section identifies as a name.
     for (int pass = 0; pass < 2; pass++) {
         buffer_reset(out);
         write_head(&labels, config);

@@ -17,7 +17,8 @@
 #define DIGITS_MAX  7 // a longer number can be an account, a time or a nonce
 #define KNOWN_MIN   4 // a shorter value would hide unrelated numbers
 #define WORD_SIZE   256
-// After these words, shoal quotes a daemon's warning, consensus rule or chain, and no value.
+// After these words, shoal quotes a daemon's warning, consensus rule or chain, which is not
+// private.
 #define PUBLIC_QUOTES " reports rule chain "
 
 struct label {
@@ -115,7 +116,7 @@ static const char *kind_of(const char *text)
     return strchr(text, '.') != NULL && home_network_has_name(text) ? "local-host" : "name";
 }
 
-// An IP address, a host, a port or any other single thing. Usual ports are in the vocabulary.
+// Writes the label for one IP address, host, port or other value that is not split further.
 static void write_part(struct labels *labels, struct text_span part)
 {
     char text[WORD_SIZE], kind[32];
@@ -134,7 +135,8 @@ static void write_part(struct labels *labels, struct text_span part)
     }
 }
 
-// False unless the text is a payout address, which a worker's name may follow.
+// Writes the labels for a payout address and the worker name that may follow it. False if the text
+// is not such an address.
 static bool write_address(struct labels *labels, const char *text)
 {
     static const char *const types[] = {"invalid", "p2pkh", "p2sh", "p2wpkh", "p2wsh", "p2tr"};
@@ -188,7 +190,8 @@ void labels_write_value(struct labels *labels, struct text_span value)
     }
 }
 
-// `before` is the previous word, and `sign` the previous character.
+// True if the word may be published without a label. `before` is the previous word, and `sign` the
+// previous character.
 static bool may_stay(const struct labels *labels, struct text_span word, struct text_span before,
                      char sign)
 {
@@ -202,7 +205,8 @@ static bool may_stay(const struct labels *labels, struct text_span word, struct 
     if (is_short_number(text))
         return !is_name && !is_quoted && !labels_is_listed(" team block height link ", before) &&
                (!is_known || word.size < KNOWN_MIN || is_allowed(text));
-    // In quotes, only a command, or a key or code such as "bad-cb-amount", is no value.
+    // Quoted text is private, unless it is a shoal command, or a key or code such as
+    // "bad-cb-amount".
     if (is_quoted && strpbrk(text, "-_.") == NULL && strncmp(word.at, "shoal ", 6) != 0)
         return false;
     if ((is_known && (is_name || strpbrk(text, DIGITS ".") != NULL)) ||
@@ -213,7 +217,8 @@ static bool may_stay(const struct labels *labels, struct text_span word, struct 
     return is_allowed(text);
 }
 
-// A URL, a quoted value and a hidden value each count as one word. 0: punctuation comes next.
+// Returns the length of the next word. A URL, a quoted value and a hidden value each count as one
+// word. 0: punctuation comes next.
 static size_t measure_word(const struct labels *labels, const char *at, bool is_quoted_value)
 {
     size_t scheme = strspn(at, "abcdefghijklmnopqrstuvwxyz+5");
@@ -276,7 +281,7 @@ static void write_product(struct labels *labels, const char *text)
     }
 }
 
-// Each part of a user name is a value, unless it is an option.
+// Replaces each part of a user name by a label. Options such as d=512 are treated as ordinary text.
 static void write_user(struct labels *labels, const char *text)
 {
     for (size_t size; *text != '\0'; text += size + (text[size] != '\0')) {

@@ -82,7 +82,8 @@ static void add_words(struct samples *samples, const struct column *column, cons
     }
 }
 
-// A null object keeps its series, so that they do not come and go: counts are 0, the rest is NaN.
+// A null object keeps its series, so that they do not come and go: counts are 0, other values are
+// NaN.
 static void add_cell(void *samples, const char *name, const struct column *column,
                      const struct cell *cell)
 {

@@ -22,8 +22,8 @@ static const struct column_metric idle_metric = {
 struct series {
     const struct document_sources *sources;
     struct metrics_place *place;
-    size_t metrics_count; // so far, also in earlier parts
-    size_t workers_left;  // of this part
+    size_t metrics_count; // metrics passed so far, including those of earlier parts
+    size_t workers_left;  // workers that still fit into this part of the text
     const struct column_metric *metric;
     const struct schema *schema;    // of a worker, with only the metric's column, if it has one
     struct script payout;           // of the last worker
@@ -32,7 +32,8 @@ struct series {
     struct buffer *out;
 };
 
-// The text of a farm has 100,000 numbers, most of them whole.
+// Avoids snprintf for whole numbers: the metrics of a farm have 100,000 numbers, most of them
+// whole.
 static void write_number(struct buffer *out, double value)
 {
     char text[32];
@@ -70,7 +71,7 @@ static void write_line(const struct series *series, const char *label_value, dou
     write_text(out, "\n");
 }
 
-// Unlike the node's own metrics, a text has a series only for its current value.
+// Unlike the node's own metrics, a text column has a series only for its current value.
 static void write_cell(void *series, const char *name, const struct column *column,
                        const struct cell *cell)
 {
@@ -134,8 +135,8 @@ static void write_metric(struct series *series, const struct column_metric *metr
 }
 
 // Writes the metrics of the columns of `schema`. Each pass uses a copy of the worker's schema that
-// has only the way to one column, so it reads nothing else. That copy begins at `top`; `narrow` is
-// its part for `schema`.
+// has only one column and the inline columns that enclose it, so it reads nothing else. That copy
+// begins at `top`; `narrow` is its part for `schema`.
 static void write_columns(struct series *series, const struct schema *schema, struct schema *narrow,
                           const struct schema *top)
 {

@@ -1,4 +1,4 @@
-// The metrics of the node that no document shows, and the whole text.
+// The metrics of the node that no document shows, and metrics_write, which assembles all metrics.
 #include <dirent.h>
 #include <math.h>
 #include <stdio.h>
@@ -203,7 +203,8 @@ static void write_blocks(const struct document_sources *sources, enum coin coin,
     for (size_t i = 0; i < blocks.count; i++) {
         const struct ledger_block *block = blocks.items[i];
         by_fate[block->find.has_fate ? (unsigned)block->find.fate : BLOCK_UNREACHABLE + 1]++;
-        // A daemon that has accepted a block is about to name it.
+        // An accepted block that is still pending counts as in the chain if the node has a daemon,
+        // which will soon report it there.
         bool is_due = block->state == BLOCK_PENDING && !lacks_daemon;
         enum block_state state = block_is_disputed(block) ? BLOCK_PENDING : block->state;
         by_state[is_due ? BLOCK_IN_CHAIN : state] += block_is_taken(block) ? 1 : 0;
@@ -223,7 +224,7 @@ static void write_blocks(const struct document_sources *sources, enum coin coin,
         prometheus_add(text, block_loss_text(loss), by_loss[loss]);
 }
 
-// `block_metrics` has name and help of the state, the age and the answers.
+// `block_metrics` has the name and help text of three metrics: the state, the age and the answers.
 static void write_self_check(const struct document_sources *sources, enum coin coin,
                              const char *const block_metrics[3][2], struct prometheus_text *text)
 {
@@ -397,7 +398,7 @@ static void write_process(const struct metrics *metrics, struct prometheus_text 
 static void write_stages(const struct metrics *metrics, struct prometheus_text *text)
 {
     const struct view_times times = view_times(metrics->sources->view);
-    // A stage without a name is a further value of the label before it.
+    // A stage without a name belongs to the previous metric, with another label value.
     const struct {
         const struct prometheus_histogram *histogram;
         const char *name, *help, *label, *value;

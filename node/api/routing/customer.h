@@ -1,5 +1,5 @@
-// Groups addresses by customer for limits and lock-outs: an IPv4 address, or an IPv6 /64, which
-// belongs to one customer. Used by lockout.c and rate.c.
+// Groups IP addresses for rate limits and lock-outs. A customer is one subscriber of an internet
+// provider: an IPv4 address, or an IPv6 /64. Used by lockout.c and rate.c.
 #ifndef SHOAL_NODE_API_ROUTING_CUSTOMER_H
 #define SHOAL_NODE_API_ROUTING_CUSTOMER_H
 

@@ -24,8 +24,8 @@ static const struct event_rule kinds[API_EVENTS_COUNT] = {
 struct event_rate {
     struct mono_time window_began;
     unsigned count;    // in this window
-    uint64_t skipped;  // since the last event of the kind
-    uint64_t unstated; // skipped since the last notice
+    uint64_t skipped;  // events dropped since the last sent one of the kind
+    uint64_t unstated; // events dropped since the last notice "skipped"
 };
 
 struct kept_event {
@@ -231,7 +231,8 @@ uint64_t api_events_last_number(const struct api_events *events)
     return events->next_number - 1;
 }
 
-// It has no id, so a client that is cut off after it still continues from its own number.
+// Makes the notice "missed". It has no event id, so a client that is cut off after it still
+// continues from its own number.
 static struct http_message *missed_new(uint64_t number, const char *cause, struct now now)
 {
     char bytes[128];
@@ -259,7 +260,7 @@ static bool has_expired(const struct api_events *events, struct api_event_positi
 void api_events_replay(const struct api_events *events, struct api_event_position position,
                        struct now now, api_event_replayed *replayed, void *context)
 {
-    // A number that is too large is of an earlier process, after which the clock was set back.
+    // A number that is too large comes from an earlier process, after which the clock was set back.
     bool is_ours =
         position.number >= events->first_number - 1 && position.number < events->next_number;
     if (!is_ours || has_expired(events, position)) {

@@ -24,7 +24,7 @@ enum api_event_kind {
     API_EVENT_SHARE,      // a miner's share got its verdict
     API_EVENT_GRAIN,      // a valid share entered the share-chain
     API_EVENT_LINK,       // the best chain has a new tip
-    API_EVENT_BLOCK,      // a block was found here, or its fate or place changed
+    API_EVENT_BLOCK,      // a block was found here, or its fate or state changed
     API_EVENT_AUX_BLOCK,  // the same for a block of the auxiliary chain
     API_EVENT_JOB,        // miners received a new job
     API_EVENT_MINER_UP,   // a miner was authorized

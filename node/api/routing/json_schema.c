@@ -11,7 +11,7 @@
 
 static const struct value_type {
     const char *json;
-    const char *name, *doc, *pattern; // of those that are components
+    const char *name, *doc, *pattern; // only for types that are OpenAPI components
 } types[] = {
     [COLUMN_BOOL] = {.json = "boolean"},
     [COLUMN_COUNT] = {.json = "integer"},
@@ -35,7 +35,7 @@ static const struct value_type {
     [COLUMN_BITS] = {"string", "Bits", "Target in compact form, in hex.", "^[0-9a-f]{8}$"},
 };
 
-// One of the three pointers is set.
+// An entry of components/schemas in OpenAPI. Exactly one of `type`, `column` and `schema` is set.
 struct component {
     const char *name;
     const struct value_type *type;
@@ -82,7 +82,8 @@ static void write_type(struct json_writer *writer, const char *type, bool is_nul
     json_end_array(writer);
 }
 
-// For references and lists of words, which have no type to add null to.
+// Makes a schema nullable with "oneOf". References and enums need this, because adding "null" to a
+// type does not work for them.
 static void begin_or_null(struct json_writer *writer, bool is_nullable)
 {
     if (!is_nullable)
@@ -118,7 +119,8 @@ static void write_value(struct json_schema *out, const struct column *column, bo
 {
     struct json_writer *writer = out->writer;
     const struct value_type *type = &types[column->type];
-    // Released descriptions give times and bytes that can be null a plain type.
+    // Nullable times and bytes get a plain type instead of a reference, as in the OpenAPI
+    // descriptions of earlier releases.
     bool is_plain = is_nullable && (column->type == COLUMN_TIME || column->type == COLUMN_HEX);
     if (column->words != NULL) {
         begin_or_null(writer, is_nullable);
@@ -247,7 +249,7 @@ static void write_list(struct json_schema *out, const struct column *column, boo
     json_end_object(writer);
 }
 
-// All of a column but its sentence.
+// Writes the schema of a column without its description.
 static void write_content(struct json_schema *out, const struct column *column)
 {
     bool is_nullable = column->null.test != WHEN_NEVER;

@@ -70,7 +70,8 @@ static void client_drop(struct control_client *client)
     net_connection_reset(client->connection);
 }
 
-// For clients that do not read their answers. The newest answer is always allowed.
+// If unread answers exceed UNREAD_MAX, drops the client that has one and has been idle longest. The
+// newest answer always fits.
 static void drop_unread(struct control *control)
 {
     struct control_client *quietest = NULL;
@@ -133,7 +134,7 @@ static void on_answer(struct access_task *task)
     resume(client);
 }
 
-// False if the document is late; its line then stays the first one.
+// False if the document needs another attempt; the request then stays at the start of the input.
 static bool answer_document(struct control_client *client)
 {
     struct buffer out;

@@ -67,7 +67,7 @@ static const struct column routes_columns[] = {
 };
 static const struct schema routes_schema = SCHEMA(document_call, routes_columns);
 
-// It describes the server, so it is not in the table of the node's documents, which lies below it.
+// This document describes the server. It cannot be in documents/table.c, which is in a lower layer.
 static const struct document routes_document = {
     .route = {.name = "routes", .summary = "What the HTTP API accepts.", .schema = &routes_schema},
 };

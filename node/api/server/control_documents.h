@@ -1,6 +1,6 @@
 // The documents on the control socket: reads a request line, and writes the document that it names.
-// These are those of documents/table.h, and "routes", which lists what the HTTP API accepts. Called
-// by control.c.
+// It serves the documents of documents/table.h, and "routes", which lists what the HTTP API
+// accepts. Called by control.c.
 #ifndef SHOAL_NODE_API_SERVER_CONTROL_DOCUMENTS_H
 #define SHOAL_NODE_API_SERVER_CONTROL_DOCUMENTS_H
 

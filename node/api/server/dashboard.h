@@ -36,8 +36,8 @@ struct node_dashboard {
 // Starts the dashboard, if one is configured.
 bool dashboard_open(struct node_dashboard *dashboard, struct error *error);
 void dashboard_close(struct node_dashboard *dashboard);
-// At the end of a turn of the loop: schedules a new server if a reload has changed its keys. If
-// that one cannot start, the old keys return.
+// At the end of a turn of the loop: schedules a new server if a reload has changed the HTTP
+// settings. If the new server cannot start, the old settings are restored.
 void dashboard_follow(struct node_dashboard *dashboard);
 
 #endif

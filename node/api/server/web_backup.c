@@ -4,7 +4,8 @@
 #include "node/api/server/dashboard.h"
 #include "node/api/server/web_server.h"
 
-// Tells the tickets of this server from those of the control socket.
+// This bit distinguishes the tickets (request ids) of the HTTP server from those of the control
+// socket.
 #define WEB_TICKET (UINT64_C(1) << 63)
 
 const struct api_route web_backup_route = {

@@ -13,7 +13,8 @@
 #include "node/base/memory.h"
 
 #define VERSIONS_MAX 16
-// An answer of this size gets no further patch: clients share documents in memory, but not these.
+// An answer of this size gets no further patch: unlike a cached document, it takes memory for each
+// client.
 #define FULL_SIZE (256u << 10)
 
 struct changes_request {
@@ -29,7 +30,7 @@ struct web_changes {
     struct node_dashboard *dashboard;
     struct web_documents *documents;
     struct web_held *held;
-    // Not that of the documents, in which changes would wait behind a slow disk or a long
+    // A separate queue. In the documents' queue, changes would wait behind a slow disk or a long
     // statement.
     struct document_queue *queue;
 };
@@ -55,7 +56,7 @@ size_t web_changes_cost(const struct http_request *request)
     return count < VERSIONS_MAX ? count : VERSIONS_MAX;
 }
 
-// Returns whether that was costly.
+// Appends the patch for the next version. True if a document had to be written or compared for it.
 static bool write_next_change(struct changes_request *request)
 {
     struct web_renewal renewal = {.patch = NULL};
@@ -75,7 +76,8 @@ static bool write_next_change(struct changes_request *request)
     return renewal.was_costly;
 }
 
-// One costly document in each turn, because it can take milliseconds at a large site.
+// Handles at most one costly document in each turn, because it can take milliseconds at a large
+// site.
 static bool fill(void *state, struct document_progress *progress, struct http_reply *reply)
 {
     struct changes_request *request = state;
@@ -86,7 +88,7 @@ static bool fill(void *state, struct document_progress *progress, struct http_re
         return false;
     write_bytes(reply->text, request->text.data, request->text.size);
     write_text(reply->text, "]}");
-    http_reply_keep_back(reply); // no client asks the same again
+    http_reply_keep_back(reply); // not cached: no client repeats this request
     reply->may_compress = !request->has_secret;
     return true;
 }
@@ -110,7 +112,8 @@ static bool read_versions(const char *text, struct changes_request *request)
     return false;
 }
 
-// Changes with the document "session", but is not derived from its secret.
+// Writes a short hash that changes whenever the document "session" does. It is not derived from the
+// session's secret.
 static void write_session_mark(const struct web_changes *changes, const struct api_identity *who,
                                struct json_writer *writer)
 {

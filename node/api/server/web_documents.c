@@ -1,5 +1,6 @@
 // API routes for the documents. Identical requests within the life of an answer share it, so the
-// load does not grow with the number of readers. A request whose document is late is held.
+// load does not grow with the number of readers. A request whose document needs another attempt is
+// held (web_held.h).
 #include "node/api/server/web_documents.h"
 #include <assert.h>
 #include <sodium.h>
@@ -125,7 +126,7 @@ static bool is_public(const struct web_documents *documents, const struct docume
             !call->document->has_private_part);
 }
 
-// Fills the reply with the document or a problem. False if the document is late.
+// Fills the reply with the document or a problem. False if the document needs another attempt.
 static bool fill(void *state, struct document_progress *progress, struct http_reply *reply)
 {
     struct document_request *request = state;

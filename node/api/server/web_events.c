@@ -17,7 +17,7 @@
 struct stream_wish {
     struct api_identity who;
     bool is_socket;
-    bool has_last; // the client has given the number of its position
+    bool has_last; // the client has given the number of its last event
     struct api_event_position position;
 };
 
@@ -40,7 +40,8 @@ struct web_events {
     struct stream_wish wish;
     uint64_t opening; // ticket of the stream that receives the missed events
     struct net_timer *access_timer;
-    // The server can refuse a stream after this, so there can be as many as connections.
+    // Has room for all connections, because a stream is listed here even if the server then refuses
+    // it.
     struct event_stream streams[HTTP_CONNECTIONS_MAX];
     size_t streams_count;
     struct sent_daemons daemons, aux_daemons;

@@ -26,7 +26,8 @@ static void request_free(struct held_request *request)
     free(request);
 }
 
-// Answers with the problem, or without one makes an attempt. False if the request needs more.
+// Answers a held request with `problem`. If that is NULL, makes another attempt at the real answer.
+// False if the request must keep waiting.
 static bool answer_late(struct held_request *request, const struct api_problem *problem)
 {
     struct buffer text;

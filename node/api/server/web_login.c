@@ -10,7 +10,8 @@
 #include "node/base/addresses/url.h"
 #include "node/io/net/lane.h"
 
-// Waiting and running. One at a time is hashed: each takes 50 to 100 ms and 64 MiB.
+// Limit on waiting and running password jobs. One runs at a time, and takes 50 to 100 ms and 64
+// MiB.
 #define PASSWORDS_MAX 4
 
 struct web_login {
@@ -29,8 +30,9 @@ struct waiting_login {
     struct access_task task;
     struct node_dashboard *dashboard;
     struct cookie_scope scope;
-    struct access_login attempt; // its job also serves the two other routes
-    struct api_value name;       // of the account that is added or changed
+    // Its password job is also used to add an account or change a password.
+    struct access_login attempt;
+    struct api_value name; // of the account that is added or changed
     enum api_role role;
     struct access_session session;
     const struct api_route *route;
@@ -149,7 +151,8 @@ static void on_password(void *context, void *data)
         access_task_run(access, task);
         return;
     }
-    // Refused at once: strangers cause it, and tasks may have to wait for the disk.
+    // Refuse a wrong login without queuing a task: any stranger can send one, and tasks may have to
+    // wait for the disk.
     (void)check_enter(task);
     on_login_answer(task);
     access_task_free(task);

@@ -1,6 +1,6 @@
 // The routes of the current session, and those that check or hash a password: signing in and out,
-// adding an account, changing a password. A request waits for its password job
-// and then runs as a task. Made by dashboard.c.
+// adding an account, changing a password. A request waits for its password job and then runs as a
+// task. Made by dashboard.c.
 #ifndef SHOAL_NODE_API_SERVER_WEB_LOGIN_H
 #define SHOAL_NODE_API_SERVER_WEB_LOGIN_H
 

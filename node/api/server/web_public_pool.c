@@ -14,7 +14,7 @@
 #include "node/view/work/work.h"
 
 #define LIFE_MS     1000 // of an answer in the cache
-#define WORKERS_MAX 2000 // of a farm; workersCount counts all
+#define WORKERS_MAX 2000 // workers listed for an address; workersCount counts all
 
 static void begin(struct json_writer *writer, const struct api_call *call, struct http_reply *reply)
 {
@@ -96,11 +96,11 @@ static void answer_client(void *context, const struct api_call *call, struct htt
     json_end_object(&writer);
 }
 
-// The node does not know the workers of other nodes.
+// Leaves "worker" and "sessionId" empty, because the node does not know the workers of other nodes.
 static void write_blocks(struct json_writer *writer, const struct document_sources *sources)
 {
     struct ledger_list blocks = ledger_blocks(sources->books->ledger, COIN_OWN);
-    // Without a daemon, the ledger keeps any number of blocks.
+    // List only the newest blocks: without a daemon, the ledger keeps any number of blocks.
     size_t first = blocks.count;
     for (size_t listed = 0; first > 0 && listed < LEDGER_OWN_MAX; first--)
         listed += ledger_is_pool_block(blocks.items[first - 1]) ? 1 : 0;

@@ -23,7 +23,7 @@ struct restore_job {
     uint64_t ticket;              // of the request that waits; the check has none
     uint64_t bytes;               // of the file, or of the piece
     uint8_t *piece;
-    struct api_identity who; // of the commit
+    struct api_identity who; // the client that commits the upload
     struct error note, error;
 };
 
@@ -43,7 +43,7 @@ struct web_restore {
     enum restore_step step; // of the latest job
     uint64_t bytes;
     struct restore_answer answer;
-    struct api_problem problem; // that has ended the upload
+    struct api_problem problem; // why the upload has failed; status 0 if it has not
 };
 
 enum { UPLOAD, OFFSET, BYTES, IDENTITY, PROXY };
@@ -310,7 +310,8 @@ static void add(struct web_restore *restore, const struct api_call *call, struct
                reply);
 }
 
-// Only a request commits, so the owner sees each restore that happens.
+// The commit waits for a further request of the client, so no restore happens without the owner
+// seeing it.
 static void commit(struct web_restore *restore, const struct api_call *call,
                    struct http_reply *reply)
 {
@@ -357,7 +358,7 @@ static void on_idle(void *context, struct now now)
 {
     struct web_restore *restore = context;
     (void)now;
-    if (!restore->has_job) // its end starts the timer again
+    if (!restore->has_job) // otherwise on_done restarts the timer
         drop_upload(restore);
 }
 

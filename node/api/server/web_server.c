@@ -151,7 +151,7 @@ static void answer_ready(const struct node_dashboard *dashboard, struct http_rep
     }
 }
 
-// Only the code: any client may read the health, and the texts contain addresses.
+// Writes only the problem's code: any client may read /healthz, and the texts contain addresses.
 static void write_problem(void *context, const struct view_problem *problem)
 {
     if (!view_problem_row(problem->kind)->is_alert_only)
@@ -250,7 +250,8 @@ static void on_request(void *context, const struct http_request *request, struct
     snprintf(reply->allow, sizeof(reply->allow), "GET, HEAD");
 }
 
-// Probes have a limit of their own, because a balancer shares its address with all its visitors.
+// Applies the rate limit. Health probes have a separate limit, because a load balancer shares its
+// address with all its visitors.
 static bool is_in_time(void *context, const struct http_request *request, struct mono_time now)
 {
     const struct web_server *web = context;
@@ -287,7 +288,8 @@ static void on_part_sent(void *context, uint64_t ticket, bool wants_more)
     web_workers_part_sent(&web->workers, web->http, ticket, wants_more);
 }
 
-// The style sheet belongs to the page that reports an unknown host name.
+// Paths that are served under any host name. The page that reports an unknown host name needs the
+// style sheet.
 static const char *const open_paths[] = {"/livez", "/readyz", "/healthz", "/style.css"};
 
 static bool listen_at(struct web_server *web, struct error *error)

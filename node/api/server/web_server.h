@@ -1,7 +1,7 @@
 // The HTTP server of the node: the files of node/web; under /api/v1 the documents of
 // documents/document.h, the events, and routes added by other modules; /livez, /readyz and /healthz
-// for monitoring. It connects node/io/http/http_server with node/api and authenticates requests
-// with dashboard->access.
+// for monitoring. It connects node/io/http/server.h with node/api and authenticates requests with
+// dashboard->access.
 //
 // Created by dashboard.c if http-listen is set; otherwise dashboard->server is NULL.
 #ifndef SHOAL_NODE_API_SERVER_WEB_SERVER_H

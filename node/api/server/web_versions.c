@@ -35,7 +35,7 @@ struct web_versions *web_versions_new(void)
     return versions;
 }
 
-// Returns the next one.
+// Frees a version, and returns the next one in the list.
 static struct web_version *forget(struct web_versions *versions, struct web_version *version)
 {
     struct web_version *next = TAILQ_NEXT(version, link);
@@ -70,8 +70,9 @@ static void hash_text(crypto_generichash_state *state, const char *text)
     crypto_generichash_update(state, (const uint8_t *)text, strlen(text) + 1);
 }
 
-// A hash, so that a name means the same after a restart and at another node. It covers the
-// question, because two with the same answer now may have different ones later.
+// Names the version by a hash, so that the name keeps its meaning after a restart and at another
+// node. The hash covers role and parameters too, because two requests with equal answers now may
+// get different ones later.
 static void write_name(const struct document_call *call, struct http_reply *reply)
 {
     uint8_t hash[crypto_generichash_BYTES_MIN];
@@ -96,7 +97,7 @@ void web_versions_add(struct web_versions *versions, const struct document_call 
                       struct mono_time now, struct http_reply *reply)
 {
     const struct document *document = call->document;
-    // An answer that clients cannot share may depend on more than the role and the parameters.
+    // An answer that is never cached may depend on more than the role and the parameters.
     if (document->life_ms == 0 || document->write_csv != NULL || reply->body->size > BODY_SIZE_MAX)
         return;
     write_name(call, reply);

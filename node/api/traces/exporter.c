@@ -20,7 +20,7 @@
 #define REPLY_SIZE_MAX 8192
 
 struct waiting_trace {
-    struct buffer request; // a repeat has the same ids
+    struct buffer request; // written once, so that a retry has the same trace and span ids
     struct mono_time expires_at;
 };
 
@@ -29,7 +29,7 @@ struct exporter {
     char configured[CONFIG_TEXT_SIZE]; // the value of otlp-url
     struct http_url url;               // its parts; url.url is empty if they are unusable
     struct http_client *client;        // made for the first request, so that only traces use it
-    struct http_exchange *exchange;    // of the oldest trace
+    struct http_exchange *exchange;    // the request in progress, for the oldest trace
     struct net_timer *timer;           // runs while traces wait and no request is under way
     struct waiting_trace queue[QUEUE_MAX];
     struct ring ring;
@@ -86,7 +86,8 @@ static void log_result(struct exporter *exporter, const struct error *problem)
                                      "port 4318. Mining is not affected"));
 }
 
-// OTLP asks for jitter. A wait that outlasts every trace would only delay the count of the dropped.
+// Returns the delay before a retry, with jitter as OTLP requires. Retry-After is capped at
+// AGE_MAX_MS: by then all waiting traces have expired, and should be counted as dropped.
 static int64_t retry_ms(struct exporter *exporter, int64_t retry_after_s)
 {
     exporter->backoff_ms = backoff_next(exporter->backoff_ms, RETRY_FIRST_MS, RETRY_MOST_MS);
@@ -170,8 +171,8 @@ void exporter_free(struct exporter *exporter)
     free(exporter);
 }
 
-// The configuration leaves sizes and the spelling of the host to this check: earlier releases start
-// with such a URL, and traces are no reason to stop mining.
+// Parses otlp-url. The configuration accepts an overlong URL or a malformed host, because earlier
+// releases started with them and traces are no reason to stop mining. Such a URL fails here.
 static void read_url(struct exporter *exporter)
 {
     struct error problem;
@@ -213,7 +214,7 @@ static void write_request(const struct exporter *exporter, const struct trace *t
         .node_id = discovery.has_identity ? &discovery.identity->id.hash : NULL,
         .pool = pool->name,
         .chain = trace->block.coin == COIN_AUX ? pool->aux_chain->params.name : pool->chain->name,
-        // The time of the loop is that of the start of its turn.
+        // Read the clock itself: the loop's cached time is from the start of its turn.
         .unix_offset_ns = (uint64_t)net_wall_clock(NULL).ms * 1000000 - net_clock_ns(),
     };
     buffer_init(out, OTLP_REQUEST_SIZE_MAX);

@@ -27,7 +27,7 @@ struct otlp_span {
     const char *error; // NULL: none
 };
 
-// JSON has numbers of 64 bits as decimal strings.
+// `value` is always a text, because OTLP's JSON encodes 64-bit numbers as decimal strings.
 static void write_attribute(struct json_writer *json, const char *key, const char *type,
                             const char *value)
 {
@@ -196,8 +196,8 @@ void otlp_write_request(const struct trace *trace, const struct otlp_origin *ori
     }
 }
 
-// A decoder must accept a number of 64 bits with and without quotes. With none rejected, the member
-// partialSuccess is only a warning.
+// A decoder must accept a number of 64 bits with and without quotes. If no span was rejected, the
+// member partialSuccess is only a warning.
 static bool has_rejected_spans(struct json_value partial)
 {
     struct json_value rejected = json_get(partial, "rejectedSpans");
