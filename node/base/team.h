@@ -1,6 +1,6 @@
 // Teams: rules for team names, and how the node_tag of a share carries one
 // (docs/protocol/protocol.md, section 11; a convention of nodes, not consensus). Stratum reads
-// names from user names, the node writes them into shares, and reports read them from the
+// names from user names, the node writes them into shares, and documents read them from the
 // share-chain. Input is external: an invalid name counts as no team and is not an error.
 #ifndef SHOAL_NODE_BASE_TEAM_H
 #define SHOAL_NODE_BASE_TEAM_H

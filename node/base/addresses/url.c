@@ -34,7 +34,7 @@ static bool has(struct text_span text, const char *characters)
     return find(text, characters) < end_of(text);
 }
 
-// `separator` points into the text, or at its end.
+// Splits the text at `separator`, which points into the text, or at its end.
 static void divide(struct text_span text, const char *separator, struct text_span *before,
                    struct text_span *after)
 {

@@ -6,7 +6,7 @@
 //
 // Parsers disagree about odd hosts, and the host decides whether a connection uses the proxy or may
 // carry a password in plain text. libcurl therefore gets an HTTP or mail URL only from
-// url_write_target: with the host of url_read_host, in a form that has one reading.
+// url_write_target: with the host of url_read_host, in a form that all parsers read alike.
 #ifndef SHOAL_NODE_BASE_ADDRESSES_URL_H
 #define SHOAL_NODE_BASE_ADDRESSES_URL_H
 

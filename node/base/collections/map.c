@@ -24,7 +24,7 @@ struct map {
     unsigned char hash_key[crypto_shorthash_KEYBYTES];
     struct slot *slots;
     void **values;        // capacity: half the number of slots
-    struct hash256 *keys; // the same; NULL if the values begin with them
+    struct hash256 *keys; // parallel to `values`; NULL if each value begins with its key
     uint32_t slots_count; // a power of two
     uint32_t count;
     bool is_numbered; // only the first 8 bytes of a key count

@@ -17,7 +17,7 @@ struct map *map_new(const struct env *env);
 // A map whose values begin with their keys, which it does not copy: a third of the memory. A value
 // must be removed before it is freed.
 struct map *map_new_of_keyed(const struct env *env);
-// The same for values that begin with their number, a uint64_t.
+// Like map_new_of_keyed, for values that begin with their number, a uint64_t.
 struct map *map_new_of_numbered(const struct env *env);
 void map_free(struct map *map);
 // Also calls free() on each value. NULL is allowed.
@@ -30,7 +30,7 @@ void *map_set(struct map *map, const struct hash256 *key, void *value);
 // Returns the removed value or NULL.
 void *map_remove(struct map *map, const struct hash256 *key);
 
-// The same for a map whose keys are numbers.
+// Find, set and remove for a map whose keys are numbers.
 void *map_find_number(const struct map *map, uint64_t key);
 void *map_set_number(struct map *map, uint64_t key, void *value);
 void *map_remove_number(struct map *map, uint64_t key);
@@ -56,6 +56,7 @@ void hash_set_init(struct hash_set *set, const struct env *env, size_t capacity)
 void hash_set_clear(struct hash_set *set);
 bool hash_set_has(const struct hash_set *set, const struct hash256 *hash);
 void hash_set_add(struct hash_set *set, const struct hash256 *hash);
+// Removes all hashes. Unlike after hash_set_clear, the set stays usable.
 void hash_set_empty(struct hash_set *set);
 
 #endif

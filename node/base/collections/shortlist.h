@@ -20,7 +20,7 @@ struct shortlist {
 #define SHORTLIST_OUT SIZE_MAX
 // Keeps the entry if it is among the first `most` so far. Returns its slot, an index at which the
 // caller can keep more about it: the next unused one, or that of the entry which it displaces.
-// Else SHORTLIST_OUT.
+// Returns SHORTLIST_OUT if the entry is not kept.
 size_t shortlist_offer(struct shortlist *list, size_t most, double key, uint64_t id);
 // Sorts the entries from index `begin` on. Call it once, after the last offer.
 void shortlist_sort_from(struct shortlist *list, size_t begin);

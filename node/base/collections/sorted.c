@@ -3,8 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define SORTED_WHOLE_MAX 32 // items; fewer are not worth dividing
-#define DIVISIONS_MAX    48 // strangers can choose values that divide badly
+#define SORTED_WHOLE_MAX 32 // a range of up to this many items is sorted without partitioning
+#define DIVISIONS_MAX    48 // depth limit: an attacker can choose values that partition badly
 
 struct sorting {
     uint8_t *items;
@@ -29,7 +29,8 @@ static void swap(const struct sorting *sorting, size_t a, size_t b)
     }
 }
 
-// Moves an item of middling value to its place, and the smaller ones before it. Returns that place.
+// Partitions the range as quicksort does, around the median of three items. Returns the pivot's
+// final index.
 static size_t divide(const struct sorting *sorting, struct sorted_range all)
 {
     size_t quarter = (all.end - all.begin) / 4, a = all.begin + quarter, b = a + quarter,

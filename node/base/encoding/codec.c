@@ -55,7 +55,7 @@ static void write_head(struct codec *codec, const char *name, size_t size)
     write_u32(codec->out, (uint32_t)size);
 }
 
-// Copies what fits, and zeroes the rest.
+// Copies what fits, and zeroes the remainder.
 static void copy_padded(void *out, size_t size, struct bytes_view value)
 {
     memset(out, 0, size);

@@ -58,7 +58,7 @@ void plain_text_decode(const void *data, size_t size, struct buffer *out)
 }
 
 struct character {
-    uint32_t code; // for invalid UTF-8 the byte itself, as in Windows-1252, whose quotes differ
+    uint32_t code; // for invalid UTF-8, the byte itself; quote_of knows Windows-1252's quotes
     size_t size;
 };
 
@@ -340,7 +340,7 @@ bool utf8_is_blank(uint32_t code)
     return utf8_is_in(ranges, sizeof(ranges) / sizeof(ranges[0]), code);
 }
 
-// Of the scripts in which names are usually written.
+// Covers only the writing systems in which names are usually written.
 bool utf8_is_accent(uint32_t code)
 {
     static const struct utf8_range ranges[] = {

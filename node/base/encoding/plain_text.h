@@ -25,15 +25,15 @@ struct text_span text_span_of(const char *text);
 // Appends the text of a file as UTF-8 without a byte order mark. UTF-16 is recognised by its mark
 // or by the zero byte next to the first letter. Bytes in other encodings stay as they are.
 void plain_text_decode(const void *data, size_t size, struct buffer *out);
-// Removes the next line from *rest and returns it without its end: LF, CRLF or CR.
+// Removes the next line from *remainder and returns it without its end: LF, CRLF or CR.
 struct text_span plain_text_line(struct text_span *remainder);
 
 // Removes surrounding spaces, tabs and invisible characters (no-break spaces, direction marks).
 struct text_span plain_text_trim(struct text_span text);
 // Also removes surrounding quotes; for items of a list.
 struct text_span plain_text_trim_item(struct text_span text);
-// Returns the next word of *rest, and moves *rest behind it; size 0 at the end of the text. Blanks,
-// commas, semicolons, quotes and = stand between words.
+// Returns the next word of *remainder, and advances *remainder past it; size 0 at the end of the
+// text. Blanks, commas, semicolons, quotes and = stand between words.
 struct text_span plain_text_next_word(const char **remainder);
 // Removes a comment from a value. It begins with # or ; after a space, outside quotes. `text`
 // begins after the = sign. *is_quoted: the value is quoted, so its end is unambiguous.

@@ -209,7 +209,7 @@ static struct u256 divide_long(const struct u256 *a, const struct u256 *b, struc
 {
     unsigned used = limbs_used(b);
     unsigned shift = (unsigned)__builtin_clzll(b->limbs[used - 1]);
-    // Top bit set: estimates are at most 2 too large
+    // Normalise the divisor: with its top bit set, an estimated digit is at most 2 too large.
     struct u256 divisor = u256_shift_left(b, shift);
     struct u256 low = u256_shift_left(a, shift);
     uint64_t dividend[5] = {low.limbs[0], low.limbs[1], low.limbs[2], low.limbs[3],

@@ -1,5 +1,5 @@
 // Parses external JSON (strictly, with a limit on tokens and depth) and writes JSON into a buffer.
-// The parser borrows its text. Stratum lines have a parser of their own (stratum/line).
+// The parser borrows its text. Stratum lines have a parser of their own (stratum/v1/line.h).
 #ifndef SHOAL_NODE_BASE_JSON_JSON_H
 #define SHOAL_NODE_BASE_JSON_JSON_H
 

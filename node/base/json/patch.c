@@ -35,7 +35,9 @@ static bool has_words(struct json_value value)
     return false;
 }
 
-// Whether a position means the same member in both. JavaScript sorts names that are numbers.
+// True if both objects have the same names in the same order, so that a patch can address members
+// by position. Names that begin with a digit are refused, because JavaScript reorders numeric
+// names.
 static bool has_same_members(struct json_value a, struct json_value b)
 {
     if (!json_is_object(a) || !json_is_object(b) || json_size(a) != json_size(b))
@@ -52,7 +54,7 @@ static bool has_same_members(struct json_value a, struct json_value b)
     return true;
 }
 
-// The first item for a negative position.
+// Returns the item at this position, or the first item if the position is negative.
 static struct json_value item_at(struct json_value container, long position)
 {
     struct json_value at = json_first(container);
@@ -61,8 +63,8 @@ static struct json_value item_at(struct json_value container, long position)
     return at;
 }
 
-// How far the items have moved towards the start. Charts and lists of news change at their ends,
-// so the item in the middle tells. Any result gives a correct patch.
+// How far the items have moved towards the start. Charts and lists of news change at their ends, so
+// the shift of the middle item is used. Any result gives a correct patch.
 static long find_shift(struct json_value before, struct json_value after)
 {
     long middle = (long)json_size(after) / 2, shift = -middle, nearest = 0;

@@ -7,7 +7,8 @@
 #include "node/base/json/json.h"
 
 // Appends the patch that turns `before` into `after`. True if it contains a text value with other
-// characters than digits. Texts are compared whole, so its size does not show how alike two are.
+// characters than digits. Texts are compared whole, so the size of a patch does not reveal how
+// similar two texts are.
 bool json_patch_write(struct buffer *out, struct json_value before, struct json_value after);
 
 #endif

@@ -81,7 +81,7 @@ static inline size_t plain_size(const char *text, size_t size)
     size_t i = 0;
     while (size - i >= sizeof(uint64_t) && is_plain_word(text + i))
         i += sizeof(uint64_t);
-    // A last word that overlaps the one before covers the rest.
+    // Check the remaining bytes with one word that overlaps the previous word.
     if (i > 0 && size - i < sizeof(uint64_t) && is_plain_word(text + size - sizeof(uint64_t)))
         return size;
     while (i < size && text[i] >= 0x20 && text[i] < 0x7f && text[i] != '"' && text[i] != '\\')

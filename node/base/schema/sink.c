@@ -162,7 +162,7 @@ static void begin_list(const struct sink *sink)
     begin(sink, sink->name, sink->schema->shape != SCHEMA_PAIR);
 }
 
-// The object or list begins with its first row, as only then it is known not to be null.
+// An object or list is opened only when its first row arrives, because without rows it may be null.
 static void put_rows(struct sink *parent, const char *name, const struct column *column,
                      const char *row)
 {

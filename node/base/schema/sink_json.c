@@ -1,4 +1,4 @@
-// The sink that writes JSON, and the way back from JSON to cells and rows.
+// The sink that writes JSON, and the functions that read JSON back into cells and rows.
 #include <assert.h>
 #include <stdlib.h>
 #include <string.h>

@@ -36,7 +36,7 @@ struct log {
     log_sink *sink; // NULL in the silent log
     log_clock *clock;
     void *context;
-    atomic_bool is_locked;     // for the warnings, while they are copied
+    atomic_bool is_locked;     // spin lock for `warnings`
     struct warning warnings[]; // the newest first; the silent log has none
 };
 

@@ -65,8 +65,8 @@ bool log_level_from_text(const char *text, enum log_level *level);
 void log_write(struct log *log, enum log_level level, const char *part, const char *event,
                struct log_fields fields);
 
-// log_event(log, LOG_INFO, "stratum", "miner connected", LOG_TEXT("user", user), LOG_U64("id",
-// id)); needs at least one field; otherwise use log_plain.
+// Logs an event with at least one field; use log_plain for none. For example:
+//   log_event(log, LOG_INFO, "stratum", "miner connected", LOG_TEXT("user", user));
 #define log_event(log, level, part, event, ...)                                                    \
     log_write(log, level, part, event,                                                             \
               (struct log_fields){(const struct log_field[]){__VA_ARGS__},                         \

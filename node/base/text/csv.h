@@ -37,7 +37,7 @@ enum csv_form csv_form(const char *word);
 // A plain file has all columns under their names, amounts without "_sats", and no notes. Text and
 // numbers are those of JSON, an empty text is quoted, times are those of UTC in ISO 8601, and lines
 // end with a line feed. Someone may open it in a spreadsheet all the same, so a formula keeps its
-// apostrophe. No worker name has one of its own, so a program can remove it.
+// apostrophe. No worker name has an apostrophe of its own, so a program can remove the added one.
 
 // Writes the header row. Set `form` and `zone` first.
 void csv_begin(struct csv *csv, const struct schema *schema, struct buffer *out);
