@@ -1,5 +1,5 @@
-// Starts threads beside an event loop, and times their waits. Only for node/io, whose lanes
-// (lane.h) serve the layers above it, and for the LMDB store: engines have no threads.
+// Starts threads beside an event loop, and times their waits. Only node/io and the LMDB store may
+// use this file. Higher layers use lanes (lane.h), and engines have no threads.
 #ifndef SHOAL_NODE_BASE_THREAD_H
 #define SHOAL_NODE_BASE_THREAD_H
 

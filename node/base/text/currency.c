@@ -11,7 +11,7 @@ const char *currency_of_word(struct text_span word)
                                         "ILS", "INR", "ISK", "JPY", "KRW", "KZT", "MXN", "MYR",
                                         "NGN", "NOK", "NZD", "PKR", "PLN", "PYG", "RUB", "SAR",
                                         "SEK", "SGD", "THB", "TWD", "UAH", "USD", "VND", "ZAR"};
-    // In small letters these are ordinary words, as in try.csv.
+    // These codes match only in upper case. In lower case they are ordinary words, as in try.csv.
     static const char *const capitals[] = {"COP", "PEN", "PHP", "RON", "TRY"};
     if (word.size != CODE_SIZE)
         return NULL;
@@ -28,7 +28,7 @@ const char *currency_of_word(struct text_span word)
 
 const char *currency_of_sign(const char *text)
 {
-    // The single bytes are those of Windows-1252.
+    // 0x80 and 0xa3 are the euro and pound signs in Windows-1252.
     static const char *const signs[][2] = {
         {"\u20ac", "EUR"}, {"\x80", "EUR"}, {"\u00a3", "GBP"}, {"\xa3", "GBP"}, {"US$", "USD"}};
     for (size_t i = 0; i < sizeof(signs) / sizeof(signs[0]); i++) {

@@ -11,7 +11,7 @@ const char *currency_of_word(struct text_span word);
 const char *currency_of_sign(const char *text);
 // The code for a text that is either a code or a symbol.
 const char *currency_code(const char *text);
-// Whether two codes or signs cannot mean the same currency. False for one that is unknown here.
+// Whether two codes or signs cannot mean the same currency. False if either is unknown.
 bool currency_differs(const char *a, const char *b);
 
 #endif

@@ -158,8 +158,8 @@ static void set_price(struct payment_csv *file, enum coin coin, struct priced_ro
         row->currency = file->prices[coin].currency;
 }
 
-// Koinly takes a value only with its currency. That of the node's settings would be a guess: most
-// exports are in dollars.
+// Koinly accepts a value only with its currency. The currency in the node's settings would be a
+// guess, because most exported price tables are in dollars.
 static bool lacks_currency(const struct payment_csv *file, enum coin coin)
 {
     const struct prices *prices = &file->prices[coin];
@@ -193,7 +193,7 @@ static void write_table(struct payment_csv *file, const void **order, struct buf
     }
 }
 
-// Writes the first of these rows, for Koinly with the others of its block. Returns their number.
+// Writes rows[0]. For Koinly, it adds up all rows of that block. Returns the number of rows used.
 static size_t write_income(struct payment_csv *file, const void *const *rows, size_t left)
 {
     struct payment_csv_row sum = *(const struct payment_csv_row *)rows[0];

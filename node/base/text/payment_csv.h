@@ -1,7 +1,7 @@
 // Payments as a CSV file, for tax records. It collects rows and notes, and then sorts, prices and
-// writes them. Only node/api/documents/payments_file.c decides what they are. `shoal payouts
-// --csv` gets them from there in pages, and adds only the prices. Both a price table and the file
-// of a whole pool are too large for one request.
+// writes them. All rows come from node/api/documents/payments_file.c. The command `shoal payouts
+// --csv` fetches them page by page and adds the prices itself. Both a price table and the file of a
+// whole pool are too large for one request.
 #ifndef SHOAL_NODE_BASE_TEXT_PAYMENT_CSV_H
 #define SHOAL_NODE_BASE_TEXT_PAYMENT_CSV_H
 
@@ -57,8 +57,8 @@ struct payment_csv {
 
 // Sets form and program from one of CSV_FORMS or TAX_PROGRAMS; NULL is the default.
 void payment_csv_set_format(struct payment_csv *file, const char *word);
-// False if the tax program would take the values for those of another currency. Set the format, the
-// labels and the prices before.
+// False if the prices mix currencies in a way that the tax program would misread. Set the format,
+// the labels and the prices first.
 bool payment_csv_check_prices(const struct payment_csv *file, struct error *error);
 // Payments of the same second are written in the order in which they were added; for a tax program,
 // by block.
@@ -67,8 +67,8 @@ void payment_csv_add(struct payment_csv *file, const struct payment_csv_row *row
 void payment_csv_add_note(struct payment_csv *file, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 // Writes the payments, the oldest first, and then the notes. Adds notes about old prices and about
-// lines without a price. A plain file, and that of a tax program, leave the notes to the caller.
-// Call it once.
+// lines without a price. Plain files and files for tax programs contain no notes, so the caller
+// must show them. Call it once.
 void payment_csv_write(struct payment_csv *file, struct buffer *out);
 // Frees the prices and the added rows.
 void payment_csv_clear(struct payment_csv *file);

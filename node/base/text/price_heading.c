@@ -7,8 +7,8 @@
 #define COLUMNS_MAX 200
 #define SEPARATORS  "\t;,|"
 
-// Names in small letters without accents and other signs, the best first. A currency may follow a
-// name, and a star stands for any rest. The exports have these headings:
+// Column names in lower case, without accents or punctuation, the preferred ones first. A currency
+// may follow a name, and a star matches any ending. The exports have these headings:
 //   CoinGecko      snapped_at,price,... or event_date,close_price_usd,...
 //   CoinMarketCap  timeOpen;timeClose;...;open;high;low;close;... or timestamp;price;volume
 //   Yahoo          Date,Open,High,Low,Close,Adj Close,Volume, or Price,Close,... from yfinance
@@ -31,11 +31,12 @@ static const char *const figure_names[] = {
     "marketcap*", "volume*", "totalvolume*", "marktkap*", "capitali*", "umsatz*", "handelsvolum*",
     "wolumen*", "объем*", "объём*", "出来高", "交易量", "거래량", NULL};
 // clang-format on
+// These names begin like those of prices, but must not be chosen as the price column.
 static const char *const other_names[] = {
     "closetime*", "closedate*", "priceopen",   "pricehigh", "pricelow",     "pricechange*",
     "pricedate*", "kursander*", "preisander*", "kursdatum", "schlusszeit*", NULL};
 
-// Removes the next cell from *rest, which becomes NULL after the last one.
+// Removes the next cell from *remainder, which becomes NULL after the last one.
 static struct text_span take_cell(const char **remainder, char separator)
 {
     const char *begin = *remainder, *at = begin;
@@ -116,8 +117,8 @@ static size_t find_folded(const char *name, const char *const *names)
     return with_currency;
 }
 
-// The place of the cell's name in the list; SIZE_MAX if it has none. A name may follow its
-// translation into another script.
+// Returns the index of the cell's name in `names`, or SIZE_MAX. In a bilingual heading, the Latin
+// name may follow a name in another alphabet.
 static size_t find_name(struct text_span cell, const char *const *names)
 {
     char name[NAME_SIZE] = "";

@@ -13,7 +13,7 @@ struct price_heading {
 };
 
 // False if the line names no column of prices. The closing price is preferred; the date is in the
-// first column unless another has such a name.
+// first column unless another column has a name such as "date".
 bool price_heading_read(const char *line, struct price_heading *heading);
 // True if `line` could be the heading of `row`: the row has more than two cells, and the line has a
 // name, known or not, for each. Then sets *numbers to the number of cells after the first that
@@ -27,7 +27,8 @@ bool price_heading_names_price(struct text_span cell);
 // A cell of a line, without its quotes and blanks; empty beyond the last one.
 struct text_span price_heading_cell(const struct price_heading *heading, const char *line,
                                     size_t index);
-// Returns the first cell of *rest and advances *rest, which becomes NULL after the last cell.
+// Returns the first cell of *remainder and advances that pointer, which becomes NULL after the last
+// cell.
 struct text_span price_heading_take_cell(const struct price_heading *heading,
                                          const char **remainder);
 // The number of cells. *filled is set to the number without the empty ones at the end.

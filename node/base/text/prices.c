@@ -12,7 +12,7 @@
 #define BETWEEN    BLANKS ","
 #define DAY_S      86400
 #define SHOWN_MAX  40   // bytes of a value in a message
-#define FACTOR_MAX 10   // between a price and its neighbour that settles what it means
+#define FACTOR_MAX 10   // largest ratio of a price to the neighbour that disambiguates it
 #define TEXTS_MAX  1000 // titles, headings and remarks; a file with more is no table of prices
 
 static const char not_a_price[] = "is not a price: write it as 61000.00";
@@ -36,7 +36,7 @@ static const char two_prices[] = "has several columns of prices: keep only one";
 
 struct row {
     struct price price;
-    int64_t midnight_s; // before since_s; equal to it if that is the exact beginning
+    int64_t midnight_s; // start of the row's day; since_s if the column is timeOpen
     size_t line, number;
     struct text_span typed; // the price; size 0 unless it is ambiguous
 };
@@ -142,8 +142,9 @@ static struct text_span find_price(const char *text, size_t gap)
     return word;
 }
 
-// Where commas separate the cells, one in a price without quotes begins another column. The
-// exceptions are cents, as in 90,50, and a price below 1.
+// True if a comma within `price` really begins another column. That is assumed if commas separate
+// the cells and the price has no quotes. The exceptions are cents, as in 90,50, and a price below
+// 1.
 static bool has_column(const char *text, size_t gap, struct text_span price)
 {
     const char *comma = memchr(price.at, ',', price.size);
@@ -152,7 +153,7 @@ static bool has_column(const char *text, size_t gap, struct text_span price)
     return !is_price(price) || (price.at[0] != '0' && strspn(comma + 1, DIGITS) > 2);
 }
 
-// Such a word after a price is not a remark.
+// True for a multiplier, as in "61 k". It changes the price, so it cannot be skipped as a remark.
 static bool is_factor(struct text_span word)
 {
     static const char *const names[] = {"k", "m", "mio", "tsd", "thousand", "million"};
@@ -231,7 +232,8 @@ static bool is_like_row(const char *line)
            is_price((struct text_span){last, (size_t)(end - last)});
 }
 
-// A heading, a title or a remark. date: where a row would have it.
+// Reads a line without a valid date: a heading, a title or a remark. If the line looks like a row
+// (is_row), it fails and reports `date` as invalid.
 static bool read_text(struct reading *reading, const char *line, struct text_span date, bool is_row)
 {
     if (is_row)
@@ -287,8 +289,9 @@ static bool read_line(struct reading *reading, const char *line)
                      is_numeric || is_like_row(first));
 }
 
-// The first row below a heading of unknown names is no fault of its own. It must not pass either if
-// it has two numbers: the columns 89,90 would be one price.
+// Reads a line. If the first row fails below a heading with unknown names, the error names the
+// heading instead. It also does so if that row has two numbers, because the two columns 89,90 would
+// be misread as one price.
 static bool read_line_or_blame_heading(struct reading *reading, const char *row)
 {
     const char *above = reading->count == 0 && reading->heading.count == 0 ? reading->text : NULL;
@@ -314,8 +317,8 @@ static bool is_near(double value, double other)
     return value <= other * FACTOR_MAX && other <= value * FACTOR_MAX;
 }
 
-// An export has a price such as 85.125 by chance. Its two readings differ by a factor of 1,000, so
-// the price next to it tells which one is meant.
+// Resolves an ambiguous price such as 85.125, which could also mean 85125. The two readings differ
+// by a factor of 1,000, so the price next to it tells which one is meant.
 static void settle(struct row *row, const struct row *neighbour)
 {
     if (row->typed.size == 0 || neighbour->typed.size > 0)
@@ -390,8 +393,8 @@ static bool read_table(struct reading *reading, struct text_span lines)
     return settle_all(reading);
 }
 
-// Copies the text with a zero after each line, plain spaces and apostrophes, and without invisible
-// characters. The caller frees it.
+// Copies the text, ending each line with a zero byte. Unicode spaces and apostrophes become ASCII,
+// and invisible characters are dropped. The caller frees the copy.
 static char *copy_lines(const char *text, size_t *size)
 {
     struct text_span remainder = plain_text_trim(text_span_of(text));
@@ -438,8 +441,8 @@ static struct text_span find_only_line(struct text_span lines)
     return only;
 }
 
-// The order of day and month is the one with which all dates are valid. Returns the reading that
-// has the prices or the error.
+// Tries both day-first and month-first dates, and picks the order in which all dates are valid.
+// Returns the reading that has the prices or the error.
 static struct reading *read_in_any_order(struct reading readings[2], struct text_span lines)
 {
     struct reading *first = &readings[0], *second = &readings[1];

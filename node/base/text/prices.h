@@ -26,8 +26,8 @@ struct prices {
     struct price *items; // by time
     size_t count;
     bool is_utc;
-    // The currency that the table or its name states, and a second one; else NULL. Only
-    // coin_prices_read sets them.
+    // The currency that the table or its file name states, and a conflicting second one if it
+    // states two. NULL: none. Only coin_prices_read sets them.
     const char *currency, *other_currency;
     struct {
         size_t count, first_line;

@@ -10,7 +10,8 @@
 #define CELL_SIZE_MAX  512
 #define TABLE_SIZE_MAX (64u << 20)
 #define GAP            2 // spaces between columns
-// Texts are cut to the first width before optional columns are dropped, then to the second.
+// Optional columns are dropped if the table is too wide with its texts cut to TEXT_USEFUL. After
+// that, texts may be cut down to TEXT_LEAST.
 #define TEXT_USEFUL 14
 #define TEXT_LEAST  6
 #define USEFUL      0
@@ -138,7 +139,8 @@ static bool is_behind(const struct text_table *table, const struct text_cell *a,
     return is_reversed ? order < 0 : order > 0;
 }
 
-// Merges two sorted halves into `out`: rows from `first`, and rows from `middle`.
+// Merges two sorted runs of rows into `out`: bounds[0] up to bounds[1], and bounds[1] up to
+// bounds[2].
 static void merge(const struct text_table *table, size_t column, bool is_reversed,
                   struct text_cell *out, const size_t bounds[3])
 {
@@ -182,7 +184,8 @@ struct layout {
     bool is_hidden[TEXT_TABLE_COLUMNS_MAX];
 };
 
-// Width of the table if texts are cut to `text_most` columns; USEFUL: to useful widths.
+// Width of the table if texts are cut to `text_most` columns. With USEFUL, important texts stay
+// whole and the others are cut to TEXT_USEFUL.
 static size_t layout_width(const struct text_table *table, const struct layout *layout,
                            size_t text_most)
 {
@@ -199,8 +202,8 @@ static size_t layout_width(const struct text_table *table, const struct layout *
     return sum;
 }
 
-// Drops optional columns, then cuts the longest texts. Numbers are never cut: the rest would be a
-// different number.
+// Drops optional columns, then cuts the longest texts. Numbers are never cut: the remaining digits
+// would be a different number.
 static void fit(const struct text_table *table, size_t width, struct layout *layout)
 {
     size_t text_most = width;

@@ -12,8 +12,8 @@
 struct text_table;
 
 // `columns` has the headings, separated by '|'. Prefixes of a heading, in this order: '~' drops the
-// column on narrow terminals; '+' drops such columns before it cuts this one; '>' aligns it to the
-// right and never cuts it; '=' cuts its texts in the middle instead of the end.
+// column on narrow terminals; '+' keeps the column uncut until all '~' columns are dropped; '>'
+// aligns it to the right and never cuts it; '=' cuts its texts in the middle instead of the end.
 struct text_table *text_table_new(const char *columns);
 void text_table_free(struct text_table *table);
 // Adds the next cell of the row, copied. The cell after the last column begins a new row.

@@ -4,7 +4,7 @@
 #include <string.h>
 #include "node/base/text/calendar.h"
 
-#define ADDRESS_END_SIZE 8 // characters; the checksum is there in every form of address
+#define ADDRESS_END_SIZE 8 // characters; every address format ends with a checksum
 
 struct import_row {
     struct tax_income income;

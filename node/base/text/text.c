@@ -105,7 +105,7 @@ void text_write_column(struct buffer *out, const char *text, size_t columns)
     write_spaces(out, columns - 1 - text_width(cut)); // a wide character may leave one column
 }
 
-// Number of bytes to remove so that the rest fits into `columns`.
+// Number of bytes to remove from the start so that the remainder fits into `columns`.
 static size_t end_begins_at(const char *text, size_t columns)
 {
     size_t at = 0, width = text_width(text);

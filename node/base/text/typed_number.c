@@ -6,8 +6,8 @@
 
 #define DIGITS "0123456789"
 
-// Copies the digits before the decimal sign, without the signs between their groups. Returns the
-// place of that sign or of the end; NULL if the groups are irregular.
+// Copies the integer digits without their thousands separators. Returns a pointer to the character
+// after them; NULL if a later group does not have three digits.
 static const char *copy_whole(const char *number, char out[TYPED_NUMBER_SIZE])
 {
     size_t size = strspn(number, DIGITS);
@@ -25,7 +25,8 @@ static const char *copy_whole(const char *number, char out[TYPED_NUMBER_SIZE])
     return at;
 }
 
-// Moves the decimal point in the digits, so that none of them is rounded.
+// Writes the digits with a decimal point after `whole` of them, padding with zeros. Working on the
+// text avoids rounding.
 static bool write_shifted(const char *digits, long whole, char out[TYPED_NUMBER_SIZE])
 {
     long count = (long)strlen(digits);

@@ -1,6 +1,6 @@
 // Reads a number as people, spreadsheets and web sites write it: with a decimal point or comma,
-// groups of digits, or an exponent. Keys, prices, amounts and hashrates all use this reader, and
-// add only their units and ranges.
+// groups of digits, or an exponent. Settings, prices, amounts and hashrates all use this reader,
+// and add only their units and ranges.
 #ifndef SHOAL_NODE_BASE_TEXT_TYPED_NUMBER_H
 #define SHOAL_NODE_BASE_TEXT_TYPED_NUMBER_H
 
@@ -24,8 +24,8 @@ enum typed_number typed_number_read(struct text_span text, char out[TYPED_NUMBER
 bool typed_number_is_unclear(enum typed_number result);
 // Reads a whole number, so an unclear point or comma separates thousands. False for any other text.
 bool typed_number_read_count(struct text_span text, double *count);
-// For the output of an unclear number: sets "is ambiguous: ...", with the way to write each
-// reading, and returns false.
+// Refuses an unclear number; `digits` is the output of typed_number_read. Sets the error "is
+// ambiguous: ...", which shows how to write each reading, and returns false.
 bool typed_number_refuse(const char *digits, struct error *wrong);
 
 #endif

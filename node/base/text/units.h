@@ -30,8 +30,9 @@ void units_percent(double part, char out[UNITS_TEXT_SIZE]);
 // An average duration in one unit: "5 days", "19200 years"; "-" if it is unknown.
 void units_average(double seconds, char out[UNITS_TEXT_SIZE]);
 
-// These two read what the functions above write, so a single point always separates decimals. They
-// return false with a reason that does not repeat the text: "is ambiguous: ...", "must be ...".
+// The next two functions read what the functions above write, so a single point always separates
+// decimals. They return false with a reason that does not repeat the text: "is ambiguous: ...",
+// "must be ...".
 
 // "3.125" or "1 234,50 EUR" as a number of units of 10^-decimals, without rounding; below 2^53.
 bool units_parse_amount(const char *text, int decimals, int64_t *units, struct error *wrong);

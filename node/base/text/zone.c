@@ -120,8 +120,8 @@ static bool read_rule(const char **text, struct zone_rule *rule)
            (!skip(text, '/') || read_time(text, &rule->time_s));
 }
 
-// "\nGMT0BST,M3.5.0/1,M10.5.0\n", whose offsets count to the west. Without summer time, the footer
-// only repeats the last change.
+// "\nGMT0BST,M3.5.0/1,M10.5.0\n", in which offsets west of UTC are positive. Without summer time,
+// the footer only repeats the last change.
 static bool read_footer(const char *text, struct zone *zone)
 {
     int32_t standard_s, summer_s;
@@ -166,8 +166,8 @@ static int64_t time_of_rule(const struct zone_rule *rule, int64_t year)
     return (first + days) * DAY_S + rule->time_s - rule->before_s;
 }
 
-// The latest change by the rules, if it comes after *latest. The time of a rule can move a change
-// into another year.
+// Replaces *latest if the yearly rules give a later change that is not after `seconds`. The time of
+// a rule can move a change into another year.
 static void apply_rules(const struct zone *zone, int64_t seconds, struct zone_change *latest)
 {
     int64_t now = calendar_year(calendar_day(seconds, 0));
