@@ -4,7 +4,8 @@
 // Coin daemons accept blocks that are dated this far ahead, and longer gaps between blocks are
 // rare.
 #define BLOCK_OFF_MS (INT64_C(2) * 3600 * 1000)
-// Blocks are too inexact to judge a smaller step of the clock, and it does no harm.
+// A jump of the clock up to this size is accepted unchecked. It does no harm, and block times are
+// too inexact to judge it.
 #define STEP_MS INT64_C(60000)
 
 static bool is_believed(const struct book_clock *clock, int64_t block_s, struct now now)

@@ -10,7 +10,7 @@
 // memory, and only a name with accepted work is kept.
 #define ADDRESSES_MAX 4096
 #define WORKERS_MAX   131072
-// Between two steps of books that have much left to do.
+// The pause between two steps while a book has more work to do.
 #define STEP_MS 5
 
 static struct now now_of(const struct books *books)
@@ -32,7 +32,7 @@ bool books_open_standings(struct books *books, struct error *error)
     return true;
 }
 
-// The end of the turn takes the step.
+// The timer only wakes the loop. books_follow does the work at the end of the turn.
 static void on_timer(void *context, struct now now)
 {
     (void)context;
@@ -94,7 +94,8 @@ bool books_save(struct books *books, size_t *done)
     return true;
 }
 
-// Also of shares that no link credits, or that have left the window when the node catches up.
+// Records which auxiliary script belongs to the share's payout script. Doing so here also covers
+// shares that no link credits, or that have left the window when the node catches up.
 static void note_pair(struct books *books, const struct share_info *info)
 {
     ledger_add_pair(books->ledger, &(struct payee){info->payout_script, info->aux_script});
@@ -106,8 +107,9 @@ static void note_grain(struct books *books, const struct new_share *grain)
     ledger_note_share(books->ledger, grain);
 }
 
-// A small miner may need days for a share of the pool, and its file must have both coins at once,
-// also after a restore. A guest's logins cost nothing, so they must not fill the store.
+// Records the pair of payout scripts at the login. A small miner may need days for a share of the
+// pool, but its payments file must list both coins right away, even after a restore. Guests are
+// skipped: logins cost them nothing, so they could fill the store.
 static void note_login(struct books *books, const struct stratum_session_view *miner)
 {
     miner_book_connected(books->miner_book, miner, now_of(books));

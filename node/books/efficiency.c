@@ -8,10 +8,10 @@
 #define HOUR_MS       INT64_C(3600000)
 #define PERIOD_BLOCKS 36
 #define PERIOD_MIN_MS (2 * HOUR_MS)
-#define KEEP_FACTOR   0.75   // a finding stays with this part of the evidence that began it
-#define SHARES_MIN    300    // of any fate, before rejects count for a finding
-#define LATE_MIN      10     // late shares, before they do
-#define PAUSE_MS      900000 // a longer time between two shares is no time of mining
+#define KEEP_FACTOR   0.75   // scales the thresholds while a finding is active
+#define SHARES_MIN    300    // shares in total, before rejects count for a finding
+#define LATE_MIN      10     // late shares, before they count for a finding
+#define PAUSE_MS      900000 // at most this much time between two shares counts as mining
 #define FOLLOW_MS     1000
 #define SAVE_MS       600000
 
@@ -50,7 +50,8 @@ void efficiency_mark_late(struct efficiency_tally *tally, double work)
     }
 }
 
-// One outage is no steady lateness. With this limit, a finding needs four late blocks.
+// Each delay is capped, so that one outage does not look like steady lateness. A finding then needs
+// at least four late blocks.
 void efficiency_add_daemon_delay(struct efficiency_tally *tally, double ms)
 {
     tally->hours[0].of[COUNTED_DAEMON_LATE_MS] +=

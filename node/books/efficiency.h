@@ -1,9 +1,9 @@
 // Counts what became of the work of the owner's miners: for each coin, by the hour, over one day.
 // node/mining/waste.h supplies the facts. Work is measured in units of difficulty.
 //
-// The findings is_wasting and is_daemon_late refer to the *watch period*, which is 36 block
-// intervals and at least two hours. Each begins as soon as a tenth of a whole period is lost, and
-// ends below 7.5 %.
+// The findings is_wasting and is_daemon_late refer to a sliding period (period_ms), which is 36
+// block intervals and at least two hours. Each begins as soon as a tenth of a whole period is lost,
+// and ends below 7.5 %.
 //
 // Hours run with the monotonic clock. The wall clock only measures how long the node was down.
 #ifndef SHOAL_NODE_BOOKS_EFFICIENCY_H
@@ -13,7 +13,7 @@
 #include "node/base/time.h"
 
 #define EFFICIENCY_HOURS    25  // the current one, and a day before it
-#define EFFICIENCY_LOST_MAX 0.1 // losing more of a watch period raises a finding
+#define EFFICIENCY_LOST_MAX 0.1 // losing more of a period raises a finding
 #define EFFICIENCY_DAY_MS   INT64_C(86400000)
 
 struct store;

@@ -1,6 +1,6 @@
-// RECORD_TAKEN says that the store in use has the records of an earlier one. Its key is the pool,
-// size and time of that file, so a store that was in use again, or that a restored backup does not
-// know, is taken in. Its value is empty.
+// A RECORD_TAKEN marks an earlier store as imported. Its value is empty. Its key, the stamp, is the
+// pool id, size and modification time of that store's file. A store is thus imported again if it
+// has been used since, or if a restored backup lacks its stamp.
 #include "node/books/intake.h"
 #include <errno.h>
 #include <stdio.h>
@@ -69,7 +69,7 @@ static void merge_records(const struct intake *intake, struct pool_merge *merge,
                                                          : EARLIER_COMPLETE;
     if (!earlier_gaps_merge(merge, kept->id, lack) && merge->result == POOL_MERGE_OK)
         merge->result = POOL_MERGE_READ_FAILED;
-    if (!kept->has_lost) // otherwise the stores that it had taken in may have what it has lost
+    if (!kept->has_lost) // after damage, older stores may still have the lost records
         pool_merge_kind(merge, RECORD_TAKEN);
 }
 
@@ -110,7 +110,8 @@ static void log_result(const struct intake *intake, const struct pool_kept *kept
                   LOG_TEXT("file", kept->name), LOG_TEXT("pool", kept->pool.name));
 }
 
-// The stamp comes last: a crash leaves no put without all earlier ones.
+// Imports one store, and writes its stamp last. Puts reach the disk in order, so after a crash the
+// stamp exists only if all records do.
 static void take_in(struct intake *intake, struct pool_kept *kept, struct pool_merge *merge,
                     int64_t now_s)
 {

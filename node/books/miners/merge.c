@@ -45,7 +45,8 @@ static struct merge_place days_of(enum coin coin)
                             : (struct merge_place){RECORD_EARLIER_WORK, true, coin};
 }
 
-// Opens the work of a store, with all of its log as rests of the days. NULL after a failure.
+// Opens the work of a store, and turns its whole log into remainders (work_records.h). NULL after a
+// failure.
 static struct work_days *open_days(struct pool_merge *merge, const struct env *env,
                                    struct store *store)
 {
@@ -62,7 +63,7 @@ static struct work_days *open_days(struct pool_merge *merge, const struct env *e
     return days;
 }
 
-// Afterwards the records of days in the store in use have all of its work.
+// Writes all logged work of the store in use into its day records.
 static void settle_own(struct pool_merge *merge, const struct env *env)
 {
     struct work_days *days = open_days(merge, env, merge->to);
@@ -121,7 +122,8 @@ static bool merge_day(void *context, struct bytes_view key, struct bytes_view va
     return true;
 }
 
-// A day that has a record is merged already, with its rest.
+// Merges a day that exists only as a remainder. If the day also has a record, merge_day has already
+// merged both.
 static bool merge_remainder(void *context, struct bytes_view key, struct bytes_view value)
 {
     const struct days_merge *days = context;
@@ -148,8 +150,9 @@ static bool begin_adding(struct pool_merge *merge)
     return true;
 }
 
-// A store that has taken in another one goes on counting from that work, so the larger number of a
-// worker includes the smaller. Only separate stores have different parts of a day.
+// If both stores have work of a worker on the same day, the larger amount normally wins: a store
+// that has imported another one counts on from the imported work. The amounts are added only if the
+// stores are separate.
 void miners_merge(struct pool_merge *merge, const struct env *env, bool is_separate)
 {
     settle_own(merge, env);

@@ -16,7 +16,8 @@
 #define KEEP_MS INT64_C(60000)
 // The book is reported as full for this long after it has left out a worker or an address.
 #define LEFT_OUT_MS (INT64_C(3600) * 1000)
-// A turn visits at most so many items, so that catching up after a stall causes no further one.
+// A turn visits at most so many items, so that catching up after a stall does not stall the loop
+// again.
 #define VISITS_MAX 4096
 // One call of miner_book_save_some visits so many workers, and as many addresses.
 #define SAVED_AT_ONCE 1024

@@ -1,11 +1,12 @@
 // Statistics of this node's miners by payout address and worker, independent of their connections:
 // hashrates, verdicts, best shares, and a history of a day and a week, for addresses also of an
-// hour. miners.c passes in the events of the Stratum engine; the documents read the book.
+// hour. books.c passes in the events of the Stratum engine; the documents read the book.
 //
 // The book has fixed limits and drops the addresses and workers that have been idle longest. Shares
-// go into the log of work (work_days_parts.h), which statements read too. A crash loses a minute.
-// Guests of a public node get half of each limit, displace only each other, and are dropped first.
-// Payouts do not depend on it. The book does no I/O of its own; the caller passes in the time.
+// go into the log of work (work_days_parts.h), which statements read too. A crash loses the last
+// minute of shares. Guests of a public node get half of each limit, displace only each other, and
+// are dropped first. Payouts do not depend on the book. The book does no I/O of its own; the caller
+// passes in the time.
 #ifndef SHOAL_NODE_BOOKS_MINERS_MINER_BOOK_H
 #define SHOAL_NODE_BOOKS_MINERS_MINER_BOOK_H
 

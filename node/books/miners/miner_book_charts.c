@@ -1,5 +1,6 @@
-// The charts of the book of miners. Day and week are the rows of the log, for a worker, an address
-// and the node alike (work_chart.h). The last hour is finer than the rows, and is only in memory.
+// The charts of the book of miners. The day and week charts are built from the rows of the log of
+// work, for a worker, an address and the node alike (work_chart.h). The last hour is finer than the
+// rows, and is only in memory.
 #include <math.h>
 #include <stdlib.h>
 #include "node/books/miners/miner_book_parts.h"
@@ -36,7 +37,8 @@ void group_count_in_hour(const struct miner_book *book, struct payout_group *gro
     hour_add(&book->whole->hour, number, share);
 }
 
-// Completes the query. worker: NULL for the whole group. False if a read is late.
+// Fills in the query's remaining fields and reads the chart into `steps`. worker: NULL for the
+// whole group. False if a read of the store is pending.
 static bool read_chart(const struct miner_book *book, const struct payout_group *group,
                        const struct worker *worker, struct chart_query query, struct bucket *steps)
 {
@@ -128,7 +130,7 @@ static int64_t clamp(int64_t value, int64_t low, int64_t high)
 }
 
 // Spreads each period evenly over the time in which the address has mined. A short stop of the node
-// thus stays visible. sums: of the node, by step.
+// thus stays visible. Each step is also added to `sums`, the totals of the node.
 static void derive_hour(const struct miner_book *book, struct payout_group *group,
                         struct bucket *sums, struct now now)
 {

@@ -1,6 +1,6 @@
 // Sums over the workers of an address or of the whole book: their states, and the parts of their
-// hashrate. A question walks only a few workers. For more, events keep the counts, and a round
-// finds what time alone changes.
+// hashrate. With few workers, each query walks them all. With many, queries return cached counts:
+// events update them, and a periodic recount finds the states that time alone has changed.
 #include "node/base/memory.h"
 #include "node/books/miners/miner_book_parts.h"
 

@@ -1,5 +1,5 @@
-// The statistics' side of the log of work. Saved figures have a mark (work_log.h); after a crash,
-// the later rows bring them up to date.
+// Connects the statistics of miners to the log of work. Saved figures have a mark (work_log.h);
+// after a crash, the later rows bring them up to date.
 #include "node/books/miners/miner_book_parts.h"
 
 #define ROW_MS 60000 // the usual time that a row covers
@@ -9,7 +9,8 @@ static struct wall_time time_of(const struct logged_row *row)
     return (struct wall_time){INT64_C(1000) * row->sum.at_s};
 }
 
-// The work counts in the middle of the time since the share before it.
+// Adds a row's work to a rate, dated midway between the previous share (`before`) and the row's
+// end.
 static void replay_rate(const struct miner_book *book, struct rate *rate, double work,
                         struct wall_time before, const struct logged_row *row)
 {

@@ -50,7 +50,7 @@ struct last_hour {
 // Only a worker without a connection, or behind a proxy, needs these list entries.
 struct worker_links {
     TAILQ_ENTRY(worker) idle;       // in group->idle, while it is not connected
-    TAILQ_ENTRY(worker) idle_guest; // the same in book->idle_guests, if it is a guest
+    TAILQ_ENTRY(worker) idle_guest; // in book->idle_guests, if it is also a guest
     // With is_proxied, its last share came through this session, which lists it in `proxied`.
     struct channel_id proxy;
     LIST_ENTRY(worker) proxied;
@@ -62,7 +62,7 @@ struct worker_host {
     LIST_HEAD(worker_list, worker) present, absent;
 };
 
-// The members that a list of workers reads of each one come first, in few cache lines.
+// The members needed to list workers come first, so that they take few cache lines.
 struct worker {
     struct payout_group *group;
     struct wall_time seen_at;
@@ -215,7 +215,8 @@ bool miner_book_forget_some(struct miner_book *book);
 void miner_book_order_groups(struct miner_book *book);
 
 // miner_book_sessions.c
-// Zeroes the rest of the field, so that equal facts have equal bytes. A NULL text changes nothing.
+// Zeroes the unused bytes of the field, so that equal facts have equal bytes. A NULL text changes
+// nothing.
 void worker_facts_set_text(char *field, size_t size, const char *text);
 
 // miner_book_shares.c

@@ -1,7 +1,8 @@
 // Saves and loads the book of miners. The keys of its records:
 //   RECORD_ADDRESS          script
 //   RECORD_WORKER_FIGURES   size of script || script || name
-// In earlier releases, the record of an address also had its rings, and at first its workers.
+// In earlier releases, the record of an address also had its charts (released_rings.h). In the
+// first releases, it had its workers too.
 #include <float.h>
 #include <math.h>
 #include <stdlib.h>
@@ -87,7 +88,7 @@ static bool continues(struct codec *codec)
     return !codec_is_reading(codec) || codec_has_more(codec);
 }
 
-// The book's lists depend on the origin, so the caller sets it.
+// Returns the stored origin. The caller applies it, because the book's lists must change with it.
 static enum miner_origin origin_field(struct codec *codec, enum miner_origin origin)
 {
     uint8_t number = (uint8_t)origin;
@@ -169,7 +170,7 @@ static void worker_fields(struct codec *codec, struct worker *worker, struct wor
         worker->foreign_percent = facts->foreign_percent = percent;
 }
 
-// They follow the origin.
+// The fields after the origin in a worker's record.
 static void worker_end_fields(struct codec *codec, struct worker *worker,
                               struct worker_facts *facts, uint64_t *mark)
 {
@@ -274,8 +275,9 @@ static void derive_best(struct payout_group *group)
     group_add_best(group, group->tally.best_difficulty, group->tally.best_at, name);
 }
 
-// The record of an address is replaced after all that it contained, so a start after a kill repeats
-// the rest. The node's rings are the sum of all, and precede the first new record.
+// Converts the records of earlier releases. An address's old record is replaced only after its
+// workers and rings are saved separately, so the next start can finish an interrupted migration.
+// The node's rings are the sum over all old records, so they are saved before any is replaced.
 static void migrate(struct book_load *load)
 {
     struct miner_book *book = load->book;

@@ -194,7 +194,8 @@ size_t miner_book_next_workers(const struct miner_book *book, struct worker_plac
     struct worker_walk walk = walk_from(&book->workers, place);
     const struct worker *worker, *last = NULL;
     size_t count = 0;
-    // A walk loads only the states of workers into the cache. A second one adds the rest.
+    // A walk prefetches only each worker's state. This second walk runs ahead and prefetches the
+    // other members.
     struct worker_walk scout = walk;
     for (size_t i = 0; i < WORKERS_AHEAD / 2; i++)
         worker_order_next(&scout);

@@ -31,7 +31,7 @@ static void idle_add(struct miner_book *book, struct worker *worker)
         TAILQ_INSERT_TAIL(&book->idle_guests, worker, links->idle_guest);
 }
 
-// A worker that returns before its removal is due stays.
+// Also cancels a pending removal of the worker.
 static void idle_remove(struct miner_book *book, struct worker *worker)
 {
     book->removed_count -= worker->is_removed ? 1 : 0;
@@ -69,8 +69,8 @@ static void neighbor_remove(const struct worker *worker)
         LIST_REMOVE(worker, neighbor);
 }
 
-// The IP address of a connection, without its port. Miners of this machine have none, because many
-// can share it.
+// Finds or adds the host for a connection's IP address. Returns NULL for loopback, because many
+// miners can share that address.
 static struct worker_host *get_host(struct miner_book *book, const struct worker *worker,
                                     const char *address)
 {
@@ -194,14 +194,14 @@ static void release_guest(struct miner_book *book, struct now now)
             continue;
         bool is_last = guest->connections == 1;
         owner->worker = NULL;
-        worker_leave(book, guest, now); // may forget it after the last one
+        worker_leave(book, guest, now); // may free the worker with its last connection
         if (is_last)
             return;
     }
 }
 
-// The worker that has been idle longest, weighted by the size of its address. An address that a
-// farm has left so gives way to the new one, and invented names displace mostly each other.
+// The worker that has been idle longest, weighted by the size of its address. Thus a farm's
+// abandoned address makes room for its new one, and invented names displace mostly each other.
 static struct worker *find_idlest(const struct miner_book *book, struct now now)
 {
     struct worker *idlest = NULL;
@@ -292,12 +292,12 @@ struct worker *group_claim_worker(struct miner_book *book, const struct session_
     }
     if (worker == NULL || (owner->origin == ORIGIN_GUEST && is_reserved(worker, now)))
         return NULL;
-    worker->is_changed |= worker->origin != owner->origin; // also a new one
+    worker->is_changed |= worker->origin != owner->origin; // also true for a new worker
     worker_set_origin(book, worker, owner->origin);
     return worker;
 }
 
-// The first of the list, if it is the only one, or the only one since then.
+// Returns the list's only worker that was seen after `since`; NULL if there are none or several.
 static struct worker *only_one(const struct worker_list *list, struct wall_time since)
 {
     struct worker *first = LIST_FIRST(list);

@@ -5,7 +5,8 @@
 #include "node/base/memory.h"
 
 #define STEP_SIZE_MAX 32
-// For the periods of an hour and that of its merge. Growing in small steps would fragment the heap.
+// The first allocation, in bytes, holds the periods of one hour plus the period in which they are
+// merged. Growing in small steps would fragment the heap.
 #define ROOM_FIRST 56
 #define ROOM_MORE  256
 
@@ -24,7 +25,8 @@ void bucket_add(struct bucket *sum, struct bucket more)
     sum->rejected += more.rejected;
 }
 
-// A float would round each of the many rows that a large site adds to one step.
+// Work is stored as a float, or as a double if there are many shares: a float would round each of
+// the many rows that a large site adds to one step.
 void bucket_fields(struct codec *codec, struct bucket *bucket)
 {
     double wide = bucket->work < FLT_MAX ? bucket->work : FLT_MAX;
@@ -71,7 +73,8 @@ static size_t room_for(size_t size)
                                     : (size / ROOM_MORE + 1) * ROOM_MORE;
 }
 
-// Nearly every row of a worker: the newest step has it, and keeps its counts of one byte.
+// The fast path for nearly every row of a worker: the row belongs to the newest step, and both
+// counts still fit into one byte each.
 static bool add_in_place(struct steps *list, uint32_t number, struct bucket more)
 {
     enum { DISTANCE, ACCEPTED, REJECTED, WORK, SHORT_MAX = 0xfc };
@@ -121,7 +124,8 @@ void steps_add(struct steps **list, uint32_t number, struct bucket more)
         (*list)->newest = number;
 }
 
-// The bytes stay as they are: `newest` is the number from which the first distance counts.
+// Copies the packed bytes unchanged. That works because `newest` is the number from which the first
+// distance counts.
 struct steps *steps_copy(const struct steps *list, uint32_t first, uint32_t last)
 {
     struct steps_walk walk = steps_walk(list);

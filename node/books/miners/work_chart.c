@@ -56,7 +56,7 @@ static void step_fields(struct codec *codec, size_t *index, struct bucket *step)
     bucket_fields(codec, step);
 }
 
-// Keeps the steps that have more shares than those of the record.
+// Decodes a record into `quarter`. A stored step replaces the one there only if it has more shares.
 static void decode_quarter(struct bytes_view value, struct chart_quarter *quarter)
 {
     struct codec codec = codec_reader(CODEC_PACKED, value.data, value.size);
@@ -84,7 +84,7 @@ static void put_quarter(struct store *store, struct bytes_view key, struct chart
     record_put(store, RECORD_WORKER_CHART, key, (struct bytes_view){bytes, value.size});
 }
 
-// The record of a quarter, merged with the periods of the log. False if the read is late.
+// The record of a quarter, merged with the periods of the log. False if the read is pending.
 static bool read_quarter(struct store *store, struct bytes_view key, const struct steps *list,
                          int64_t number, struct chart_quarter *quarter)
 {
@@ -144,7 +144,8 @@ static bool read_rings(struct store *store, const struct chart_query *query, str
     return true;
 }
 
-// It goes on after a late read, so that the next attempt finds all records.
+// Continues after a pending read, so that all records are requested and the next attempt finds
+// them.
 bool work_chart_read(struct store *store, const struct chart_query *query, struct bucket *steps)
 {
     int64_t per_quarter = query->is_week ? QUARTER_STEPS / HOUR_PERIODS : QUARTER_STEPS;
@@ -166,7 +167,7 @@ bool work_chart_read(struct store *store, const struct chart_query *query, struc
     return is_read;
 }
 
-// Moves the shares of each hour to its first period. False if they are there.
+// Moves the shares of each hour to its first period. False if nothing had to move.
 static bool merge_hours(struct chart_quarter *quarter)
 {
     bool is_changed = false;
@@ -180,7 +181,8 @@ static bool merge_hours(struct chart_quarter *quarter)
     return is_changed;
 }
 
-// The changes of one step, because a walk must not change the store.
+// Collects the changes of one step of the sweep. They are applied afterwards, because a walk must
+// not change the store.
 struct sweep_step {
     struct chart_sweep *sweep;
     int64_t today;

@@ -5,7 +5,8 @@
 //
 // A record covers only a quarter of a day, counted from 1970, because each merge rewrites the
 // newest record. After the next day, the periods of a day merge into hours; after a week they are
-// removed. Rings never change: a chart adds them to the newer shares until they are a week old.
+// removed. Rings, the charts of earlier releases, never change: a chart adds them to the newer
+// shares until they are a week old.
 #ifndef SHOAL_NODE_BOOKS_MINERS_WORK_CHART_H
 #define SHOAL_NODE_BOOKS_MINERS_WORK_CHART_H
 

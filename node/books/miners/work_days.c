@@ -3,9 +3,10 @@
 #include "node/base/memory.h"
 #include "node/books/miners/work_days_parts.h"
 
-// Names of all addresses on one day. The largest farm can change its address three times.
+// The limit of worker names per day, over all addresses. It lets the largest farm change its
+// address three times in a day.
 #define NAMES_MAX (4 * (size_t)WORK_WORKERS_MAX)
-// Each address has room for this number, also if others have invented names.
+// Each address may always have this many names, even if others have used up NAMES_MAX.
 #define WORKERS_SURE  2048
 #define SAVE_MS       60000
 #define ENTRIES_AHEAD 16 // a walk loads the entry so many places ahead
@@ -20,7 +21,8 @@
 #define WORKER_BYTES  24
 #define PAGES_BYTES   8192
 
-// Bytes for saves with the commits of shares: a tenth of what a node may write in a day.
+// The budget, in bytes, for log rows that join the commits of shares: a tenth of what a node may
+// write in a day.
 static const struct token_limit commit_limit = {
     .count = 100e6, .per_ms = 1000.0 * WORK_DAY_S, .burst = 512e3};
 
@@ -83,7 +85,8 @@ void work_days_log_address(struct work_days *days, struct work_address *address)
     log_address(days, address, "", 0);
 }
 
-// The walk of the minute resets has_unlogged when it enters an address.
+// work_days_log_some resets the flag has_unlogged when it enters an address, so the address at its
+// cursor may still have unlogged sums.
 static bool has_unlogged(const struct work_days *days, const struct work_address *address)
 {
     const struct table_cursor *cursor = &days->table.cursors[WALK_LOG];
@@ -119,8 +122,9 @@ static double unlogged_work(const struct work_entry *entry, size_t place)
     return place_of(&entry->unlogged) == place ? entry->unlogged.own_work : 0;
 }
 
-// A replay closes a day at the same row as the node did. The mark has ended a record there, so it
-// is right then, too.
+// Passes the logged work of an open day on to work_records. The mark is correct during a replay
+// too: the replay closes the day at the same row as the running node did, and taking the mark ended
+// a log record at that row.
 static void close_day(struct work_days *days, struct work_address *address, size_t place)
 {
     struct open_day *day = &address->days[place];
@@ -145,7 +149,8 @@ void work_days_close_days(struct work_days *days, struct work_address *address)
         close_day(days, address, place);
 }
 
-// The place of the day is free unless the clock has jumped, or merges have stalled for a day.
+// Opens a day in its slot of address->days. The slot still holds another day only if the clock has
+// jumped or merges have stalled for a day; that day is then closed first.
 static struct open_day *open_day(struct work_days *days, struct work_address *address,
                                  int64_t number)
 {

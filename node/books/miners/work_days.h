@@ -2,9 +2,9 @@
 // address. Days are those of UTC, and are kept for three years (work_records.h).
 //
 // Work is counted in shares of difficulty 1. It is appended to the log (work_log.h) once a minute,
-// at the end, and with the commits of credited shares as far as a budget of disk writes allows.
-// Guests of a public node get half of that budget and of the names, and a number of new addresses a
-// day.
+// at shutdown, and with the commits of credited shares as far as a budget of disk writes allows.
+// Guests of a public node get half of that budget and of the names, and can add only a limited
+// number of new addresses a day.
 #ifndef SHOAL_NODE_BOOKS_MINERS_WORK_DAYS_H
 #define SHOAL_NODE_BOOKS_MINERS_WORK_DAYS_H
 

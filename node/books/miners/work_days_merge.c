@@ -1,5 +1,5 @@
-// The hourly merge of the log into the records of charts, days and figures. It visits the entries
-// in the order of their keys, so that neighbours share the pages of a commit.
+// The hourly merge of the log of work (work_log.h) into the records of charts, days and figures. It
+// visits the entries in the order of their keys, so that neighbours share the pages of a commit.
 #include "node/books/miners/work_days_parts.h"
 
 #define STEP_MS        50
@@ -9,7 +9,7 @@
 // A slow or full disk delays the merge, so that only the log waits in memory.
 #define PENDING_BYTES_MAX (4u << 20)
 
-// The log is cut where a period begins. It so keeps all rows of that period, and their total can
+// The log is cut where a period begins. It thus keeps all rows of that period, and their total can
 // replace the stored one (work_chart_merge).
 static void begin_merge(struct work_days *days)
 {
@@ -43,9 +43,10 @@ static uint32_t period_of(int64_t ms)
     return (uint32_t)(ms / 1000) / WORK_PERIOD_S;
 }
 
-// With an unconfirmed clock, charts advance only as far as the blocks, or by the time since the
-// start. A merged period cannot take more shares, so they wait for a clock that was set back. They
-// follow it only if it is confirmed, and the whole chart of a day is in its future.
+// Returns the chart period for new shares. With an unconfirmed clock, charts advance only to the
+// time of the newest block, or by the time since the start. If the clock was set back, shares stay
+// in the open period, because a merged period cannot take more. Charts move back only if the clock
+// is confirmed and more than a day behind them.
 //
 // Before the first block, nothing contradicts a clock that has advanced. That can last for days
 // while miners work for a fall-back pool.
@@ -97,7 +98,7 @@ bool work_days_shorten_log(struct work_days *days)
     return false;
 }
 
-// The next three return false if a read was late.
+// The next three functions return false if a read of the store is pending.
 static bool merge_chart(const struct work_days *days, const struct script *payout, const char *name,
                         struct steps **periods)
 {
@@ -127,7 +128,8 @@ static bool merge_address(struct work_days *days, struct work_address *address, 
     return true;
 }
 
-// It goes on after a late read, so that the next attempt finds all records of the step.
+// Continues after a pending read, so that all records of the step are requested and the next
+// attempt finds them.
 static void merge_entries(struct work_days *days, struct table_cursor *cursor, struct now now)
 {
     for (size_t done = 0; cursor->address != NULL && done < MERGED_AT_ONCE;) {
@@ -167,7 +169,8 @@ void work_days_merge(struct work_days *days, struct now now)
     if (store_pending_bytes(days->log.store) > PENDING_BYTES_MAX)
         return;
     int64_t today = wall_seconds(book_clock_reached(days->statistics.clock, now)) / WORK_DAY_S;
-    // Rows of the log could not replace periods that have become hours, and would count twice.
+    // The sweep must spare days that still have rows in the log. Once it has combined their periods
+    // into hours, the rows could not replace them and would count twice.
     if (today > merge->oldest_day + 1)
         today = merge->oldest_day + 1;
     if (merge->stage == MERGE_ENTRIES) {

@@ -83,7 +83,8 @@ static void worker_work_fields(struct codec *codec, struct worker_work *work)
     codec_double(codec, "shares", &work->shares);
 }
 
-// Decoding the whole value first would take a long turn for 100,000 workers.
+// Merges while it decodes. Decoding the whole value first would stall the loop with 100,000
+// workers.
 void work_list_encode(const struct work_list *list, struct bytes_view stored, uint64_t mark,
                       struct buffer *out)
 {

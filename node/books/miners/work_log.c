@@ -9,13 +9,14 @@
 #define REMOVED_AT_ONCE 256
 // No log has this many records at a time.
 #define LENGTH_MAX (UINT64_C(1) << 24)
-// A start skips some numbers: the replay sees no mark of a sum whose rows a repair has all dropped.
+// A start skips this many record numbers. If a repair has dropped all rows of a saved sum, the
+// replay does not see that sum's mark, and new records should not be numbered below it.
 #define SKIPPED 16
 
-// The first byte of a row: its kind, and the fields that follow.
+// The first byte of a row: its kind, and a bit set of the fields that follow.
 enum {
     KIND_BITS = 3,
-    OTHER_PERIOD = 3, // no kind: this byte and a period precede a row whose time is not in it
+    OTHER_PERIOD = 3, // not a kind: a prefix with the row's period, if at_s is outside it
     HAS_PAYOUT = 4,
     HAS_DOUBLE = 8, // a float would round the work
     HAS_OWN_WORK = 16,
