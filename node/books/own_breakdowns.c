@@ -131,7 +131,7 @@ static void begin_round(struct own_breakdowns *book, const struct ledger *ledger
     sort_scripts(&book->round.own[COIN_OWN]);
 }
 
-// False if a read is late.
+// False if a read is pending.
 static bool read_pairs(struct own_breakdowns *book)
 {
     struct breakdown_round *round = &book->round;
@@ -152,7 +152,8 @@ static bool read_pairs(struct own_breakdowns *book)
     return true;
 }
 
-// Both breakdowns have their lines in the same order.
+// Keeps only the lines of `whole` that pay an own address or were saved before. Both breakdowns
+// have their lines in the same order.
 static void keep_own_lines(struct breakdown *whole, const struct breakdown *saved,
                            const struct script_list *own)
 {

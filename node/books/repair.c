@@ -41,8 +41,8 @@ static bool has_lost(const struct repair *repair, enum store_table table)
     return (repair->lost_tables >> table & 1) != 0;
 }
 
-// Each start writes these records again, because stores of earlier releases lack their spares.
-// False if a read is late.
+// Each start writes these records again, because stores of earlier releases lack their spare
+// copies. False if a read is pending.
 static bool renew_pools(const struct repair *repair)
 {
     stored_pool_save(repair->store, &repair->pool->id);
@@ -53,7 +53,7 @@ static bool renew_pools(const struct repair *repair)
     return intake_forget(repair->store) && earlier_gaps_renew(repair->store, GAP_DAMAGED);
 }
 
-// False if a read is late.
+// False if a read is pending.
 static bool read_marks(struct repair *repair)
 {
     const struct record_walk walk = {

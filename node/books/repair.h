@@ -24,7 +24,7 @@ struct repair {
     // State
     struct mono_time shown_until; // for a repair in this process
     enum repair_step step;
-    uint8_t lost_tables;       // tables whose steps are still due
+    uint8_t lost_tables;       // bit set of the tables whose steps are still due
     bool marks[UINT8_MAX + 1]; // the marks to remove, by key
 };
 

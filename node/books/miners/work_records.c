@@ -20,7 +20,7 @@ struct work_remainder {
 struct work_records {
     struct store *store;
     struct map *remainders; // SHA-256 of the key -> struct work_remainder
-    bool has_failed;        // a read at the start
+    bool has_failed;        // a read has failed at the start
                      // The record of a day that is being read in parts; a key of size 0: none.
     struct day_key copied;
     struct buffer copy;
@@ -273,8 +273,9 @@ void work_records_remove_before(struct work_records *records, int64_t day)
                                      .count_max = REMOVED_AT_ONCE,
                                      .visitor = gather_old,
                                      .context = &old};
-    drop_copy(records); // also that of a reader who has given up
-    // The keys that a late walk has seen are old too, and the next call finds the others.
+    drop_copy(records); // a reader that stopped halfway may have left a copy
+    // If a pending read ends the walk, the keys seen so far are still removed. The next call finds
+    // the others.
     if (record_each(records->store, &walk) == FOUND_NO)
         return;
     for (size_t i = 0; i < old.count; i++)

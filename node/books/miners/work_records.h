@@ -1,12 +1,12 @@
 // The stored work of each address and day, for work_days.c. Both kinds of records have the key
 // be32 day since 1970 || script, and a work_list as their value.
 //
-// Adding work to a day (RECORD_WORK_DAY) needs its record. Until that is read, the work waits in
-// memory as a *remainder*, and the log keeps its rows. The work of a day is its record plus its
-// remainder.
+// Adding work to a day (RECORD_WORK_DAY) requires reading its record first. Until the read
+// completes, the work waits in memory as a *remainder*, and the log keeps its rows. The work of a
+// day is its record plus its remainder.
 //
-// Earlier releases stored their remainders (RECORD_WORK_REMAINDER). A day with a mark includes such
-// a remainder.
+// Earlier releases stored their remainders (RECORD_WORK_REMAINDER). If a day's record has a mark
+// (work_log.h), it already includes its stored remainder.
 #ifndef SHOAL_NODE_BOOKS_MINERS_WORK_RECORDS_H
 #define SHOAL_NODE_BOOKS_MINERS_WORK_RECORDS_H
 

@@ -1,7 +1,7 @@
 #include "node/books/miners/work_restored.h"
 
-// The days are chosen without the clock, which may be wrong at a start. The spare ones are for work
-// that a wrong clock has dated ahead.
+// The newest days with work are copied, regardless of the clock, which may be wrong at a start.
+// More than one is copied, because a wrong clock may have dated some work ahead.
 #define COPIED_DAYS 3
 
 static struct bytes_view view_of(const struct day_key *key)
@@ -44,7 +44,7 @@ enum found work_restored_next(struct store *store, struct work_key *key)
     return FOUND_YES;
 }
 
-// The next three return false if a read fails.
+// The next three functions return false if a read fails.
 static bool remove_copy(struct store *store)
 {
     struct work_key key = {.day = 0};

@@ -1,6 +1,6 @@
-// The work with which the node began after its last restore. A restored node continues counting
-// from the totals of its backup, so a database that has higher totals needs the backup's totals to
-// find the new work.
+// A copy of the daily work totals as they were right after the node's last restore. A restored node
+// continues counting from the totals of its backup, so an external database that has higher totals
+// needs the backup's totals to find the new work.
 //
 //   RECORD_WORK_RESTORED   nothing                -> struct work_restore
 //                          key of RECORD_WORK_DAY -> a work_list

@@ -1,7 +1,8 @@
-// Internal to this folder: the one table of addresses and workers' names. An entry has the work
-// that is not merged from the log yet, and points to the statistics of its worker. Statements also
-// count names that the statistics have removed or left out; such an entry stays until its day is
-// merged. No I/O.
+// Internal to this folder: the in-memory table of payout addresses and their worker names. Shares
+// are appended to the log of work (work_log.h), which is merged into the stored records of days and
+// charts once an hour. Each name has an entry that holds its work since the last merge and points
+// to the worker's statistics (miner_book.h). Statements also count names that the statistics have
+// removed or left out; such an entry stays until its day is merged. No I/O.
 #ifndef SHOAL_NODE_BOOKS_MINERS_WORK_TABLE_H
 #define SHOAL_NODE_BOOKS_MINERS_WORK_TABLE_H
 

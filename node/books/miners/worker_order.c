@@ -24,7 +24,8 @@ static bool is_block_up_to(const void *item, const void *key)
     return is_worker_up_to(block->items, key);
 }
 
-// The walk stands in the block of the last worker up to that place, if there is such a worker.
+// The returned walk points into the block of the last worker at or before this name, if there is
+// one. Adding and removing rely on that.
 struct worker_walk worker_order_walk_after(const struct worker_order *order,
                                            const struct script *payout, const char *name)
 {
@@ -106,7 +107,7 @@ void worker_order_remove(struct worker_order *order, const struct worker *worker
     struct worker **at = block->items + after.at;
     memmove(at - 1, at, (block->count-- - after.at) * sizeof(struct worker *));
     order->count--;
-    // Strangers choose names, and could leave one worker in each large block.
+    // Shrink sparse blocks: strangers choose names, and could leave one worker in each large block.
     if (block->count > 0 && block->count <= block->capacity / 8) {
         block->capacity /= 2;
         block->items = memory_resize(block->items, block->capacity, sizeof(struct worker *));

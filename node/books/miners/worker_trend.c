@@ -1,6 +1,7 @@
-// Shares form samples. A sample below WORKER_RECOVERED_PART is suspect, and five of these in a row
-// are judged together, so a short and deep dip is no finding. Luck varies 1,500 shares by 2.6 %:
-// the limit is eight standard deviations away, and six while `usual` rests on as few.
+// Shares are grouped into samples. A sample below WORKER_RECOVERED_PART is suspect. Five suspect
+// samples in a row are judged together, so a short, deep dip does not make a worker slow. Over
+// 1,500 shares, luck has a standard deviation of 2.6 %. WORKER_SLOW_PART is eight deviations away,
+// or six while `usual` is itself based on only 1,500 shares.
 #include "node/books/miners/worker_trend.h"
 
 #define SAMPLE_SHARES 300
@@ -8,7 +9,8 @@
 #define RUN_SAMPLES   5
 #define RECENT_WEIGHT 3  // a fading average with this divisor is as precise as five samples
 #define USUAL_SAMPLES 72 // a day, at 15 shares a minute
-// The average of a day covers six hours at least. With longer samples it has too few shares.
+// The daily average seeds `usual` only if a sample takes at most this long. That average may cover
+// just six hours, which would be too few shares for a slower worker.
 #define SEED_SAMPLE_S_MAX (6 * 3600.0f / RUN_SAMPLES)
 #define SLOW_S_MAX        86400 // then the lower hashrate is the usual one
 
@@ -32,7 +34,7 @@ static void judge(struct worker_trend *trend, float hashrate)
         trend->is_slow = true;
         trend->slow_seconds = 0;
         trend->hashrate = mean;
-    } else { // Luck may have hidden a loss, so the next run needs nearly the same limit.
+    } else { // Luck may have hidden a loss, so `usual` is lowered only slightly for the next run.
         trend->usual += (mean - trend->usual) / USUAL_SAMPLES;
     }
     trend->suspect_sum = 0;

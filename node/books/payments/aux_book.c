@@ -280,7 +280,7 @@ void aux_book_follow(struct aux_book *book, const struct hash256 *aux_tip)
         enum found added = add_link(book, first, tip.height);
         if (added == FOUND_YES)
             continue;
-        // After a late read the tip is not noted, so that the next call continues.
+        // After a pending read the tip is not noted, so that the next call continues.
         if (added == FOUND_NO)
             book->tip = tip.id;
         return;
@@ -336,7 +336,7 @@ struct aux_tips aux_book_tips(const struct aux_book *book)
                    : tips;
 }
 
-// Bits in their usual form have the order of their targets.
+// Compact targets in canonical form sort like the targets themselves.
 static int compare_bits(const void *a, const void *b)
 {
     const uint32_t *left = a, *right = b;

@@ -14,7 +14,7 @@ void breakdowns_free(struct breakdowns *recent); // NULL is allowed
 // NULL if it is not in memory. The result is valid until the next breakdowns_add.
 const struct breakdown *breakdowns_find(const struct breakdowns *recent, enum coin coin,
                                         const struct hash256 *share);
-// Takes over the lines, and displaces the oldest breakdown.
+// Takes ownership of the lines, and displaces the oldest breakdown.
 const struct breakdown *breakdowns_add(struct breakdowns *recent, const struct breakdown *made);
 
 // All visitors share one budget. Each step of a tally costs 1, as does each thousand lines.

@@ -167,8 +167,8 @@ static bool search_payment(void *context, struct bytes_view key, struct bytes_vi
     return !searching->is_stopped;
 }
 
-// No key of a payment has only one byte, so that size stands for the end of the search. False if
-// the read is late.
+// Loads the position of the search. A size of one byte, which no payment's key has, means that the
+// search has ended. False if the read is pending.
 static bool load_search(struct store *store, const uint8_t *coin, struct coinbase_search *search)
 {
     struct buffer value;
@@ -194,7 +194,7 @@ static enum found continue_search(struct store *store, enum coin coin,
                                                                 .count_max = STEP_RECORDS,
                                                                 .visitor = search_payment,
                                                                 .context = &searching});
-    // These puts had to wait, because a visitor must not write.
+    // These puts had to wait, because a walk's callback must not write to the store.
     for (size_t i = 0; i < searching.missing_count; i++)
         coinbases_put(store, &searching.missing[i]);
     bool has_ended = found != FOUND_LATER && !searching.is_stopped;

@@ -1,8 +1,8 @@
 // The transaction id of each block's payments. It is kept once for a block, not for each payment:
 //   RECORD_COINBASE          coin || be32 ~height || block id -> version || txid || time
 //   RECORD_COINBASE_SEARCH   coin -> key of the last payment searched; a zero byte after the end
-// The newest block comes first. Until the search has ended, a block may lack its record if an
-// earlier release saved its payments.
+// The newest block comes first. Earlier releases saved payments without a RECORD_COINBASE. A search
+// through all payments (coinbases_search) adds the missing records.
 #ifndef SHOAL_NODE_BOOKS_PAYMENTS_COINBASES_H
 #define SHOAL_NODE_BOOKS_PAYMENTS_COINBASES_H
 

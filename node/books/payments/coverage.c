@@ -1,8 +1,9 @@
 #include "node/books/payments/coverage.h"
 #include <math.h>
 
-// Four standard deviations, because a month makes 30 tests. The shares cover the long tail of small
-// counts, and the part covers the work that a killed node has not saved.
+// How far the credited shares may exceed the expected number. Four standard deviations are allowed,
+// because a month makes 30 tests. EXCESS_SHARES covers the long tail of small counts, and
+// EXCESS_PART covers the work that a killed node has not saved.
 #define EXCESS_DEVIATIONS 4
 #define EXCESS_SHARES     4
 #define EXCESS_PART       0.005

@@ -68,8 +68,7 @@ void earlier_book_add_gaps(const struct earlier_book *book, enum coin coin, int6
 {
     for (size_t i = 0; i < book->gaps[coin].count; i++) {
         struct gap gap = book->gaps[coin].items[i];
-        // The gap of a pool that was left recently ends in the future, of which nothing is missing
-        // yet.
+        // The gap of a pool that was left recently ends in the future. Report only its past part.
         if (gap.until_s > now_s)
             gap.until_s = now_s > gap.since_s ? now_s : gap.since_s;
         gaps_add(gaps, &gap);

@@ -3,10 +3,10 @@
 //                         -> as of || gaps || genesis || is doubted
 // The record of GAP_LEFT_POOL also has the gaps of the pool's ledger. Earlier releases saved those
 // of GAP_NO_SOLO apart, and their records end with the gaps. Records pass from store to store with
-// each change of pool, so two can meet. The one as of the later time counts.
+// each change of pool, so two stores can have the same key. The record with the later as_of_s wins.
 //
-// RECORD_EARLIER_SPARE repeats each record in another table. Otherwise one damaged page could take
-// a pool's payments together with the only record that shows them to be missing.
+// RECORD_EARLIER_SPARE repeats each record in another table. Otherwise one damaged page could
+// destroy a pool's payments together with the only record that shows them to be missing.
 #include "node/books/payments/earlier_gaps.h"
 #include <string.h>
 #include "node/books/miners/merge.h"
@@ -104,7 +104,8 @@ static void doubt(struct gaps_record *record, enum gap_cause cause)
     gaps_add(&record->gaps, &(struct gap){cause, record->genesis_s, record->as_of_s + DISORDER_S});
 }
 
-// Of two records as of the same time, the one without doubt counts. False if a read is late.
+// Saves the record unless the store has a later one. With equal times, a record without is_doubted
+// wins. False if a read is pending.
 static bool put_if_later(struct store *store, struct gaps_record *record, enum gap_cause lack)
 {
     uint8_t bytes[VALUE_SIZE_MAX];
@@ -234,8 +235,9 @@ bool earlier_gaps_close(struct store *store, const uint8_t id[POOL_KEPT_ID_SIZE]
     return true;
 }
 
-// The ledger reads the blocks of all pools of its coins. A gap of an unknown pool has no beginning.
-// GAP_LEFT_POOL reaches into the future, and the node may have gone on to another coin by then.
+// True if the ledger can close this gap by reading blocks, which works for any pool of its coins.
+// It cannot for an unknown pool, whose gap has no beginning. GAP_LEFT_POOL is excluded because it
+// reaches into the future, and the node may have moved to another coin by then.
 static bool is_for_ledger(const struct gaps_record *record, const struct gap *gap)
 {
     return record->key[0] < COINS_COUNT && gap->since_s != 0 && gap->cause != GAP_JOINED_LATER &&
@@ -248,8 +250,9 @@ static void load_record(struct ledger *ledger, struct gaps_record *record)
     enum coin coin = record->key[0];
     enum gap_cause cause = record->key[KEY_SIZE - 1];
     size_t count = record->gaps.count;
-    // If the node has left the current pool and returned, the ledger has the newer state of these.
-    // But its store may be new, and then has no gaps of the time before the pool began.
+    // If the node has left the current pool and returned, the ledger has the newer state of this
+    // record's gaps. But its store may be new, and then has no gaps of the time before the pool
+    // began.
     bool is_outdated = memcmp(record->key + 1, pool->id.bytes, POOL_KEPT_ID_SIZE) == 0 &&
                        (cause == GAP_LEFT_POOL || cause == GAP_NO_SOLO);
     struct gap paid = {.since_s = record->genesis_s, record->as_of_s + earlier_gaps_window_s(pool)};

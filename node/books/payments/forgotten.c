@@ -1,5 +1,6 @@
 //   RECORD_FORGOTTEN   since || until -> nothing; both are Unix times, as in a header
-// io/data_store.c notices the loss but not its time, and leaves a record with an empty key.
+// data_store.c notices a loss of records but cannot date it, so it leaves a record with an empty
+// key.
 #include "node/books/payments/forgotten.h"
 
 void forgotten_add(struct store *store, int64_t since_s, int64_t until_s)

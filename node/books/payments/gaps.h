@@ -33,8 +33,8 @@ struct gaps {
     size_t count;
 };
 
-// A word for the API, such as "joined_later", and a clause for people, such as "the coin daemon
-// does not supply the blocks of that time".
+// A word for the API, such as "joined_later", and a clause for people, such as "the full node does
+// not supply the blocks of that time".
 #define GAP_CAUSE_WORDS                                                                            \
     "joined_later no_blocks no_shares no_daemon left_pool damaged not_taken no_solo"
 const char *gap_cause_word(enum gap_cause cause);

@@ -12,8 +12,9 @@
 // The ledger remembers so many pairs of addresses as saved, so that not every share causes a write.
 #define PAIRS_MAX 4096
 
-// Dates the loss of records that the store may have had (forgotten.h). Its newest header or link is
-// older than those records, but its time may be DISORDER_S ahead. Returns false if a read is late.
+// If the store has lost records, saves the period that they may cover (forgotten.h). The period
+// begins DISORDER_S before the newest surviving header or link, whose time may be that far ahead.
+// Returns false if a read is pending.
 static bool date_forgotten(const struct ledger *ledger)
 {
     const struct pool *pool = sharechain_pool(ledger->chain);

@@ -26,9 +26,9 @@
 //
 // Invariants:
 //
-//   - Unless they are late, a block has payments exactly if it is IN_CHAIN or MATURE, is not
-//     disputed, and its outputs are known. Disputes and unread blocks are stated
-//     as gaps (gaps.h). Late payments are not, because they follow as soon as the disk answers.
+//   - Except while LATE, a block has payments exactly if it is IN_CHAIN or MATURE, is not
+//     disputed, and its outputs are known. Disputes and unread blocks are stated as gaps (gaps.h).
+//     LATE payments are not a gap, because they are written as soon as the disk answers.
 //   - Saved payments keep their time and amount.
 //   - A block becomes final only after its payments agree with its state.
 //   - The newest 2000 stored blocks (auxiliary: 500) and all finds stay. An older block loses its

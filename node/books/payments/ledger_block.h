@@ -84,7 +84,8 @@ enum block_loss {
 // The name of a loss, such as "race"; NULL for LOSS_NONE and LOSS_FALSE_CLAIM.
 const char *block_loss_text(enum block_loss loss);
 
-// What this node has observed of a block. The numbers are stored.
+// What this node has observed of a block: the flags of the bit set loss_record.signs. The numbers
+// are stored.
 enum loss_sign {
     SIGN_WORK = 1 << 0,     // its hash meets the bits of the node's daemon
     SIGN_HANDED = 1 << 1,   // a borrower has found it on a template of this node
@@ -106,6 +107,7 @@ enum loss_sign {
 
 struct loss_record {
     enum block_loss verdict;
+    // A bit set of enum loss_sign.
     uint32_t signs;
     int64_t fault_at;              // Unix time at which a fault became known
     char reason[LOSS_REASON_SIZE]; // the daemon's reason, with SIGN_REJECTED

@@ -1,5 +1,6 @@
-// Turns the depths that stand for a time into heights (node/coin/pace.h). They are measured in
-// ticks, as the coin measures maturity: a difference of levels could be nine fast blocks short.
+// Converts depths that stand for a duration, such as coinbase maturity, into heights
+// (node/coin/pace.h). They are measured in ticks, as the coin measures maturity: a difference of
+// levels could be nine fast blocks short.
 #include "node/books/payments/ledger_state.h"
 
 struct pace ledger_pace(const struct ledger *ledger, enum coin coin)
@@ -12,8 +13,8 @@ struct pace ledger_pace(const struct ledger *ledger, enum coin coin)
     const struct header_node *known = header_chain_find(headers, &tip->id);
     if (known != NULL)
         return pace_is_fast(known->pace, known->height + 1) ? known->pace : best->pace;
-    // After an outage, the daemon's tip arrives before its headers. The earliest possible change
-    // counts until then, because a block that has become mature stays so.
+    // After an outage, the daemon's tip arrives before its headers. Until then, assume the earliest
+    // possible switch to fast blocks, because a block that has become mature stays so.
     return chain_pace_at(sharechain_pool(ledger->chain)->chain, best->pace, best->height + 1,
                          tip->median_time);
 }
@@ -22,7 +23,8 @@ struct pace ledger_depth_pace(const struct ledger *ledger, enum coin coin)
 {
     enum chain_query_pace of_daemon =
         coin == COIN_OWN ? ledger->books[coin].tip.pace : CHAIN_QUERY_PACE_OF_POOL;
-    // The height of an early change is unknown. If all blocks count as fast, none matures too soon.
+    // The daemon has switched to fast blocks early, at an unknown height. If all blocks count as
+    // fast, none matures too soon.
     if (of_daemon == CHAIN_QUERY_PACE_ALREADY_FAST)
         return (struct pace){.fast_above = 1};
     return of_daemon == CHAIN_QUERY_PACE_STILL_SLOW ? PACE_USUAL : ledger_pace(ledger, coin);

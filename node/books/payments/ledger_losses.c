@@ -31,14 +31,15 @@
 #include "node/base/telemetry/log.h"
 #include "node/books/payments/ledger_state.h"
 
-// A block crosses the coin's network in seconds. A rival that comes later than this has won no
-// race.
+// A block crosses the coin's network in seconds. If a rival arrives more than this time after a
+// block, the block was not lost in a race.
 #define RACE_MS 30000
 // Miners leave a tip within this time, also behind a slow daemon.
 #define STALE_S INT64_C(120)
-// The same by the times in two headers, which come from different clocks.
+// A block is stale if its header is dated this long after its rival's. The margin is wide, because
+// the two times come from different clocks.
 #define STALE_HEADER_S 1200
-#define STALE_FIND_S   300 // by the time of a find and the header of its rival
+#define STALE_FIND_S   300 // the margin for a find, or a block on this node's template
 // A reorganisation gains one height. A daemon that gains this many at once was cut off.
 #define LEAP_HEIGHTS 3
 // Headers that lead by this much overrule the last answer of a daemon that no longer works.
@@ -49,10 +50,12 @@
 #define GIVEN_UP_MS 660000
 // An auxiliary block that stays above a growing chain for this long has a false height.
 #define ABOVE_MS 3600000
-#define NEWS_S   86400 // an older block that turns out to be lost is history
-// An auxiliary tip lasts this long once in 3,000 blocks. It ends before a lost lender's template.
+#define NEWS_S   86400 // the loss of an older block is not reported as new
+// An auxiliary tip lasts this long once in 3,000 blocks. The time is shorter than the lifetime of a
+// disconnected lender's template.
 #define STUCK_MS 480000
-// An older find may be that of a release which did not store what it saw of the lender's tips.
+// A find made more than this long before the start is not doubted. It may come from a release that
+// did not store what it saw of the lender's tips.
 #define DOUBT_MS 3600000
 
 enum block_place { PLACE_OPEN, PLACE_IN_CHAIN, PLACE_REPLACED };
@@ -91,8 +94,9 @@ static bool is_of_own_template(const struct ledger_block *block)
     return block_is_found_here(block) || has_sign(block, SIGN_HANDED);
 }
 
-// The time in an auxiliary header stands still with its template, while that of the share goes on.
-// Miners may date a header ahead, but no block was found after the node saw it.
+// Estimates when the block was mined. The share's time is preferred, because an auxiliary header
+// keeps the time of its template. Miners may date a header ahead, but no block was found after the
+// node saw it.
 static int64_t mined_at(const struct loss_pass *pass, const struct ledger_block *block)
 {
     if (block_is_found_here(block))
@@ -103,7 +107,7 @@ static int64_t mined_at(const struct loss_pass *pass, const struct ledger_block 
     return dated_s < seen_s ? dated_s : seen_s;
 }
 
-// If that time has not passed yet, another pass follows when it has.
+// True if `ms` have passed since `since`. If not, schedules another pass for that moment.
 static bool has_passed(const struct loss_pass *pass, struct mono_time since, int64_t ms)
 {
     struct mono_time due = mono_after(since, ms);
@@ -165,7 +169,8 @@ static enum block_place place_by_lender(const struct loss_pass *pass,
     return block_is_found_here(block) && looks_cut_off(pass, tip) ? PLACE_OPEN : PLACE_IN_CHAIN;
 }
 
-// After a restart the daemon's last tip is unknown, but it was not below a block of its chain.
+// True if the best headers lead the daemon's last tip by LEAD_LEVELS. After a restart that tip is
+// unknown, but it was at least as high as this block, which the daemon had in its chain.
 static bool is_answer_outdated(const struct loss_pass *pass, const struct ledger_block *block)
 {
     int64_t height =
@@ -308,7 +313,8 @@ static bool relies_on_lender(const struct ledger_block *block)
            block->state == BLOCK_PENDING && block_is_taken(block);
 }
 
-// For a block whose place is open. Once the lent tips have passed it, nothing will show its place.
+// True if a lender has accepted this find, but its tips do not confirm that. Called only with
+// PLACE_OPEN. Once the lender's tips have skipped the block's height, no later tip can decide it.
 // The signs of a find from another pool have stayed in that pool's store.
 static bool is_doubted(const struct loss_pass *pass, const struct ledger_block *block)
 {
@@ -355,7 +361,7 @@ static bool has_failed_delivery(const struct loss_pass *pass, const struct ledge
     int64_t wait_ms = block->find.has_fate ? RACE_MS : GIVEN_UP_MS;
     if (has_sign(block, SIGN_WAS_IN_CHAIN) || block_is_taken(block) || block_is_refused(block))
         return false;
-    // A verdict that rests on the failure outlasts a restart.
+    // A verdict that is based on the failure outlasts a restart.
     return block_is_lost_by_fault(block) || block->loss.verdict == LOSS_RACE ||
            has_waited(pass, block, wait_ms);
 }

@@ -2,9 +2,9 @@
 // answered in time; the block then waits for a retry.
 #include "node/books/payments/ledger_state.h"
 
-// The store can have the payments of a block without its record: ledger_trim has removed that, or
-// an earlier release saved none. The block then was in the chain, and takes the time of its
-// payments, which may be in a tax file already. False if a read is late.
+// The store can have the payments of a block without its record: ledger_trim has removed the
+// record, or an earlier release saved none. The block then was in the chain, and takes the time of
+// its payments, which may be in a tax file already. False if a read is pending.
 static bool adopt_payments(struct ledger *ledger, struct ledger_block *block)
 {
     enum found paid = payments_find(ledger->store, block, &block->time);
@@ -26,7 +26,7 @@ void block_doubt_payments(struct ledger_block *block)
 }
 
 // Saves the payments of a block in the chain, or removes those of an orphan or a disputed block.
-// False if a read is late.
+// False if a read is pending.
 static bool write_payments(struct ledger *ledger, struct ledger_block *block)
 {
     if (!block_is_paying(block) || block_is_disputed(block))

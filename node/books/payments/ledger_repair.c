@@ -1,7 +1,7 @@
 // Renews the ledger's records after a repair of the store has lost some. The store cannot tell
 // which.
 //
-// The blocks in memory are written again from there, also without a daemon. All others are read
+// The blocks in memory are written again from memory, even without a daemon. All others are read
 // again from the daemon's chain, and are a gap until then.
 #include "node/books/payments/earlier_gaps.h"
 #include "node/books/payments/ledger_state.h"
@@ -25,7 +25,8 @@ static void renew_book(struct ledger *ledger, struct coin_book *book, int64_t no
     ledger_add_gap(ledger, book->coin, &gap);
     ledger_store_progress(ledger, book, PROGRESS_SCAN);
     ledger_scan_reopen(ledger, book);
-    // A file skips the days on which no coinbase is listed, so lost ones must be listed again.
+    // An export of payments skips the days on which no coinbase is listed, so lost ones must be
+    // listed again.
     record_remove(ledger->store, RECORD_COINBASE_SEARCH,
                   (struct bytes_view){&(uint8_t){(uint8_t)book->coin}, 1});
     book->search = (struct coinbase_search){.is_loaded = false};

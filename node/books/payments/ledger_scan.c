@@ -127,11 +127,11 @@ void ledger_scan_plan(struct ledger *ledger, struct coin_book *book)
     // (ledger_disputes.c).
     if (book->serial == 1 || book->start_height > highest)
         book->start_height = book->tip.height;
-    // A scan that is as far ahead has followed a daemon of another chain, or one that reported a
+    // A scan that is above `highest` has followed a daemon of another chain, or one that reported a
     // wrong height. It would read nothing until the real chain is as long, so it returns below the
-    // tip. Reading a block twice changes nothing, in case the present daemon is the wrong one.
-    // A smaller step back needs no action: the marks reveal replaced blocks when the chain has
-    // grown again. But a jump that no block has confirmed would stay a gap until then.
+    // tip. Reading a block twice changes nothing, in case the present daemon is the wrong one. A
+    // smaller step back needs no action: the marks reveal replaced blocks when the chain has grown
+    // again. But a jump that no block has confirmed would stay a gap until then.
     const struct unread *unread = &book->unread;
     bool has_passed_tip =
         unread_has_open_outage(unread) && unread->items[unread->count - 1].high > book->tip.height;
@@ -173,7 +173,8 @@ void ledger_plan_backlog(struct ledger *ledger, struct coin_book *book)
 static void add_by_times(struct ledger *ledger, struct coin_book *book, const struct gap *gap)
 {
     int64_t genesis_s = sharechain_pool(ledger->chain)->genesis_time;
-    // Refused blocks from the pool's beginning on include those that a first start does not read.
+    // A gap of refused blocks that starts at the pool's genesis also covers blocks that a first
+    // start would never read. Only its last week is read.
     int64_t week_s = (gap->until_s == 0 ? ledger_last_time(ledger) : gap->until_s) - FIRST_BACK_S;
     bool is_first =
         gap->cause == GAP_NO_BLOCKS && gap->since_s == genesis_s && gap->since_s < week_s;
@@ -232,8 +233,9 @@ static uint32_t mark_of(const struct hash256 *id)
     return read_u32(&reader) | 1;
 }
 
-// The marks are saved after each block, so fast blocks get no more of them than slow ones. They
-// still cover the 100 fast blocks that a daemon replaces without its operator.
+// Moves the scan back by one block. There are only SCAN_MARKS marks even with fast blocks, because
+// they are saved after each block. They still cover the 100 fast blocks that a daemon can
+// reorganise without its operator's intervention.
 static void step_back(struct ledger *ledger, struct coin_book *book)
 {
     struct scan *scan = &book->scan;
@@ -271,7 +273,8 @@ static void read_next(struct ledger *ledger, struct coin_book *book, struct byte
     if (scan->has_skipped && header.time > scan->until_s)
         ledger_add_gap(ledger, book->coin, &(struct gap){scan->cause, scan->until_s, header.time});
     scan->has_skipped = false;
-    // A block of the ledger may be on a dead tip, long after blocks that the daemon lacks.
+    // Only blocks outside the ledger advance until_s. A block of the ledger may be on a dead tip,
+    // and dated long after blocks that the daemon lacks.
     if (header.time > scan->until_s && ledger_find(ledger, book->coin, &id) == NULL)
         scan->until_s = header.time;
 }

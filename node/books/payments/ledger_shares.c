@@ -308,7 +308,7 @@ bool ledger_follow_suspects(struct ledger *ledger)
     return ring->count > 0;
 }
 
-// False if a read is late.
+// False if a read is pending.
 static bool compare_with_headers(struct ledger *ledger, struct ledger_block *block)
 {
     int64_t best_height = header_chain_best(sharechain_headers(ledger->chain))->height;

@@ -92,10 +92,10 @@ struct coin_book {
     enum coin coin;
     struct map *by_id;
     struct block_array blocks; // owns all blocks, and is sorted by height
-    struct block_array found;  // lists the blocks found here, in that order
+    struct block_array found;  // the blocks found here, oldest find first
     int64_t floor;             // blocks of shares below this height are too old to add
     bool wants_trim;           // ledger_trim may have a block to remove
-    bool waits_for_disk;       // at least one block has late payments
+    bool waits_for_disk;       // some block's payments wait for a read of the store
 
     struct chain_query_tip tip; // the last tip that a daemon has reported
     bool has_tip;               // a daemon works
@@ -181,7 +181,7 @@ void coin_book_recheck(struct coin_book *book, struct ledger_block *block);
 
 // ledger_pay_out.c
 // Saves or removes the block's payments, as its state requires. Set may_be_paid if the store has no
-// record of the block, because it may have its payments all the same.
+// record of the block, because it may have its payments anyway.
 void ledger_pay_out(struct ledger *ledger, struct ledger_block *block, bool may_be_paid);
 // Makes the next ledger_pay_out compare the block's payments with its state again.
 void block_doubt_payments(struct ledger_block *block);
@@ -225,7 +225,8 @@ void ledger_store_progress(struct ledger *ledger, struct coin_book *book, enum p
 // ledger_shares.c
 // Adds the block of the next share that has one. True if the next call should follow soon.
 bool ledger_follow_shares(struct ledger *ledger, struct coin_book *book);
-// The same for the shares of ledger_note_share.
+// Checks the shares that ledger_note_share has queued for false auxiliary bits, and adds a block if
+// one meets the true bits. True if the next call should follow soon.
 bool ledger_follow_suspects(struct ledger *ledger);
 // Compares the pending blocks of the pool's own coin with the best headers, while no daemon works.
 void ledger_follow_headers(struct ledger *ledger);
@@ -246,7 +247,7 @@ void ledger_plan_backlog(struct ledger *ledger, struct coin_book *book);
 void ledger_scan_reopen(struct ledger *ledger, struct coin_book *book);
 
 // ledger_recognise.c
-// Adds a block of the daemon's chain if it has a tag of shoal. False if a read is late.
+// Adds a block of the daemon's chain if it has a tag of shoal. False if a read is pending.
 bool ledger_recognise(struct ledger *ledger, struct coin_book *book, int64_t height,
                       struct bytes_view block);
 
@@ -255,7 +256,8 @@ bool ledger_recognise(struct ledger *ledger, struct coin_book *book, int64_t hei
 void ledger_doubt_records(struct coin_book *book, struct ledger_block *block);
 
 // ledger_txids.c
-// Lists a paying block whose transaction id is unknown. False if a read is late.
+// If a paying block's transaction id is unknown, queues the block to be read from a daemon. False
+// if a read is pending.
 bool ledger_want_txid(struct ledger *ledger, const struct ledger_block *block);
 void ledger_retry_txids(struct coin_book *book);
 

@@ -91,7 +91,7 @@ void ledger_block_fields(struct codec *codec, struct ledger_block *block)
         block->outputs = memory_new(block->outputs_count, sizeof(*block->outputs));
     for (size_t i = 0; i < block->outputs_count; i++) {
         struct script *script = &block->outputs[i].script;
-        size_t size = script->size; // not codec_script: an auxiliary block can pay `6a`
+        size_t size = script->size; // not codec_script: an auxiliary block can pay OP_RETURN
         codec_u64(codec, "amount", &block->outputs[i].amount);
         codec_data(codec, "script", script->bytes, &size, SCRIPT_SIZE_MAX);
         script->size = (uint8_t)size;

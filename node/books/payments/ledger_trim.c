@@ -64,7 +64,8 @@ static enum quota quota_of(const struct ledger_block *block)
 }
 
 // True if the block is to be removed before `lower`, which precedes it in the order of heights.
-// Claims go in the order of their arrival. Losses go by age, but those by a fault last.
+// Claims go in the order of their arrival. Lost blocks go oldest first, but blocks lost by a fault
+// go last.
 static bool goes_before(enum quota quota, const struct ledger_block *block,
                         const struct ledger_block *lower)
 {

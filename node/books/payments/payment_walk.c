@@ -53,8 +53,8 @@ static void pass(struct payment_cursor *cursor, struct bytes_view key)
     cursor->key_size = size + 1;
 }
 
-// Asks the filter about a new script. If its payments are not wanted, or the answer is late, it
-// returns false, and the cursor is where the walk continues.
+// Asks the filter about a new script. If its payments are not wanted, or the filter's read is
+// pending, it returns false, and the cursor is where the walk continues.
 static bool enter(struct walking *walking, const struct script *script)
 {
     struct payment_walk *walk = walking->walk;

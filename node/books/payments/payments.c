@@ -106,7 +106,7 @@ bool payments_set(struct store *store, const struct ledger_block *block, bool is
     struct buffer value;
     uint32_t time = block->time;
     // Outputs are saved and removed from the last to the first. If a crash has interrupted that,
-    // the store has exactly one of these two.
+    // the store has either the first output or the last, but not both.
     enum found first = payments_find(store, block, &time);
     enum found last = first == FOUND_LATER || block->outputs_count < 2
                           ? first

@@ -49,8 +49,8 @@ size_t statement_group(struct statement_row *rows, size_t count)
         struct statement_row row = rows[i];
         size_t size = worker_group_size(row.name, common), at = groups;
         memset(row.name + size, 0, sizeof(row.name) - size);
-        // Cutting the names can change their order: "ana2-1" was between "ana-1" and "ana_2". A
-        // group passes only those that begin with its name, so few rows move.
+        // Cutting the names can change their order: "ana2-1" was between "ana-1" and "ana_2". A new
+        // group is inserted only before groups that begin with its name, so few rows move.
         int order = groups == 0 ? 1 : strcmp(row.name, rows[groups - 1].name);
         if (order <= 0)
             at = order == 0 ? groups - 1
@@ -118,7 +118,8 @@ int64_t statement_price(struct statement_row *rows, size_t count, int64_t sum, i
 {
     long double most = AMOUNT_MAX / (long double)count;
     for (size_t i = 0; i < count; i++) {
-        // The division comes last: a rounded price of one share would cost a unit of whole amounts.
+        // The division comes last: with a rounded price per share, an amount that is exactly whole
+        // could come out one unit short.
         long double amount =
             floorl((long double)rows[i].counted * (long double)price / (long double)shares);
         rows[i].amount = (int64_t)(amount < most ? amount : most);

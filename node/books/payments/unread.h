@@ -45,7 +45,8 @@ bool unread_has_open_outage(const struct unread *unread);
 
 // The newest range that has a block to request, and that block's height. NULL if there is none.
 struct unread_range *unread_next(struct unread *unread, int64_t tip_height, int64_t *height);
-// Records that no daemon supplies that block. True if this changes the cause of the gap.
+// Records that no daemon supplies the block of unread_next. True if this changes the cause of the
+// gap.
 bool unread_refuse(struct unread_range *range);
 // Call first with the time of a supplied block. True if the block has only narrowed the bounds of a
 // range that is known by its times; it then stays unread.

@@ -3,8 +3,8 @@
 #include <math.h>
 #include "node/books/standings/state.h"
 
-#define SHARES_WANTED 100u // their count varies by a tenth
-#define PERIOD_MIN_S  600  // of a new address, so that two quick shares are no high hashrate
+#define SHARES_WANTED 100u // luck varies a count of 100 by about 10 %
+#define PERIOD_MIN_S  600  // keeps two quick first shares from giving a high hashrate
 
 static void add_tally(struct standings_pace *pace, const struct credited_work *ring, size_t count,
                       uint32_t number)

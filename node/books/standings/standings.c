@@ -156,7 +156,8 @@ static bool carry_over(struct standings *standings, const struct link_view *tip)
     return true;
 }
 
-// For a settled state that cannot continue. False if the chain has no link to begin at yet.
+// Finds a new starting link for a settled state that cannot continue on the best chain. False if
+// the chain has no link to begin at yet.
 static bool rebuild(struct standings *standings, const struct link_view *tip)
 {
     const struct standings_view *at = &standings->settled.at;
@@ -173,7 +174,7 @@ static bool rebuild(struct standings *standings, const struct link_view *tip)
     return true;
 }
 
-// False if the step ends below this height: its effort is spent, or a read is late.
+// False if the step ends below this height: its effort is spent, or a read is pending.
 static bool count_to(struct standings *standings, struct standings_state *state, uint32_t height)
 {
     while (state->at.height < height && standings->effort < STEP_EFFORT) {
@@ -187,8 +188,8 @@ static bool count_to(struct standings *standings, struct standings_state *state,
     return state->at.height >= height;
 }
 
-// The links whose credits are known. The saved state must stay among them, also in a pool with a
-// short history.
+// The number of links whose credits are known. The saved state must stay among them, also in a pool
+// with a short history.
 static uint32_t known_links(const struct standings *standings, const struct link_view *tip)
 {
     return tip->height - sharechain_whole_from(standings->chain);
@@ -241,7 +242,7 @@ bool standings_follow(struct standings *standings, bool is_catching_up)
         if (!state_can_continue(&standings->settled, standings->chain) &&
             (saved->is_saving || !rebuild(standings, &tip)))
             return saved->is_saving;
-        // A late read needs no timer: the store causes a turn of the loop when it has the data.
+        // A pending read needs no timer: the store causes a turn of the loop when it has the data.
         if (!count_step(standings, &tip))
             return saved->is_saving || standings->effort >= STEP_EFFORT;
         standings->followed = tip.id;
