@@ -15,7 +15,7 @@
 #define TOKENS_MAX       65536
 
 struct access_client {
-    struct node_client *node; // NULL: no node runs; then the rest is used
+    struct node_client *node; // NULL: no node runs; the other members are then used
     struct net_loop *loop;
     struct env env;
     struct log *log;

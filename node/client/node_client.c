@@ -49,8 +49,8 @@ static void finish(struct node_client *client, struct json *json, const struct e
     client->answered(client->context, json, error);
 }
 
-// Released nodes send only a text on the control socket, so its words are part of that protocol.
-// The first release has the second text.
+// Released nodes report errors on the control socket only as text, so these words are part of the
+// protocol. The first release says "no such command".
 static enum error_code code_of(const char *text)
 {
     bool is_unknown =
@@ -241,7 +241,7 @@ void node_client_close(struct node_client *client)
     struct net_loop *loop = client->owns_loop ? client->loop : NULL;
     client->is_closed = true;
     if (client->connection != NULL)
-        net_connection_reset(client->connection); // on_closed frees the rest
+        net_connection_reset(client->connection); // on_closed frees the client
     else
         client_free(client);
     net_loop_free(loop);

@@ -193,7 +193,7 @@ static enum address_result decode_base58(const struct chain_params *params, cons
     return ADDRESS_OTHER_CHAIN;
 }
 
-// The checksum decides before the prefix, because people add prefixes by hand.
+// A valid checksum takes precedence over the prefix, because people add prefixes by hand.
 static const struct chain_params *find_cashaddr_coin(const char *text, size_t size)
 {
     const struct chain_params *coin, *named = NULL;

@@ -1,6 +1,6 @@
 // Converts addresses to payout scripts and back: base58check, bech32 (BIP 173), bech32m (BIP 350)
 // and CashAddr. The key of a taproot address must be on the curve (checked by libsecp256k1); coins
-// sent to another one are lost. Several texts can mean one script, so compare scripts.
+// sent to any other key are lost. Several texts can mean one script, so compare scripts.
 #ifndef SHOAL_NODE_COIN_ADDRESS_H
 #define SHOAL_NODE_COIN_ADDRESS_H
 

@@ -15,8 +15,8 @@
 #include "node/base/team.h"
 #include "sharechain/sharechain.h"
 
-// At the limit, addresses and team members with least work are dropped (docs/protocol/standings.md,
-// Limits).
+// At the limit, the addresses and team members with the least work are dropped. See Limits in
+// docs/protocol/standings.md.
 #define STANDINGS_ADDRESSES_MAX  4096
 #define STANDINGS_TEAMS_MAX      512
 #define STANDINGS_MILESTONES_MAX 4096 // older ones are dropped

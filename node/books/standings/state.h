@@ -1,6 +1,6 @@
-// Internal to node/books/standings: standings.c (follows the chain), count.c (counts
-// links in rows), save.c (encodes states), store.c (keeps them in the store),
-// rank.c (ranked lists), pace.c (recent hashrates).
+// Internal to node/books/standings: standings.c (follows the chain), count.c (counts links in
+// rows), save.c (encodes states), store.c (keeps them in the store), rank.c (ranked lists), pace.c
+// (recent hashrates).
 #ifndef SHOAL_NODE_BOOKS_STANDINGS_STATE_H
 #define SHOAL_NODE_BOOKS_STANDINGS_STATE_H
 

@@ -22,7 +22,7 @@ static struct curve_x public_text(const uint8_t secret[CURVE_SECRET_SIZE],
                                   char out[V2_URL_KEY_SIZE])
 {
     struct curve_x key = {{0}};
-    (void)curve_public(secret, &key); // reading and making a secret have checked it
+    (void)curve_public(secret, &key); // the secret was validated when read or created
     v2_url_write_key(&key, out);
     return key;
 }
@@ -111,7 +111,8 @@ static int sign(const struct command_line *line, const struct env *env,
     if (!v2_certificate_set_period(&certificate.sent, net_wall_clock(NULL), lifetime_s))
         return command_fail(EXIT_FAILED, "the clock of this machine is wrong; set it first");
     certificate.authority = public_text(secret, authority);
-    // Both files have one format. A node that signed itself would hold its authority key again.
+    // Server and authority key files have the same format, so they can be mixed up. A node that
+    // signed itself would hold its authority key again.
     if (memcmp(&certificate.authority, &certificate.server, sizeof(certificate.server)) == 0)
         return command_fail(EXIT_FAILED,
                             "\"%.300s\" is the node's server key; sign with the authority key",

@@ -37,14 +37,14 @@
 // from its files if none runs.
 struct backup_source {
     struct node_client *client; // NULL: no node runs
-    struct store *store;        // then, as the next one
+    struct store *store;        // `store` and `copy` are used only if no node runs
     struct store_copy *copy;
     uint32_t schema;
     struct buffer config, pool;
     struct buffer part; // of the store, for store_copy_apply
-    bool is_last;       // part
+    bool is_last;       // `part` is the last one
     struct store_copy_loss loss;
-    bool lacks_mark; // of that loss
+    bool lacks_mark; // the parts have no RECORD_DAMAGE for `loss`
 };
 
 struct backup {
@@ -57,7 +57,7 @@ struct backup {
     struct error error;
 };
 
-// Appends a string without escapes.
+// Decodes a base64 JSON string, which must have no escapes, and appends the bytes.
 static bool read_base64(struct json_value value, struct buffer *out)
 {
     const char *text;
@@ -88,7 +88,8 @@ static bool read_text(struct json_value value, struct buffer *out)
     return true;
 }
 
-// The backup of an earlier release is whole only if its disk accepts writes.
+// A node of an earlier release sends only the records that are on its disk, so the backup is
+// complete only if that disk accepts writes.
 static bool check_disk_of_node(struct backup_source *source, struct error *error)
 {
     struct error trouble;
@@ -298,7 +299,7 @@ static bool copy_store(struct backup *backup)
     char path[BACKUP_PATH_SIZE], lock[BACKUP_PATH_SIZE];
     backup_path(backup->folder, BACKUP_CHAIN "/store.lock", lock);
     int entered = backup_enter(backup->folder, BACKUP_CHAIN, path);
-    // The copy keeps the schema, so that the release of its records can restore it.
+    // The copy keeps the schema, so that the release that wrote its records can restore it.
     const struct store_lmdb_options options = {.path = path, .schema = backup->source.schema};
     backup->store = store_lmdb_open(&options, &backup->error);
     backup_use_own_rights();
@@ -348,7 +349,8 @@ static bool write_document(struct backup *backup, struct buffer *out)
            backup_write(backup->folder, BACKUP_DOCUMENT, out, &backup->error);
 }
 
-// The store comes last but one: it is the only file that changes all the time.
+// The store is copied last, just before the document is written: it is the only file that changes
+// all the time.
 static bool write_backup(struct backup *backup, const struct config *config,
                          struct buffer *document)
 {

@@ -19,7 +19,8 @@ bool command_block_read(const char *text, struct command_block *block)
     return true;
 }
 
-// Takes the blocks of a list that are at the height. False with the error at a second one.
+// Sets block->hash from the list's block at block->height. Fails if two different blocks have that
+// height.
 static bool take_from(struct json_value list, struct command_block *block, struct error *error)
 {
     for (struct json_value row = json_first(list); json_exists(row); row = json_next(row)) {

@@ -37,7 +37,7 @@ int command_config(struct command_line *line)
 {
     struct config *config = &line->config;
     struct error error;
-    // What the first start in a browser will ask for is not missing.
+    // Settings that the setup in the browser will ask for are not reported as missing.
     bool is_read =
         (config_read_partly(line->argc, line->argv, config, &error) && setup_is_needed(config)) ||
         config_read(line->argc, line->argv, config, &error);

@@ -312,7 +312,7 @@ static bool add_argument(struct gathering *gathering, const char *word)
     }
     if (gathering->arguments_count == COMMAND_ARGUMENTS_MAX ||
         !synopsis_word(line, gathering->arguments_count, wanted, &is_optional)) {
-        plain_text_note(text_span_of(word), note); // a pasted dash makes a flag a word
+        plain_text_note(text_span_of(word), note); // a flag may have a pasted Unicode dash
         return refuse(line, "unexpected argument \"%.100s\"%s", word, note);
     }
     word = keep(line, word);
@@ -398,7 +398,7 @@ int command_line_read_config(struct command_line *line, int argc, const char *co
     }
     fprintf(stderr, "shoal: warning: an interrupted restore was undone; \"%s\" is as before it\n",
             line->config.data);
-    return command_line_read_config(line, argc, argv); // the data directory has a part of it
+    return command_line_read_config(line, argc, argv); // the undo may have changed settings
 }
 
 // EXIT_OK, or the status after an error, which has been reported.
@@ -450,7 +450,8 @@ bool command_line_has_service(void)
     return access(SERVICE_CONFIG, F_OK) == 0 || errno == EACCES;
 }
 
-// The command that reaches the system service, if there is one. Only root can read its files.
+// Prints the command that reaches the system service, if there is one. Only root can read its
+// files.
 static void advise_service(const struct command_line *line)
 {
     const char *name = line->command->name;

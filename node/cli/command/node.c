@@ -37,8 +37,8 @@ struct program {
     bool wants_restart;
 };
 
-// A second start beside a running node fails, but says nothing about that node. Nor does a failed
-// live upgrade.
+// Saves why the start failed, for `shoal status`. Nothing is saved if another node runs on this
+// data directory or a live upgrade has failed, because the running node is not affected.
 static void save_failure(const struct program *program, const char *reason)
 {
     char notice[SETUP_NOTICE_SIZE];
@@ -128,7 +128,8 @@ static void on_signal(void *context, enum net_signal which)
     }
 }
 
-// The next version has sockets and store: closing them here would end its connections.
+// Exits without cleaning up. The new process now owns the sockets and the store, and closing them
+// here would end its connections.
 static void on_replaced(void *context)
 {
     struct program *program = context;
@@ -191,7 +192,8 @@ static bool set_up(struct program *program, int *status)
     backup_upload_discard(line->config.data);
     if (!setup_is_needed(&line->config))
         return true;
-    // The page could neither save the answers nor leave its code for `shoal status`.
+    // Without a data directory, the setup page could neither save the answers nor leave its code
+    // for `shoal status`.
     if (!data_store_make_folder(line->config.data, &error)) {
         *status = fail_early(program, EXIT_FAILED, &error);
         return false;

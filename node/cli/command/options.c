@@ -1,4 +1,4 @@
-// Options of the commands with most of them.
+// The subcommands and the longer option lists of the commands in table.c.
 #include "node/cli/command/table.h"
 
 #define POOL_DAEMON_OPTIONS                                                                        \

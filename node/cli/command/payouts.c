@@ -56,7 +56,7 @@ static struct json *get_answer(struct payouts *payouts)
     return json;
 }
 
-// Scripts that load a plain file take each line on standard error for a flaw of the records.
+// Scripts that load a plain file treat each line on standard error as a defect in the records.
 static bool is_for_script(const struct payment_csv *file)
 {
     return file->csv.form == CSV_PLAIN && file->program == TAX_PROGRAM_NONE;
@@ -133,14 +133,14 @@ static bool read_page(struct payouts *payouts, enum coin *coin)
     return true;
 }
 
-// On standard error, because the file itself is usually redirected, and only one for
-// spreadsheets has notes.
+// Prints the notes to standard error, because the file is usually redirected, and only the formats
+// for spreadsheets contain notes.
 static void print_warnings(const struct payment_csv *file)
 {
     for (size_t i = 0; i < file->notes_count; i++)
         command_fail(EXIT_OK, "%s", file->notes[i].text);
     for (size_t i = 0; i < COINS_RECORDED_MAX; i++) {
-        if (file->unpriced[i] == 0 || file->program != TAX_PROGRAM_NONE) // which has a note
+        if (file->unpriced[i] == 0 || file->program != TAX_PROGRAM_NONE) // has its own note
             continue;
         const char *coin = file->labels[i];
         char advice[100] = "they are older than its first price";

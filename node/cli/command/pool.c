@@ -153,8 +153,8 @@ static bool set_keys(const struct command_line *line, struct pool *pool)
     return true;
 }
 
-// Sets the keys of the flags, and the others to their defaults. These depend on chain and version;
-// the versions before the newest have those of a pool file.
+// Sets the keys of the flags, and the others to their defaults. The defaults depend on chain and
+// version. Older protocol versions use the defaults of a pool file that omits the keys.
 static bool set_new_keys(const struct command_line *line, struct pool *pool)
 {
     pool_defaults(pool);
@@ -175,7 +175,7 @@ static bool set_new_keys(const struct command_line *line, struct pool *pool)
 }
 
 // Settings without a flag come from the environment, as for "shoal node": flags are visible to all
-// users, so a password belongs there.
+// users, so a password belongs in the environment.
 static bool read_anchor(const struct command_line *line, struct pool *pool, struct error *error)
 {
     struct error wrong;
@@ -260,7 +260,8 @@ static int refuse(const struct command_line *line, const struct pool_error *wron
     return command_fail(EXIT_MISUSED, "%s: %s", wrong->key, wrong->cause.text);
 }
 
-// What miners earn besides the pool's own coin cannot be changed later, and needs their addresses.
+// Explains the pool's merged mining, because it cannot be changed later, and miners must supply an
+// address for the second coin.
 static void advise_on_aux_chain(const struct pool *pool)
 {
     if (pool->aux_chain != NULL)
@@ -333,7 +334,7 @@ static int set_successor(const struct command_line *line, struct pool *pool)
     const char *aux_chain = command_line_value(line, "aux-chain");
     struct pool usual;
     pool_defaults_new(&usual, pool->chain);
-    if (pool->version == 1) // later versions have made their choice
+    if (pool->version == 1) // a later version keeps its aux_chain
         pool->aux_chain = aux_chain_usual(pool->chain);
     pool->version = usual.version;
     pool->grains_per_link = usual.grains_per_link;

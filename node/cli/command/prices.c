@@ -76,8 +76,9 @@ static bool is_name_of(struct text_span text, const struct chain_params *chain)
                                           (is_word(text, family) || is_word(text, real->coin)));
 }
 
-// Also "own" and "aux" as in the API, and the key of the auxiliary address in passwords. A coin's
-// own label comes first: a test network of an earlier pool shares the names of its real chain.
+// Finds a coin by its name. Also accepts "own" and "aux" as in the API, and the key of the
+// auxiliary address in passwords. A coin's own label comes first: a test network of an earlier pool
+// shares the names of its real chain.
 static bool find_coin(const struct command_chains *chains, struct text_span name, enum coin *coin)
 {
     const struct chain_params *aux = chains->of[COIN_AUX];
@@ -153,7 +154,8 @@ static bool refuse_coin(const struct command_chains *chains, struct text_span na
     return false;
 }
 
-// Dates have equals signs too, but begin with a digit; the name of a file can have one.
+// True if the value begins with COIN=. DATE=PRICE differs by its leading digit. The name of an
+// existing file never counts, even if it contains an equals sign.
 static bool has_coin(const char *given)
 {
     return strspn(given, LETTERS) > 0 &&

@@ -243,7 +243,8 @@ static bool is_negative(const struct command_line *line, struct json_value docum
     return command_line_has(line, "check") && fails_check(document);
 }
 
-// Appends a view of show.h on another document, so that one command covers a subject.
+// Fetches a second document and prints one part of it (`view`, see show.h), so that one command
+// covers a whole subject.
 static void print_view(const struct command_line *line, struct node_client *client,
                        const char *document, const char *view)
 {

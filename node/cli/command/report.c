@@ -28,7 +28,8 @@ static int print_document(const struct command_line *line, struct error *error)
     return status;
 }
 
-// Standard error gets no reason: it is private, and `docker exec -t` joins both outputs.
+// If the node gives no report, the reason is not printed to standard error. It may be private, and
+// `docker exec -t` would merge it into the report.
 int command_report(struct command_line *line)
 {
     char notice[SETUP_NOTICE_SIZE];

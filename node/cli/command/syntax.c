@@ -46,7 +46,8 @@ const char *command_group_begins(const struct command *commands, const struct co
                                                                       : NULL;
 }
 
-// "shoal pool new" chooses newer values for these than those of a file that omits them.
+// For these keys, the default of "shoal pool new" differs from the default of a pool file that
+// omits them.
 static const char *new_pool_default(const struct pool_key_info *info)
 {
     static const char *const defaults[][2] = {

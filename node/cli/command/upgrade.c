@@ -1,5 +1,5 @@
 // `shoal upgrade`: the running node starts the installed version, which takes over from it. The
-// command waits for the result, first at the one, then at the other.
+// command polls for the result, first from the old process and then from the new one.
 #include <poll.h>
 #include <stdio.h>
 #include <string.h>
@@ -8,7 +8,7 @@
 
 #define LOOK_MS   100
 #define TRIES_MAX 100 // without an answer, while the node changes
-// A node ends its attempt on a full disk within this many looks, unless it is of an earlier
+// A node ends its attempt on a full disk within this many polls, unless it is of an earlier
 // release.
 #define FULL_LOOKS_MAX 10
 
@@ -33,8 +33,8 @@ static bool has_disk_trouble(struct json_value status, struct error *trouble)
     return get_text(json_get(status, "store"), "problem", trouble->text, sizeof(trouble->text));
 }
 
-// An earlier release waits for space, and a package manager would wait with it. Returns
-// EXIT_FAILED, or -1 to wait on.
+// Gives up if the disk stays full. A node of an earlier release keeps waiting for space, which
+// would block a package manager. Returns EXIT_FAILED, or -1 to keep waiting.
 static int watch_disk(struct json_value status, int *full_looks)
 {
     struct error trouble;
@@ -96,8 +96,8 @@ int command_upgrade(struct command_line *line)
     struct json *json = get(line, "status", &client, &error);
     if (json == NULL)
         status = command_fail_unreached(line, error.text);
-    // Earlier releases do not refuse this themselves. It precedes EXIT_UNREACHED, after which an
-    // installer restarts the node, and the records in its memory are lost.
+    // Earlier releases do not refuse an upgrade with a failing disk themselves. Check that first:
+    // after EXIT_UNREACHED an installer restarts the node, which loses its unsaved records.
     else if (has_disk_trouble(json_root(json), &error))
         status = command_fail(EXIT_FAILED,
                               "not upgraded, the running version continues: %s; afterwards run "

@@ -64,7 +64,8 @@ static int print_scope(const struct command_line *line, struct node_client *clie
     struct error error;
     node_client_request(client, "work_scope");
     struct json *json = get_answer(client, &error);
-    // An older node gives the status of an older command, on which docs/site/load.sh relies.
+    // If the node is too old, exit with EXIT_MISUSED, as an older `shoal` does for the unknown
+    // flag. docs/site/load.sh relies on that status.
     if (json == NULL)
         return command_fail(error.code == ERROR_UNKNOWN_COMMAND ? EXIT_MISUSED : EXIT_FAILED, "%s",
                             error.text);

@@ -44,7 +44,8 @@ static void show_best_share(struct json_value document, struct show_out *out)
               part > 0 ? block : "");
 }
 
-// An average that no block pays is left out: the explanation says that a lot decides.
+// Shows an amount only if the next block really pays this address. An average would mislead if a
+// draw decides the payout, which the explanation then says.
 static void show_owed(struct json_value document, struct show_out *out)
 {
     struct json_value window = json_get(document, "window");
@@ -77,7 +78,8 @@ static void show_solo(struct json_value solo, struct show_out *out)
                   show_get_amount(solo, "aux_value_sats", &aux_out).value);
 }
 
-// The hashrate of the earnings is that of an hour, which outlasts the last connection.
+// Shows nothing if the address has stopped mining. Earnings are based on the last hour's hashrate,
+// which stays above zero after the last connection has closed.
 static void show_earnings(struct json_value document, struct show_out *out)
 {
     struct json_value earnings = json_get(document, "earnings"), solo = json_get(earnings, "solo");

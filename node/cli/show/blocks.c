@@ -161,7 +161,7 @@ void show_blocks(struct json_value document, struct show_out *out)
     show_lost(document, true, &whole);
 }
 
-// The addresses of the other chain beside that of a payee.
+// Adds a cell with the payee's addresses on the other chain.
 static void add_beside(struct text_table *table, struct json_value row,
                        const struct show_rows *rows)
 {

@@ -46,7 +46,7 @@ static void format_number(enum column_unit unit, const struct cell *cell, char t
         snprintf(text, TEXT_SIZE, "%.2f", number);
 }
 
-// Returns the cell, for its number.
+// Formats a member into `text`. Returns its cell, whose number the caller needs for sorting.
 static struct cell format_member(const struct column *column, struct json_value row, int64_t now,
                                  char text[TEXT_SIZE])
 {

@@ -48,7 +48,7 @@ struct text_table *show_list_table(const struct schema *schema, const struct sho
                                    const struct show_rows *rows);
 
 // Writes a line for each column with a head, also in nested objects, but not in lists. `skipped`
-// has the names of members that a sentence shows, separated by spaces.
+// has the names of members that the caller has already shown, separated by spaces.
 void show_fields(const struct schema *schema, struct json_value document, const char *skipped,
                  struct show_out *out);
 

@@ -153,7 +153,7 @@ static void add_worker_name(struct text_table *table, struct json_value row,
     text_table_add(table, name.value[0] == '\0' ? "(no name)" : name.value);
 }
 
-// The released states of the document have no words for these two cases.
+// Adds the states "waiting" and "slow", which the API's member "state" does not have.
 static void add_worker_state(struct text_table *table, struct json_value row,
                              const struct show_rows *rows)
 {
@@ -167,7 +167,7 @@ static void add_worker_state(struct text_table *table, struct json_value row,
         text_table_add(table, state.value);
 }
 
-// The ten-minute average outlasts a connection.
+// Shows "-" without a connection, although the ten-minute average is still above zero.
 static void add_current_hashrate(struct text_table *table, struct json_value row,
                                  const struct show_rows *rows)
 {

@@ -91,7 +91,7 @@ void show_peers(struct json_value document, struct show_out *out)
     show_bans(document, out);
 }
 
-// Other owners copy it into their key `lender`, so it is whole and alone in its line.
+// Other owners copy the id into their setting `lender`, so it is whole and alone in its line.
 static void show_node_id(struct json_value document, struct show_out *out)
 {
     struct show_text id = show_get_text(json_get(document, "own"), "node_id");

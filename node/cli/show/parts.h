@@ -67,7 +67,8 @@ struct show_rows show_rows(struct json_value document, const char *name);
 void show_add_number(struct text_table *table, int64_t number);
 // Cells of several layouts: the address or script, the accepted shares, and "pool" or "solo 20 %".
 show_cell_add show_add_payee, show_add_accepted, show_add_mode;
-// True if any entry of the array mines solo. Only then do tables show the mode column.
+// True if any entry of the array mines solo or for a fall-back pool. Only then do tables show the
+// mode column.
 bool show_has_mode(struct json_value array);
 
 // Writes "label   text", escaped for terminals and wrapped to their width.

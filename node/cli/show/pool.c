@@ -29,7 +29,7 @@ static void add_daemons(struct show_list *list, const struct show_rows *rows)
         show_list_add(list, v, rows);
 }
 
-// Not in the table, which would cut them off.
+// Problems get their own lines, because the table would cut them off.
 static void show_daemon_problems(struct json_value daemons, struct show_out *out)
 {
     for (struct json_value v = json_first(daemons); json_exists(v); v = json_next(v)) {

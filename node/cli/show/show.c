@@ -22,7 +22,8 @@ struct show_coins show_coins(struct json_value status)
 static const struct {
     const char *name;
     void (*show)(struct json_value document, struct show_out *out);
-    // Members with a head that get no line of their own. NULL: none gets one.
+    // After `show`, show_fields prints a line for each member with a heading, except those named
+    // here. NULL: show_fields is not called.
     const char *skipped;
 } shows[] = {
     {"overview", show_overview, NULL},

@@ -27,8 +27,8 @@ struct show_coins show_coins(struct json_value status);
 
 // False if the document is unknown or has no text form. The name "overview" shows the document
 // "status" without verdict, version, ids, URLs and storage, for small screens. The names "refused",
-// "reachability" and "sync" show parts of "miners", "dht" and "chain". So do "block_head",
-// "block_outputs" and "breakdown_head" of their documents.
+// "reachability" and "sync" show parts of "miners", "dht" and "chain". The names "block_head" and
+// "block_outputs" show parts of "block", and "breakdown_head" a part of "breakdown".
 bool show_document(const char *name, struct json_value document, struct show_out *out);
 
 // The lists of some documents as sortable tables, in the document's order.

@@ -8,7 +8,8 @@
 #include "node/base/text/calendar.h"
 #include "node/base/text/units.h"
 
-// A small miner may take days to meet a pool's difficulty. Earlier releases do not report that.
+// A small miner may take days to meet a pool's difficulty. Earlier releases do not report the
+// difficulty.
 static void show_unanswered_pool(struct json_value pool, struct show_out *out)
 {
     double difficulty = show_get_double(pool, "difficulty");
@@ -139,7 +140,8 @@ static void show_rare_payments(struct json_value document, double hashrate, stru
         show_line(out, "", "%s: one in %s on average", out->aux_name, show_average(aux_s).value);
 }
 
-// The daily income of the hashrate that works here, or without any miners, of the document's.
+// Shows the daily income of the hashrate that works here. Without any miners, it uses the reference
+// hashrate in the member "income".
 static void show_earnings(struct json_value document, struct show_out *out)
 {
     struct json_value income = json_get(document, "income"),

@@ -249,10 +249,11 @@ static void add_overview(struct drawing *drawing)
         .text = &text, .width = drawing->top->columns, .has_colours = drawing->top->has_colours};
     buffer_init(&text, FRAME_MAX);
     if (json_is_object(root_of(drawing->top, STATUS)) && !error_is_set(&drawing->top->problem))
-        show_verdict(root_of(drawing->top, STATUS), &out); // an old one could say that all is well
+        show_verdict(root_of(drawing->top, STATUS), &out); // a stale verdict could hide a problem
     add_lines(drawing, &text, 0);
     buffer_reset(&text);
-    // The details yield to the first rows of the miners' table; the verdict does not.
+    // The details are cut to leave room for the first rows of the miners' table. The verdict is
+    // not.
     size_t reserved = drawing->rows_left < MINER_ROWS_MIN ? 0 : MINER_ROWS_MIN;
     drawing->rows_left -= reserved;
     add_rates(drawing);

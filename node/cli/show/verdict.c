@@ -92,7 +92,8 @@ static void show_earlier_release(struct json_value status, struct show_out *out)
         show_alert(json_get(status, "aux_borrowing"), SHOW_WARNING, out);
 }
 
-// These are no alerts during a start, but they say what the start is waiting for.
+// Problems with headers or seeds raise no alert during a start. They are shown as notes, because
+// they say what the start is waiting for.
 static void show_delay(struct json_value status, struct show_out *out)
 {
     struct json_value banner = json_get(status, "banner");
@@ -119,7 +120,7 @@ static void show_alerts(struct json_value status, struct show_out *out)
     }
 }
 
-// In place of the dashboard's buttons.
+// Prints the links and hints that replace the dashboard's buttons for a checklist step.
 static void show_step_action(struct json_value status, struct json_value step, struct show_out *out)
 {
     struct json_value code = json_get(step, "code"), state = json_get(step, "state");
