@@ -11,10 +11,12 @@
 #include "node/coin/chain_names.h"
 
 #define SHORTEST_ADDRESS 25 // in characters
-#define ADDRESS_LONG     70 // above any address that can be paid, below a cut key after a prefix
-#define KEY_SIZE         32
-#define KEY_TEXT_MIN     51 // length of a private key in base58, in characters
-#define KEY_TEXT_MAX     52
+// Longer than any payable address, but shorter than an extended key that follows a prefix and was
+// truncated to fit the buffer.
+#define ADDRESS_LONG 70
+#define KEY_SIZE     32
+#define KEY_TEXT_MIN 51 // length of a private key in base58, in characters
+#define KEY_TEXT_MAX 52
 
 static bool begins_with(const char *text, size_t size, const char *word)
 {
@@ -35,8 +37,9 @@ static size_t word_size(const char *text, size_t size)
     return word;
 }
 
-// Length of "bitcoin:", "stratum+tcp://" and similar. The scheme stays where it is the prefix of a
-// CashAddr, right or wrong, and in URIs of other coins, which makes the address invalid.
+// The length of a scheme to skip, such as "bitcoin:" or "stratum+tcp://". Returns 0 for the prefix
+// of a CashAddr, of this chain or another, because it is part of the address. Also returns 0 for
+// the URI scheme of another coin, which then makes the address invalid.
 static size_t scheme_size(const struct chain_params *params, const char *text, size_t size)
 {
     const struct chain_params *coin;

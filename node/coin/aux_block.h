@@ -12,7 +12,8 @@
 #include "node/coin/header.h"
 
 #define AUX_BRANCH_MAX 14
-// In the version of a block with an AuxPoW (Dogecoin Core, src/primitives/pureheader.h).
+// This bit is set in the version of a block with an AuxPoW (Dogecoin Core,
+// src/primitives/pureheader.h).
 #define AUX_VERSION_AUXPOW 0x100u
 
 // The fields of an auxiliary block that a share carries. The payout list completes the block.
@@ -30,7 +31,7 @@ bool aux_work_equal(const struct aux_work *a, const struct aux_work *b);
 // Appends the coinbase of the auxiliary block and makes its header.
 void aux_block_make(const struct aux_work *aux, const struct coinbase_output *outputs,
                     size_t outputs_count, struct buffer *coinbase, uint8_t header[HEADER_SIZE]);
-// The same for a block that pays only this script and does not name the pool.
+// Like aux_block_make, for a block that pays only this script and does not name the pool.
 void aux_block_make_solo(const struct aux_work *aux, const struct script *script,
                          struct buffer *coinbase, uint8_t header[HEADER_SIZE]);
 // Writes the commitment that goes into the scriptSig of the parent's coinbase.

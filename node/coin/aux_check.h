@@ -12,7 +12,7 @@
 // Returns NULL if header, AuxPoW and merkle root are valid, else what is wrong. `pow` is the proof
 // of work of the parent's header. Values and scripts are left to the daemon.
 const char *aux_block_fault(const uint8_t *block, size_t size, const struct hash256 *pow);
-// The same for header and AuxPoW alone; the transactions may be missing.
+// Like aux_block_fault, for header and AuxPoW alone; the transactions may be missing.
 const char *aux_pow_fault(const uint8_t *block, size_t size, const struct hash256 *pow);
 // Reads an AuxPoW and returns the header of its parent; NULL if it is malformed.
 const uint8_t *aux_pow_read(struct reader *reader);

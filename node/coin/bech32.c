@@ -74,7 +74,7 @@ size_t bech32m_find_end(const char *prefix, const uint8_t *values, size_t count)
     return end;
 }
 
-// Reads values including the checksum at the end; *state is the state of the code.
+// Reads values including the checksum at the end; *state is the running checksum.
 static bool read_values(const char *text, size_t size, uint8_t *values, uint32_t *state)
 {
     for (size_t i = 0; i < size; i++) {

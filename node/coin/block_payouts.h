@@ -17,9 +17,12 @@ size_t block_payouts_read(const uint8_t *block, size_t size, bool is_aux,
 
 struct solo_payout {
     struct coinbase_output output;
-    struct script miner; // its payout script; an auxiliary block has it in its AuxPoW
+    // The finder's script on the pool's own chain. For an auxiliary block, it is read from the
+    // parent's coinbase in the AuxPoW.
+    struct script miner;
 };
-// The same for a solo block. False for any other block, and for one that pays no address.
+// Like block_payouts_read, for a solo block. False for any other block, and for one that pays no
+// address.
 bool block_payouts_read_solo(const uint8_t *block, size_t size, bool is_aux,
                              struct solo_payout *solo);
 

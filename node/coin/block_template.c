@@ -67,7 +67,7 @@ static enum template_result keep_marked(struct template_parse *parse, const bool
 {
     struct block_template *made = parse->made;
     struct template_txs *txs = &made->memory->txs;
-    assert(parse->params->fast_time == 0); // those chains have sorted transactions
+    assert(parse->params->fast_time == 0); // chains with fast blocks use keep_all_or_none
     uint64_t subsidy = chain_subsidy(parse->params, PACE_USUAL, made->height);
     made->txs = txs->txs;
     for (size_t i = 0; i < txs->count; i++) {
@@ -112,7 +112,8 @@ static enum template_result read_txs(struct template_parse *parse)
     return result;
 }
 
-// The size of a block with the largest coinbase and this many other transactions, without those.
+// The size of a block's header, transaction count and largest possible coinbase. txs_count excludes
+// the coinbase.
 static uint64_t frame_size(const struct coinbase_needs *needs, uint64_t txs_count)
 {
     return HEADER_SIZE + varint_size(txs_count + 1) + needs->weight / WITNESS_SCALE;
@@ -129,7 +130,8 @@ static enum template_result subtract_fee(struct json_value entry, uint64_t *valu
     return TEMPLATE_OK;
 }
 
-// Leaves the subsidy by the daemon's own rules, which may not be the pool's.
+// Subtracts all fees from *value. What remains is the subsidy by the daemon's own rules, which may
+// differ from the pool's.
 static enum template_result subtract_fees(struct json_value list, uint64_t *value)
 {
     if (json_is_object(list))

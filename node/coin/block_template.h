@@ -41,7 +41,7 @@ struct block_template {
     char longpoll_id[256]; // empty if the daemon sends none or a longer one
     const uint8_t *mweb;   // Litecoin's extension block; NULL if none
     size_t mweb_size;
-    bool is_provisional; // made by this node, until that of the daemon arrives
+    bool is_provisional; // made by this node, until the daemon's template arrives
     // Node id of the peer that lent it; else zero. A borrowed template has no `txs` and no `mweb`.
     struct hash256 lender;
     // For a borrowed template: how many loans this process had lost when it arrived. Blocks of jobs
@@ -77,8 +77,8 @@ struct coinbase_needs {
 // Sorted transactions (has_sorted_txs) are all kept, or all dropped if the block would exceed the
 // template's sizelimit, LIMIT_TEMPLATE_BLOCK_SIZE or LIMIT_TEMPLATE_TXS. Their fees are subtracted.
 //
-// On a chain with fast blocks, only the header of prev determines the subsidy. The caller compares
-// the value with it.
+// On a chain with fast blocks, only the header of prev determines the subsidy. There, the caller
+// must compare coinbase_value with the subsidy.
 //
 // Merkle branch and witness commitment are computed for the kept transactions. If none was dropped,
 // default_witness_commitment must be equal. has_witness is set if the segwit rule is active and the
@@ -119,8 +119,9 @@ void block_template_encode(const struct block_template *block_template, struct b
 struct block_template *block_template_decode(const uint8_t *bytes, size_t size,
                                              const struct hash256 *lender);
 bool block_template_is_borrowed(const struct block_template *block_template); // NULL: false
-// Turns a new template of block_template_new_empty into that of a node without daemon and lender.
-// It counts as borrowed, with a `lender` that is the id of no node, and is not provisional.
+// Marks a new template from block_template_new_empty as the empty block that a node mines if it has
+// neither a daemon nor a lender. It counts as borrowed, with a `lender` that is the id of no node,
+// and is not provisional.
 void block_template_mark_empty_block(struct block_template *block_template);
 bool block_template_is_empty_block(const struct block_template *block_template); // NULL: false
 // True if it is borrowed, and only its lender can complete its blocks.

@@ -20,7 +20,8 @@ struct template_memory {
 
 // A template without values, with its memory and one reference.
 struct block_template *block_template_new(void);
-// Call once the transactions are chosen. The subsidy is read in every turn of the event loop.
+// Call once the transactions are chosen. The sum is cached, because block_template_subsidy is
+// called in every turn of the event loop.
 void block_template_sum_fees(struct block_template *made);
 
 struct template_parse {

@@ -27,7 +27,8 @@ static size_t skip_text(struct template_sieve *sieve, const char *text, size_t s
     return at < size ? at + 1 : size;
 }
 
-// The bytes are all inside one member, or all outside.
+// Appends bytes to the body, or drops the current member of the result if it has become too long.
+// The bytes must lie wholly inside one member, or wholly outside.
 static void copy(struct template_sieve *sieve, const char *text, size_t size, struct buffer *body)
 {
     if (sieve->depth >= MEMBER_DEPTH &&
@@ -46,7 +47,8 @@ static void extend_pair(struct template_sieve *sieve, const char *text, size_t s
     sieve->pair_size += taken;
 }
 
-// A pair that is not cut has too few digits for an overflow.
+// If the current pair is "fee":N, adds N to the sum. N cannot overflow, because a pair that fits
+// into the buffer has too few digits.
 static void add_fee(struct template_sieve *sieve)
 {
     size_t at = strlen(FEE_NAME), size = sieve->pair_size;

@@ -8,9 +8,9 @@
 #define CHECKSUM_SIZE 8
 #define VALUES_MIN    (2 + CHECKSUM_SIZE) // two values hold the version byte
 #define VALUES_MAX    ((CASHADDR_PAYLOAD_MAX * 8 + 4) / 5 + CHECKSUM_SIZE)
-#define VALID_STATE   1 // of the code after a whole address
+#define VALID_STATE   1 // the state of the checksum after a whole valid address
 
-// One step of the code of 40 bits, without branches like that of bech32.
+// One step of the 40-bit BCH checksum. It avoids branches, as in bech32.c.
 static inline uint64_t polymod_step(uint64_t state, uint8_t value)
 {
     uint64_t top = state >> 35;

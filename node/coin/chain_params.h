@@ -41,7 +41,8 @@ struct asert_schedule {
 
 #define FORK_BLOCKS_MAX 3
 
-// The first block of a chain that another coin with the same older blocks does not have.
+// The first block after a fork: this chain has it, and the other coin, which shares all older
+// blocks, does not.
 struct fork_block {
     uint32_t height;
     const char *id;         // in hex as daemons show it; NULL: no further fork
@@ -83,7 +84,8 @@ struct chain_params {
     uint32_t anchor_height_min; // bits_rule and the last fork block hold from here on
     uint16_t usual_outputs;     // "outputs" of new pools; 0: the default of a pool file
     uint8_t p2pkh_version;
-    // Encoding uses the first. A different second one is Bitcoin's: see address_is_old_form.
+    // Addresses are encoded with the first version byte. If the second differs, it is Bitcoin's:
+    // see address_is_old_form.
     uint8_t p2sh_versions[2];
     uint8_t secret_version; // version byte of private keys (WIF), which are never logged
     // NULL: the chain has no segwit. Only P2PKH and P2SH are paid, and blocks have no witness data.
@@ -117,7 +119,9 @@ struct chain_params {
     // If set, version numbers apply only to daemons whose "subversion" has this prefix. The setup
     // also uses it as a hint at the coin, never as proof.
     const char *daemon_subversion;
-    const char *other_subversion;  // the same hint for a daemon with other version numbers
+    // Prefix of another daemon for this coin, with its own version numbers. It serves only as a
+    // hint at the coin.
+    const char *other_subversion;
     bool daemon_version_has_build; // two more digits follow the release: 29000000 is 29.0.0
     // Each release stops at the coin's next upgrade: all calls then fail with error -100
     bool daemon_expires;
@@ -149,7 +153,7 @@ bool chain_allows_empty_blocks(const struct chain_params *params);
 bool chain_has_cheap_blocks(const struct chain_params *params);
 // False if the chain pays only P2PKH and P2SH, and its blocks have no witness data.
 bool chain_has_segwit(const struct chain_params *params);
-// True if its script hashes have an old form beside the present one.
+// True if the chain's P2SH addresses also have an old form, with Bitcoin's version byte.
 bool chain_has_old_form(const struct chain_params *params);
 // subsidy(height) of protocol section 0, in satoshi.
 uint64_t chain_subsidy(const struct chain_params *params, struct pace pace, int64_t height);

@@ -243,8 +243,8 @@ void ellswift_decode(const struct ellswift *encoded, struct curve_x *x)
     field_to_bytes(decode(u, t), x->bytes);
 }
 
-// The values v and s of XSwiftEC_inv for cases 2, 3, 6 and 7. The root r has no use with the sign
-// of cases 3 and 7 if it is 0.
+// The values v and s of XSwiftEC_inv for cases 2, 3, 6 and 7. Cases 3 and 7 (is_odd) fail if the
+// root r is 0.
 static bool find_by_root(struct u256 x, struct u256 u, bool is_odd, struct u256 *v, struct u256 *s)
 {
     struct u256 r;
@@ -260,7 +260,7 @@ static bool find_by_root(struct u256 x, struct u256 u, bool is_odd, struct u256 
     return true;
 }
 
-// The same for cases 0, 1, 4 and 5.
+// Computes v and s for cases 0, 1, 4 and 5.
 static bool find_directly(struct u256 x, struct u256 u, struct u256 *v, struct u256 *s)
 {
     struct u256 sum = field_add(u, x);

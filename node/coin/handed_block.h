@@ -22,8 +22,8 @@ struct handed_block {
 // False if the bytes are malformed. It checks neither the proof of work nor the coinbase's content.
 bool handed_block_decode(const uint8_t *bytes, size_t size, enum coin coin,
                          struct handed_block *block);
-// The same for a whole block of the pool's own coin. False unless its merkle root is that of its
-// coinbase alone.
+// Like handed_block_decode, for a complete empty block of the pool's own coin. False unless its
+// merkle root is that of its coinbase alone.
 bool handed_block_decode_empty(const uint8_t *bytes, size_t size, struct handed_block *block);
 // Appends the whole block; false if it does not fit.
 bool handed_block_complete(const struct handed_block *block,

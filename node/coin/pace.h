@@ -26,6 +26,7 @@ struct pace {
 bool pace_is_fast(struct pace pace, int64_t height);
 // k: the number of blocks that share a level with the block at this height, itself included.
 uint32_t pace_blocks_per_level(struct pace pace, int64_t height);
+// The chain's nominal time at this height, in ticks. A level has TICKS_PER_LEVEL ticks.
 int64_t pace_ticks(struct pace pace, int64_t height);
 struct level pace_level(struct pace pace, int64_t height);
 // The lowest and the highest height of a level.

@@ -18,7 +18,7 @@ static const char *const other_coins[] = {
     "XRP",      "BNB", "eCash",  "XEC", "Bitcoin SV", "BSV", "Bitcoin Gold", "BTG"};
 // These are also ordinary words, and count only before a currency.
 static const char *const other_tickers[] = {"ADA", "DASH", "DOT", "ETC", "KAS", "SOL", "TRX"};
-// Exchanges quote in these as in a currency, but they are none for taxes.
+// Exchanges quote prices in these coins, but they do not count as currencies for taxes.
 static const char *const stablecoins[] = {"USDT", "USDC", "BUSD"};
 // These firms, and sites such as bitcoin.de, publish the prices of other coins, too.
 static const char *const firms[] = {"Bitcoin Suisse", "BTC Direct", "BTC Echo", "BTC Markets",
@@ -43,7 +43,7 @@ struct mentions {
     const char *currencies[2];
 };
 
-// Such as litecoin-regtest and litecoin.
+// True for two networks of one coin, such as litecoin-regtest and litecoin.
 static bool is_of_one_family(const struct chain_params *a, const struct chain_params *b)
 {
     const size_t size = strcspn(a->name, "-");
@@ -51,7 +51,8 @@ static bool is_of_one_family(const struct chain_params *a, const struct chain_pa
            chain_params_is_aux(a) == chain_params_is_aux(b);
 }
 
-// A test network stands for the real chain in its name, or else for any that is mined like it.
+// True if `chain` uses the prices of the main network `real`. A test network uses those of the
+// chain in its name, or else those of any chain that is mined in the same way.
 static bool stands_for(const struct chain_params *chain, const struct chain_params *real)
 {
     for (unsigned number = 0; number < COINS_RECORDED_MAX; number++) {
@@ -201,8 +202,9 @@ static char *copy_of(struct text_span span)
     return memcpy(memory_new(span.size + 1, 1), span.at, span.size);
 }
 
-// Any column can show that the table is about another coin, except a further price, which may be
-// quoted in one: price_btc. Only the chosen price tells the currency: volumes are often in dollars.
+// Any column can show that the table is about another coin, except an additional price column,
+// which may be quoted in another coin (price_btc). Only the chosen price tells the currency:
+// volumes are often in dollars.
 static void find_in_heading(const struct coin_names *names, const char *line,
                             const struct price_heading *heading, struct mentions *found)
 {

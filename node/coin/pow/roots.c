@@ -15,10 +15,11 @@ const struct roots_engine *roots_find_engine(size_t count)
     return NULL;
 }
 
-// The blocks that a message still needs, with its padding. Those inside the middle are not copied.
+// The 64-byte blocks of one message that remain to be hashed, including its padding. Blocks that
+// lie wholly inside the message's `middle` are read in place (`direct`); the others are copied.
 struct lane {
     size_t count;
-    size_t direct_count; // they follow the first block
+    size_t direct_count; // the direct blocks follow the first copied block
     const uint8_t *direct;
     uint8_t copied[4 * 64];
 };
@@ -55,7 +56,7 @@ static void fill_lane(struct lane *lane, const struct roots_message *message)
     lane->count = blocks + lane->direct_count;
 }
 
-// A lane that has ended gets any block.
+// Past the end of a lane's message, returns an arbitrary block, whose result is ignored.
 static const uint8_t *block_of(const struct lane *lane, size_t index)
 {
     if (index == 0 || index >= lane->count)

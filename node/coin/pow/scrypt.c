@@ -52,7 +52,9 @@ struct scrypt_memory *scrypt_memory_new(void)
     // The selected engine has the most lanes of all that run on this processor.
     size_t table_size = scrypt_lanes() * SCRYPT_TABLE_ENTRIES * SCRYPT_BLOCK_SIZE;
     void *memory = aligned_alloc(SCRYPT_ALIGNMENT, sizeof(struct scrypt_memory) + table_size);
-    assert(memory != NULL); // as in node/base/memory.h, which aligns less
+    // A lack of memory is fatal, as in node/base/memory.h, whose allocations are not aligned enough
+    // for this use.
+    assert(memory != NULL);
     return memory;
 }
 

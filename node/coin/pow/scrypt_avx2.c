@@ -1,5 +1,6 @@
-// Eight lanes in 256-bit vectors. Compiled with -mavx2; runs only where cpu_features() has
-// CPU_AVX2.
+// Scrypt with AVX2. A 256-bit vector holds words of two hashes (WIDTH 2). scrypt_vector.h
+// interleaves four such vectors, so the engine computes eight hashes (lanes) at once. Compiled with
+// -mavx2; runs only where cpu_features() has CPU_AVX2.
 
 #include <immintrin.h>
 #include "node/coin/pow/cpu.h"

@@ -1,5 +1,6 @@
-// Sixteen lanes in 512-bit vectors. Compiled with -mavx512f; runs only where cpu_features() has
-// CPU_AVX512F.
+// Scrypt with AVX-512. A 512-bit vector holds words of four hashes (WIDTH 4). scrypt_vector.h
+// interleaves four such vectors, so the engine computes sixteen hashes (lanes) at once. Compiled
+// with -mavx512f; runs only where cpu_features() has CPU_AVX512F.
 
 #include <immintrin.h>
 #include "node/coin/pow/cpu.h"

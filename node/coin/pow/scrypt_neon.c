@@ -1,4 +1,6 @@
-// Four lanes in 128-bit vectors, which every 64-bit ARM processor has.
+// Scrypt with NEON, which every 64-bit ARM processor has. A 128-bit vector holds words of one hash
+// (WIDTH 1). scrypt_vector.h interleaves four such vectors, so the engine computes four hashes
+// (lanes) at once.
 #include "node/coin/pow/cpu.h"
 
 #include <arm_neon.h>
@@ -7,7 +9,8 @@
 #define WIDTH  1
 #define ADD    vaddq_u32
 #define XOR    veorq_u32
-// The three permutations are rotations by the number of words in their lowest two bits.
+// All three permutations in use rotate the four words. The lowest two bits of `order` say by how
+// many words.
 #define SHUFFLE(x, order)    vextq_u32((x), (x), (order) % 4)
 #define ROTATE_LEFT(x, bits) vsriq_n_u32(vshlq_n_u32((x), (bits)), (x), 32 - (bits))
 

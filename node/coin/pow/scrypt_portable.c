@@ -1,5 +1,6 @@
-// One lane in general registers. Used without vector support, and for a single hash: Salsa20/8 is
-// one long chain of additions, rotations and exclusive ors, which are fastest here.
+// Scrypt for one hash at a time, in general-purpose registers. Used without vector support, and for
+// a single hash: Salsa20/8 is one long chain of additions, rotations and exclusive ors, which are
+// fastest here.
 #include "node/coin/pow/cpu.h"
 
 #include "node/base/bytes.h"

@@ -1,4 +1,6 @@
-// Four lanes in 128-bit vectors, which every x86-64 processor has.
+// Scrypt with SSE2, which every x86-64 processor has. A 128-bit vector holds words of one hash
+// (WIDTH 1). scrypt_vector.h interleaves four such vectors, so the engine computes four hashes
+// (lanes) at once.
 #include "node/coin/pow/cpu.h"
 
 #include <immintrin.h>
