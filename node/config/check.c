@@ -120,8 +120,8 @@ static bool has_cut_password(const struct url *url)
 bool config_read_daemon(char url[CONFIG_TEXT_SIZE], struct error *wrong)
 {
     const struct url typed = url_split(url);
-    // Home servers show the RPC address with the last two. Any other scheme may be a mistyped
-    // https, and http would expose the password.
+    // Home servers show the RPC address with the scheme btcrpc or btcstandup. Any other scheme may
+    // be a mistyped https, and http would expose the password.
     if (typed.has_scheme && !url_is_http(&typed) && !url_part_is(typed.scheme, "btcrpc") &&
         !url_part_is(typed.scheme, "btcstandup"))
         return error_set(wrong, "%s",

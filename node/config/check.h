@@ -22,7 +22,7 @@ void config_complete_address(char address[CONFIG_TEXT_SIZE]);
 // These return false with the reason, without the value: "has no host".
 // "0.0.0.0:3333", "[::]:3333", "unix:/path".
 bool config_check_address(const char *value, struct error *wrong);
-// The same for addresses that other machines reach: no Unix socket, no port 0.
+// Like config_check_address, for addresses that other machines reach: no Unix socket, no port 0.
 bool config_check_socket(const char *value, struct error *wrong);
 // "203.0.113.5", "[2001:db8::1]", or one of these with a port.
 bool config_check_public(const char *value, struct error *wrong);
@@ -53,8 +53,8 @@ bool config_read_seed(char text[CONFIG_TEXT_SIZE], struct error *wrong);
 bool config_read_seeds(const char *text, struct config_list *seeds, struct error *wrong);
 // Appends a valid seed. False if the list has it already, in any case of letters, or is full.
 bool config_add_seed(struct config_list *seeds, const char *seed);
-// Appends the node ids in a text as lower-case hex, each once. An invitation in it stands for its
-// maker. False with a reason that does not repeat the text.
+// Appends the node ids in a text as lower-case hex, each once. An invitation in it stands for the
+// node that created it. False with a reason that does not repeat the text.
 bool config_read_lenders(const char *text, struct config_list *lenders, struct error *wrong);
 
 // HOST:PORT or HOST:PORT/KEY: a bootstrap node and its DHT key.

@@ -93,8 +93,9 @@ static bool set_row(struct config_reader *reader, const struct config_row *row, 
 {
     char note[PLAIN_TEXT_NOTE_SIZE], shown[128] = "the value";
     struct error wrong;
-    // As a path, this password would be in the log and in the public list of the daemons' errors.
-    // Released versions start with it beside a user and password, so it is only ignored.
+    // The value is the content of a cookie file, and thus a password. Used as a path, it would
+    // appear in the log and in the public list of the daemons' errors. It is ignored rather than
+    // refused, because released versions start with it if a user and password are set too.
     if (row->kind == CONFIG_PATH && strncmp(value, COOKIE_USER, sizeof(COOKIE_USER) - 1) == 0) {
         config_reader_warn(reader,
                            "%s: the value (%s) is ignored, because it is the content of a cookie "
@@ -108,7 +109,8 @@ static bool set_row(struct config_reader *reader, const struct config_row *row, 
         return true;
     }
     if (config_row_is_ambiguous(row, value)) {
-        // No release has started with such a comma (check_numbers).
+        // No release has accepted an ambiguous comma, so it is always an error. check_numbers
+        // decides about an ambiguous point.
         if (strchr(value, ',') != NULL)
             return config_reader_fail(reader, "%s: \"%.40s\" (%s) %s", row->name, value, where,
                                       wrong.text);
@@ -462,7 +464,8 @@ static bool check_numbers(struct config_reader *reader)
            config_reader_fail(reader, "%s", reader->ambiguous.text);
 }
 
-// The same for a mail address as a receiver, which the running node reports as failing.
+// Earlier releases accepted some invalid receivers, such as a bare mail address. A node that has
+// run before only warns of them, and reports them as failing while it runs.
 static bool check_receivers(struct config_reader *reader)
 {
     struct error wrong;
@@ -574,8 +577,7 @@ void config_write_help(struct buffer *out, size_t width)
 typedef void write_row(const struct config_row *row, const struct config *config,
                        struct buffer *out);
 
-// Writes a line of the file, with quotes where needed, and before the first key of a section its
-// header.
+// Writes one "key = value" line of the file, with quotes where needed.
 static void write_line(const struct config_row *row, const struct config *config, write_row *write,
                        struct buffer *out)
 {

@@ -144,7 +144,8 @@ struct config {
 // environment and the arguments after the command's name; later ones override earlier ones. False
 // with an error that names key, value, source and valid values.
 bool config_read(int argc, const char *const *argv, struct config *config, struct error *error);
-// The same without the check for required keys, for commands that only need the data directory.
+// Like config_read, but without the check for required keys, for commands that only need the data
+// directory.
 bool config_read_partly(int argc, const char *const *argv, struct config *config,
                         struct error *error);
 // True if the pool is set, and a daemon or a way to mine without one, so that a first start in a
@@ -153,7 +154,8 @@ bool config_is_complete(const struct config *config);
 // Whether visitors without a role, and owners of miners, may see the node's name. Operators often
 // choose a host name, so it is hidden if the node has guests or may hide its IP address.
 bool config_is_name_public(const struct config *config);
-// True if the owner has named lenders, or the pool is private. No stranger lends then.
+// True if the owner has named lenders, or the pool is private. The node then borrows from no
+// untrusted peer.
 bool config_has_trusted_lenders(const struct config *config);
 // The reference of all keys, wrapped to `width` columns; docs/reference/configuration.md contains
 // it.
@@ -170,7 +172,7 @@ bool config_error_name_key(const struct config *config, const char *key, struct 
 enum config_layer config_layer_of(const struct config *config, const char *key);
 // Copies the value of one key, and its source.
 void config_copy_key(struct config *to, const struct config *from, const char *key);
-// The same for all keys that a reload applies in this way.
+// Calls config_copy_key for all keys whose kind of reload is `part`.
 void config_copy_part(struct config *to, const struct config *from, enum config_reload part);
 // Calls `visit` with the name of every key whose value differs between the two.
 void config_compare(const struct config *a, const struct config *b,

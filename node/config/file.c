@@ -40,8 +40,8 @@ static bool is_section(const char *name)
 }
 
 // A key below [log] may be "level" or "log-level". The whole name of any other key is valid there,
-// too, because new lines get added at the end of the file. Not so below an unknown section: in
-// bitcoin.conf, the lines below [test] apply to one network only.
+// too, because new lines get added at the end of the file. Below an unknown section, whole names
+// are refused: in bitcoin.conf, the lines below [test] apply to one network only.
 static const struct config_row *find_row(struct ini_source *source, const char *key)
 {
     char name[2 * NAME_SIZE];

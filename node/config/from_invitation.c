@@ -1,5 +1,5 @@
-// Adds what an invitation in `pool` carries to the other keys. The node, its reloads and its
-// backups then see ordinary settings.
+// If the key `pool` is an invitation, copies its seeds, secret and rendezvous flag to their own
+// keys. The node, its reloads and its backups then see ordinary settings.
 #include <string.h>
 #include <strings.h>
 #include "node/config/check.h"
@@ -12,7 +12,8 @@ static enum config_layer *source_of(struct config *config, const char *key)
     return &config->given[config_row_index(config_row_find(key))];
 }
 
-// The key counts as set where the invitation is, unless it was set itself.
+// Records that the key comes from the same layer as the invitation, unless the operator has set the
+// key explicitly.
 static void mark_given(struct config *config, const char *key)
 {
     if (*source_of(config, key) != CONFIG_LAYER_DEFAULT)

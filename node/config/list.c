@@ -9,7 +9,8 @@
 // A check of node/config/check.h.
 typedef bool config_check(const char *value, struct error *wrong);
 
-// check_receivers in config.c decides about those that earlier releases accepted.
+// Lets invalid receivers pass if earlier releases accepted them. check_receivers in config.c
+// decides about these later.
 static bool check_receiver(const char *value, struct error *wrong)
 {
     return config_check_receiver(value, wrong) || wrong->code == ERROR_ONCE_ACCEPTED;

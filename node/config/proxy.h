@@ -1,13 +1,13 @@
-// A node whose proxy was saved in a browser or restored must not connect directly because
-// CONFIG_SETUP_FILE has lost that line. So the data directory has a copy of the value
-// (node/io/proxy_copy.h), which is the default of the key:
+// A proxy that was set in a browser or restored from a backup is saved in CONFIG_SETUP_FILE. If
+// that file loses the line, the node must not begin to connect directly. So the data directory has
+// a copy of the value (node/io/proxy_copy.h), which is the default of the key:
 //
 //   the key in the settings                          the copy   the node
 //   has a value                                      any        uses that value
 //   empty in configuration file, environment, flag   any        connects directly
 //   missing, or empty in CONFIG_SETUP_FILE           missing    connects directly
-//   the same                                         valid      uses it, and reports a problem
-//   the same                                         unusable   does not start
+//   missing, or empty in CONFIG_SETUP_FILE           valid      uses it, and reports a problem
+//   missing, or empty in CONFIG_SETUP_FILE           unusable   does not start
 //
 // An empty value in CONFIG_SETUP_FILE is no choice of the owner: Settings writes none, so it comes
 // from a backup or from a file that was cut off.

@@ -33,7 +33,7 @@ bool config_setup_set(struct config *setup, const char *key, const char *value, 
     if (config_row_set(row, value, setup, wrong))
         return true;
     if (config_row_is_ambiguous(row, value))
-        return false; // both readings are in the range
+        return false; // do not append the range: both readings of the number are within it
     return error_append(wrong, "%smust be %s", error_is_set(wrong) ? "; it " : "", row->range);
 }
 

@@ -33,7 +33,8 @@ bool typed_daemon_url(char url[CONFIG_TEXT_SIZE], const char *user, const char *
     struct buffer whole;
     if (url[0] == '\0')
         return true;
-    // A URL has = only behind its scheme or its user, so a line such as rpcconnect=HOST is none.
+    // A URL has = only behind its scheme or its user, so a line such as rpcconnect=HOST is not a
+    // URL.
     if (url[strcspn(url, "=:/")] == '=' && daemon_setting_advice(url) != NULL)
         return fail(problem,
                     "This is a line of the full node's own configuration. Write the URL as "

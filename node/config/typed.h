@@ -10,9 +10,9 @@
 // An empty URL stays empty. False with a sentence that does not repeat the URL.
 bool typed_daemon_url(char url[CONFIG_TEXT_SIZE], const char *user, const char *password,
                       struct error *problem);
-// config_read_seeds for a page, where the text may also be a mail or the output of `shoal dht`.
-// There, only addresses with a port count, and if the text has a key, only those with one. False
-// with a sentence if the text is not empty and has no seed, or too many.
+// config_read_seeds for a page, where the text may also be a mail or the output of `shoal dht`. In
+// such a text, only addresses with a port count as seeds. If it contains a slash, only addresses
+// with a /KEY count. False with a sentence if the text is not empty and has no seed, or too many.
 bool typed_seeds(const char *text, struct config_list *seeds, struct error *problem);
 // Reads addresses of pools as devices show them: blanks may surround "://" and the colon, and the
 // port may be a word of its own. `port` is the text of a separate field, or "". False with a

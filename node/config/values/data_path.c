@@ -8,7 +8,8 @@
 
 #define PATH_SIZE (2 * PATH_MAX)
 
-// Without a slash at its end. Links stay, so that a stored path is read as it was written.
+// Writes the absolute path, without a trailing slash. Symbolic links are not resolved, so that a
+// stored path is read as it was written.
 static void make_absolute(const char *path, size_t size, char out[PATH_SIZE])
 {
     char *folder = path[0] == '/' ? NULL : getcwd(NULL, 0);
@@ -47,7 +48,7 @@ char *data_path_read(const char *stored, const char *file)
     if (strncmp(stored, "./", 2) == 0)
         return join(folder, stored + 1);
     bool is_lost = stored[0] == '/' && access(stored, R_OK) != 0;
-    // The former place of the directory is unknown, so each end of the path is tried.
+    // The former place of the directory is unknown, so each suffix of the path is tried.
     for (const char *end = stored; is_lost && (end = strchr(end + 1, '/')) != NULL;) {
         char *moved = join(folder, end);
         if (end[1] != '\0' && access(moved, R_OK) == 0)

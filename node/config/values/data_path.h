@@ -1,5 +1,6 @@
-// Paths in the files of settings that a data directory has. A path inside that directory is stored
-// as "./NAME", so that the directory can be moved. In memory, all these paths are absolute.
+// Reads and writes the paths in the settings files of a data directory. A path inside that
+// directory is stored as "./NAME", so that the directory can be moved. In memory, all these paths
+// are absolute.
 #ifndef SHOAL_NODE_CONFIG_VALUES_DATA_PATH_H
 #define SHOAL_NODE_CONFIG_VALUES_DATA_PATH_H
 

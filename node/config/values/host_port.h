@@ -16,7 +16,7 @@ bool host_port_is_onion(const char *host);
 // An IPv6 address is in brackets, which `host` does not contain. False with the reason.
 bool host_port_parse(struct text_span text, char host[CONFIG_HOST_SIZE], uint16_t *port,
                      struct error *wrong);
-// The same for HOST, HOST:PORT, :PORT and "". A missing host is "", a missing port 0.
+// Like host_port_parse, for HOST, HOST:PORT, :PORT and "". A missing host is "", a missing port 0.
 bool host_port_parse_partly(const char *text, char host[CONFIG_HOST_SIZE], uint16_t *port,
                             struct error *wrong);
 

@@ -14,8 +14,8 @@
 
 #define BEGINNING      INVITATION_PREFIX "1"
 #define BEGINNING_SIZE (sizeof(BEGINNING) - 1)
-#define BEGINNINGS_MAX 16 // that are examined in one text
-// So many characters of the alphabet in a row are no word of a language or a path.
+#define BEGINNINGS_MAX 16 // at most this many occurrences of BEGINNING are examined in a text
+// A run of this many bech32 characters is neither an ordinary word nor part of a path.
 #define RUN_MIN 16
 // Without the beginning, only a run that is longer than hashes in paths counts as an invitation.
 #define HEADLESS_RUN_MIN 56
@@ -129,7 +129,8 @@ static void read_candidate(const struct squeezed_text *text, size_t at,
     }
 }
 
-// Tells a wrong character from a missing one: only then do the fields end where a word ends.
+// Distinguishes a wrong character from a missing one. Only with a wrong character do the
+// invitation's fields still end where a word of the text ends.
 static const char *describe_damage(const struct invitation_candidate *candidate)
 {
     if (candidate->is_too_long)

@@ -17,8 +17,9 @@ enum invitation_result {
 // invitation_clear in any case.
 enum invitation_result invitation_text_read(struct text_span text, struct invitation *invitation,
                                             struct error *error);
-// The same for a value of the key `pool`: the invitation itself, or the path of a regular file that
-// has one. A pool file has none, even in a comment.
+// Like invitation_text_read, for a value of the key `pool`: the invitation itself, or the path of a
+// regular file that has one. A pool file is never searched for an invitation, not even its
+// comments.
 enum invitation_result invitation_text_read_value(const char *value, struct invitation *invitation,
                                                   struct error *error);
 // Replaces each word of a message that may be an invitation, or a line of one, by ***. Explains

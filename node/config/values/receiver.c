@@ -128,7 +128,8 @@ static bool is_gotify(const struct parts *parts)
 }
 
 // Recognises the service behind a pasted URL. Mattermost and Gotify run on the owner's own host, so
-// only their paths tell them. The workflows of Slack, at other paths, read a webhook's members.
+// only their paths identify them. Slack workflows, whose paths do not begin with services/, get the
+// JSON of a generic webhook.
 static enum receiver_kind kind_of_url(const struct parts *parts)
 {
     const char *host = parts->host;
@@ -184,7 +185,8 @@ static const char *set_ntfy(const struct parts *parts, struct receiver *receiver
     return join(receiver->url, sizeof(receiver->url), parts, "") ? NULL : "is too long";
 }
 
-// The topic of a group follows the chat, or has the name that the Bot API gives it.
+// Reads the topic of a Telegram group: from CHAT/TOPIC, or from the Bot API's parameter
+// message_thread_id.
 static bool read_thread(const struct parts *parts, struct receiver *receiver)
 {
     char named[RECEIVER_PART_SIZE];
@@ -245,7 +247,7 @@ static const char *set_mail(const struct parts *parts, struct receiver *receiver
     return size > 0 && (size_t)size < sizeof(receiver->url) ? NULL : "is too long";
 }
 
-// The path belongs to a webhook as it is.
+// A webhook's path and query are used unchanged.
 static const char *set_url(const struct parts *parts, struct receiver *receiver)
 {
     char path[2 * URL_SIZE];
