@@ -14,7 +14,8 @@
 #define SETTLE_MS 5000
 #define LOOK_MS   100
 
-// Runs on the loop, but only when the disk has just answered a commit.
+// Creates or removes DATA_STORE_UNSAVED_FILE. This accesses the disk from the event loop, but only
+// right after the disk has responded to a commit.
 static void mark_unsaved(struct data_store *data, bool is_unsaved)
 {
     char path[CONFIG_PATH_SIZE];
@@ -69,7 +70,7 @@ void data_store_log_notices(struct data_store *data)
     }
 }
 
-// The unit of the package makes all disks read-only for the node, except /var/lib/shoal.
+// The package's systemd unit makes all disks read-only for the node, except /var/lib/shoal.
 static bool fail_read_only(const char *path, struct error *error)
 {
     return error_set(error,
@@ -136,7 +137,7 @@ static bool open_file(struct data_store *data, const struct data_store_options *
     data->store = store_lmdb_open(lmdb, error);
     if (data->store != NULL)
         data_store_log_notices(data);
-    else if (is_taken) // it would block the way back to the pool before
+    else if (is_taken) // put it aside again, or the node could not return to the previous pool
         (void)pool_earlier_keep_store(data->folder, &options->pool->id);
     return data->store != NULL;
 }
@@ -149,7 +150,8 @@ static bool check_change(const struct data_store *data, const struct data_store_
     return pool_earlier_check_change(options->config, &left, options->pool, error);
 }
 
-// A store that a full disk has left without its pool id is kept under the id 0.
+// If the open store belongs to another pool, puts it aside and opens the store of the configured
+// pool. A store that lacks its pool id, because the disk was full, is put aside under the id 0.
 static bool change_pool(struct data_store *data, const struct data_store_options *options,
                         const struct store_lmdb_options *lmdb, struct error *error)
 {
@@ -169,7 +171,7 @@ static bool change_pool(struct data_store *data, const struct data_store_options
         return false;
     (void)store_close(data->store);
     data->store = NULL;
-    data->lost_tables = 0; // the intake finds the marks of that store
+    data->lost_tables = 0; // the intake reads the damage records of the old store
     if (!pool_earlier_keep_store(data->folder, &stored))
         return fail_rename(data->folder, error);
     if (!open_file(data, options, lmdb, error))
@@ -178,8 +180,9 @@ static bool change_pool(struct data_store *data, const struct data_store_options
     return true;
 }
 
-// Turns a file that tells of lost records into empty records. The ledger and the notifications
-// remove these in order with their own, so no crash loses the fact.
+// If the marker file `name` exists, records may have been lost. Replaces the file with marker
+// records in the store. The ledger and the notifications remove these markers in sequence with
+// their own writes, so a crash cannot hide the loss.
 static void note_loss(const struct data_store *data, const char *name)
 {
     char path[CONFIG_PATH_SIZE];

@@ -10,10 +10,11 @@
 #include "sharechain/pool/pool.h"
 #include "sharechain/store/store.h"
 
-// An empty file in the data directory, from a restore until the next start.
+// An empty marker file in the data directory. It exists from the restore of a backup until the next
+// start.
 #define DATA_STORE_RESTORED_FILE "restored"
-// An empty file, for which a full disk usually has room. It exists while records wait for that
-// disk, so its presence at a start means that they were lost.
+// A marker file that exists while records cannot be written because the disk is full. If it exists
+// at a start, these records were lost. It is empty, so even a full disk usually has room for it.
 #define DATA_STORE_UNSAVED_FILE "unsaved"
 
 struct data_store {

@@ -40,8 +40,9 @@ static bool read_whole(int file, struct buffer *out)
     return part >= 0;
 }
 
-// Kubernetes gives the pod's group access to all files of a volume when it mounts it. The target of
-// a link may be a file that other programs share.
+// Removes the permissions of group and others. That is needed because Kubernetes gives the pod's
+// group access to all files of a volume when it mounts it. The target of a symbolic link is left
+// unchanged, because other programs may share it.
 static bool make_private(int file, const struct stat *status, const char *path, struct log *log)
 {
     struct stat named;

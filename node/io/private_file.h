@@ -26,7 +26,7 @@ enum private_file private_file_read(const char *path, const char *holds, struct 
                                     struct buffer *out, struct error *error);
 
 // False with a sentence if a write would destroy a file: PATH or PATH.new. Outside the data
-// directory, the second one may be a user's own.
+// directory, PATH.new may be an unrelated file of the user.
 bool private_file_check_unused(const char *path, struct error *error);
 // Writes PATH.new (mode 0600) and waits until it is on disk. On failure returns false with a
 // sentence and leaves no file.

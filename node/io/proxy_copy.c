@@ -7,7 +7,8 @@
 #include "node/config/proxy.h"
 #include "node/io/private_file.h"
 
-// Saves the usual start a write, for which miners would wait in a live upgrade.
+// True if the copy is up to date. Most starts thus need no disk write, for which miners would have
+// to wait in a live upgrade.
 static bool is_current(const char *path, const char *proxy)
 {
     struct error ignored;

@@ -24,7 +24,8 @@ void start_failure_remove(const char *data)
     (void)unlink(path);
 }
 
-// Root reads the file of the service's user, so it follows no link and prints no control character.
+// This may run as root, on a file that the service's user controls. So it follows no symbolic link,
+// and replaces control characters.
 bool start_failure_read(const char *data, struct error *reason)
 {
     char path[PRIVATE_FILE_PATH_SIZE], text[ERROR_TEXT_SIZE];

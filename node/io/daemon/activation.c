@@ -1,11 +1,12 @@
-// Compares a daemon's change to fast blocks with that of the pool. What getblockchaininfo reports
-// only warns, and a missing member means nothing. The owner's verdict on a template also lowers the
-// daemon's rank.
+// Checks whether a daemon changes to fast blocks at the same time as the pool. A difference in
+// getblockchaininfo only causes a warning, and a missing member is ignored. If the node finds that
+// a template follows other rules (backend_set_disagreement), the daemon's rank is lowered, too.
 #include "node/io/daemon/activation.h"
 #include "node/base/text/calendar.h"
 #include "node/io/daemon/internal.h"
 
-// The coin has one upgrade a year, so one that is this much before the pool's is another one.
+// The coin has one upgrade a year. An upgrade that is this long before the pool's fast_time is
+// therefore not the change to fast blocks.
 #define OTHER_UPGRADE_S (INT64_C(180) * 86400)
 
 bool activation_disagrees(const struct coin_daemon *daemon)
@@ -35,8 +36,9 @@ void activation_describe(const struct coin_daemon *daemon, struct error *warning
                  when);
 }
 
-// "upgrade_status" describes the last upgrade that the daemon's release knows. That is a later one
-// in a future release, so it counts only while the coin has not reached the pool's time.
+// "upgrade_status" describes the last upgrade that the daemon's release knows. A future release
+// describes a later upgrade there, so the status counts only until the coin reaches the pool's
+// fast_time. Returns the time of a pending upgrade that differs from fast_time, else 0.
 static int64_t read_other_time(const struct coin_daemon *daemon, struct json_value status)
 {
     bool is_activated = false;
@@ -86,8 +88,8 @@ void activation_read(struct coin_daemon *daemon, struct json_value info)
         return;
     if (has_rejoined(daemon))
         its->template_height = 0;
-    // Median times never fall, so that of the tip tells the pace, also of headers that the pool
-    // lacks.
+    // Median times never fall, so the median time of the daemon's tip shows whether its blocks are
+    // fast, even if the pool lacks its headers.
     if (json_to_i64(json_get(info, "mediantime"), &median_time) && daemon->height > 0)
         json_to_i64(json_get(info, "next_target_time"), &spacing_s);
     bool is_fast = median_time >= params->fast_time;
@@ -103,7 +105,7 @@ void activation_read(struct coin_daemon *daemon, struct json_value info)
     if (time != 0 || spacing_s != 0)
         log_difference(daemon);
     else
-        its->template_height = 0; // it was updated
+        its->template_height = 0; // the daemon was updated
 }
 
 void backend_set_disagreement(struct backend *backend, const struct block_template *block_template,

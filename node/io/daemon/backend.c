@@ -83,8 +83,9 @@ static bool replaces(const struct coin_daemon *daemon, const struct coin_daemon 
                      enum daemon_rank sought, struct now now)
 {
     enum daemon_rank rank = coin_daemon_rank(active);
-    // A change cancels the template under way. With a slow daemon, none would ever arrive if the
-    // other one is slow too, or passes its probes but gives no templates.
+    // Changing daemons cancels the pending request for a template. So a slow daemon is not given up
+    // for one that is slow too, or that passes its probes but gives no templates: no template would
+    // ever arrive.
     if (rank == RANK_SLOW && sought == RANK_SLOW)
         return false;
     bool is_needed = rank > sought && !(rank <= RANK_DISAGREES && daemon->is_template_fault);
@@ -126,7 +127,8 @@ static void choose(struct backend *backend, struct now now)
         return;
     backend_leave_active(backend);
     backend->active = chosen;
-    // While a daemon syncs it is asked and refuses for days; that is not logged again.
+    // A syncing daemon is chosen again and again for days, and refuses each template. These retries
+    // are not logged.
     if (!backend->daemons[chosen].is_template_fault)
         log_event(backend->env->log, LOG_INFO, "backend", "using this coin daemon for templates",
                   LOG_TEXT("daemon", backend->daemons[chosen].client.shown),
@@ -257,7 +259,7 @@ static bool make_parts(struct backend *backend, struct error *error)
 {
     error_set(error, "the system lacks resources for the HTTP client");
     backend->http = http_client_new(backend->loop);
-    // Two threads: the answer to a long-poll does not wait behind that to a request.
+    // With two threads, the answer to a long-poll need not wait while another template is parsed.
     backend->parser = net_lane_new(&(struct net_lane_options){
         .loop = backend->loop, .load_max = JOBS_MAX, .threads_max = 2, .is_low_priority = true});
     backend->timer = net_timer_new(backend->loop, backend_tick, backend);

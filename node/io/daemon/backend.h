@@ -137,8 +137,8 @@ void backend_continue(struct backend *backend, struct block_template *block_temp
 // Submits a block to every daemon in parallel.
 void backend_submit_block(struct backend *backend, const struct hash256 *hash, const uint8_t *block,
                           size_t size);
-// The same for a stored block that the daemons may lack. Each daemon gets such blocks one at a
-// time, parents first.
+// Like backend_submit_block, for a stored block that the daemons may lack. Each daemon gets such
+// blocks one at a time, parents first.
 void backend_submit_again(struct backend *backend, const struct hash256 *hash, const uint8_t *block,
                           size_t size);
 // Delivers all headers up to `tip` for which has_header is false. One fetch at a time: a new call
@@ -161,8 +161,8 @@ void backend_set_chain_query(struct backend *backend, int64_t poll_ms, int64_t u
 void backend_refresh(struct backend *backend);
 // True from the arrival of a requested template until it is reported or refused.
 bool backend_is_parsing(const struct backend *backend);
-// A program reports that a daemon has a new tip. Polls the daemon in use at once, unless its
-// templates build on that tip already. Only the daemon's answer counts.
+// Call it when an external program reports that a daemon has a new tip. Polls the daemon in use at
+// once, unless its templates build on that tip already. Only the daemon's answer counts.
 void backend_check_tip(struct backend *backend, const struct hash256 *reported);
 
 #define REFUSED_BRANCHES_MAX 8

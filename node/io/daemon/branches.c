@@ -19,8 +19,8 @@ static void add_refused(struct refused_branches *refused, const struct branch_ti
         *lowest = *tip;
 }
 
-// "headers" of a probe also counts a branch that the daemon has parked. The coin's miners stay on
-// the daemon's tip then, so the work must go on.
+// The member "headers" of getblockchaininfo also counts a branch that the daemon has parked. The
+// coin's miners stay on the daemon's tip then, so the node must keep using its templates.
 static bool may_have_parked_headers(const struct coin_daemon *daemon)
 {
     return daemon->client.params->daemon_parks_blocks && !daemon->is_syncing &&
@@ -43,7 +43,8 @@ static void read_tip(struct coin_daemon *daemon, struct json_value value)
         add_refused(&daemon->branches.refused, &tip);
 }
 
-// A daemon that gives no list refuses nothing new, so the headers keep counting against it.
+// If the call fails, the known refused branches stay as they are, and headers beyond the daemon's
+// tip still count as a backlog.
 static void on_branches(void *context, const struct daemon_answer *answer)
 {
     struct coin_daemon *daemon = context;

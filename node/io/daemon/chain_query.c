@@ -1,9 +1,9 @@
 // Blocks are looked up by height, because some daemons report confirmations for blocks that have
 // left the best chain.
 //
-// An address can lead to a daemon of another coin from one call to the next, without a failed call.
-// Its ids would make orphans of all blocks of the pool. So each request ends with the question for
-// the anchor, and the answers count only if that one is right.
+// The daemon behind a URL can be replaced by one of another coin between two calls, without any
+// call failing. Its answers would make all blocks of the pool look orphaned. So each request ends
+// with a query for the pool's anchor, and the answers count only if the daemon has that block.
 #include "node/io/daemon/chain_query.h"
 #include <stdlib.h>
 #include <string.h>
@@ -24,8 +24,9 @@ const struct block_template *chain_query_template(const struct backend *backend)
     return backend->active == NO_DAEMON || templates->is_doubted ? NULL : templates->current;
 }
 
-// The subsidy tells the pace. Only exactly the usual one shows slow blocks: four halvings by height
-// take it below that of fast ones.
+// Derives the daemon's pace from the subsidy of its template. Blocks count as slow only if the
+// subsidy is exactly the usual one for the height. A comparison by size would fail: after four
+// halvings by height, the usual subsidy is below that of fast blocks.
 static enum chain_query_pace read_pace(const struct backend *backend,
                                        const struct block_template *current)
 {
@@ -82,7 +83,8 @@ static bool receive_reply(void *context, size_t i, const struct rpc_reply *reply
     struct chain_query_tip tip;
     char text[65] = "";
     if (reply->is_error) {
-        // Daemons differ in their codes. An error about a block of the chain says nothing about it.
+        // Daemons use different error codes for a missing block. An error for a height up to the
+        // tip does not mean that the block is missing, so it counts as no answer.
         bool is_absent =
             question->is_by_id || (chain_query_tip(backend, &tip) && question->height > tip.height);
         answer->is_given = is_absent && reply->code != RPC_WARMING_UP;

@@ -342,7 +342,8 @@ static void on_cookie(void *context, void *data)
     }
 }
 
-// False with a message in `error` if the file is still being read since an earlier call gave up.
+// Makes the call wait until the cookie file has been read. False with a message in `error` if an
+// earlier read has timed out and still blocks the thread.
 static bool wait_for_cookie(struct daemon_call *call, struct error *error)
 {
     struct daemon_client *client = call->client;
@@ -377,8 +378,9 @@ static bool wait_for_cookie(struct daemon_call *call, struct error *error)
 }
 
 // Operators paste whole lines of bitcoin.conf as user and password, but a real password may begin
-// with "rpcpassword=" too. Only the daemon can tell, so a rejected call is sent once more in the
-// other form, which later calls then use. False if there is no other form.
+// with "rpcpassword=" too. Only the daemon can tell, so a rejected call is sent once more with
+// these prefixes removed (or restored), and later calls use the same form. False if the login has
+// no such prefix, or the call has been repeated already.
 static bool retry_pasted_login(struct daemon_call *call)
 {
     struct daemon_client *client = call->client;

@@ -11,35 +11,40 @@
 //
 // Transitions:
 //   any -> DOWN, WRONG_CHAIN  at the answer that shows it. Its calls for templates are cancelled.
-//   READY -> SYNCING          it is still LAG_BLOCKS below a header that it had LAG_MS ago
-//   others -> SYNCING         it is LAG_BLOCKS below its headers
+//   READY -> SYNCING          it is still BACKLOG_BLOCKS below a header that it had
+//                             BACKLOG_MS ago
+//   others -> SYNCING         it is BACKLOG_BLOCKS below its headers
 //   any -> SYNCING            it is below the anchor, except on a test chain
-//   SYNCING -> READY          it has caught up, has reached its headers within LAG_MS, or has
+//   SYNCING -> READY          it has caught up, has reached its headers within BACKLOG_MS, or has
 //                             a block that is younger than those headers
 //   others -> READY           at the next probe that passes
 //
 // A READY daemon can have marks, which lower its rank and cancel no call:
-//   slow     a template, or a small call beside one, has taken request_timeout_ms. Daemons answer
-//            nothing else while they create a template. A fast template or SLOW_FOR_MS ends it.
+//   slow       a template, or a small call made meanwhile, has taken request_timeout_ms. Daemons
+//              answer nothing else while they create a template. The mark is removed after a fast
+//              template, or after SLOW_FOR_MS.
 //   disagrees  its last template has other rules than the pool (activation.c)
-//   behind   another daemon has had a better tip for behind_after_ms
-//   initial download, which is normal on a test chain
+//   behind     another daemon has had a better tip for behind_after_ms
+//   syncing    it reports an initial block download, which is normal on a test chain
 //
 // Timers, with the defaults of backend.h:
 //   probe        every 10 s; after a failure in 1 s, doubling to 5 s
-//   small call   fails after 10 s, that to a slow daemon after 60 s, and none during a proposal
+//   small call   fails after 10 s, or after 60 s if the daemon is slow. A call that times out
+//                while the daemon checks a proposal is repeated instead.
 //   template     fails after 60 s
 //   trust        a daemon that has failed replaces a working one after 5 min without a failure
 #include <string.h>
 #include "node/io/daemon/internal.h"
 
-// One header always arrives before its block. These are blocks and not levels: the rule measures
-// its time with LAG_MS, and work on a tip that is two fast blocks old is lost just the same.
+// A header always arrives before its block, so a gap of one block is normal. The limit counts
+// blocks and not levels: BACKLOG_MS covers the time, and work on a tip that is two blocks old is
+// lost even if these are fast blocks.
 #define BACKLOG_BLOCKS 2
 #define BACKLOG_MS     60000
-// How far the time in a header is usually ahead of the clock at most.
+// The time in a header is usually at most this far ahead of the clock.
 #define HEADER_AHEAD_S 60
-// Each return to a slow daemon can delay a block, so it is rare.
+// How long a daemon stays marked as slow. It is long, because each return to a slow daemon can
+// delay a block.
 #define SLOW_FOR_MS 3600000
 
 // Clears the problem, and logs that if the problem was logged.
@@ -62,8 +67,8 @@ static void set_error(struct coin_daemon *daemon, const char *error)
     if (strcmp(daemon->logged.text, daemon->error.text) == 0)
         return;
     daemon->logged = daemon->error;
-    // A borrower needs no daemon, and miners need none of the auxiliary chain, unless one was
-    // configured or found.
+    // A missing daemon is not an error if the node may borrow templates, or if it is the daemon of
+    // the auxiliary chain. That holds only if no daemon was configured or found before.
     bool is_sought = daemon->client.is_local && !daemon->is_found;
     if (is_sought && backend->config.may_borrow)
         log_event(backend->env->log, LOG_INFO, "backend",
@@ -307,7 +312,8 @@ static bool is_below_anchor(const struct coin_daemon *daemon)
     return daemon->height < config->header_floor && !chain_is_toy(config->params);
 }
 
-// The heights change with every probe, but count and are logged as one failure.
+// Marks the daemon as syncing. The heights in the message change with every probe, but the whole
+// sync is counted and logged as one failure.
 static void report_sync(struct coin_daemon *daemon, struct now now)
 {
     const struct backend_config *config = &daemon->backend->config;

@@ -1,7 +1,7 @@
 // Internal state of the backend, shared by its files. Answers only record facts and set deadlines;
 // backend_tick, called in the next turn of the loop, decides what to do.
 //
-// Work that only the active daemon does (templates, polls, headers, watching blocks) is part of
+// Work that only the active daemon does (templates, polls, headers, chain queries) is part of
 // struct backend and is cancelled when another daemon becomes active.
 #ifndef SHOAL_NODE_IO_DAEMON_INTERNAL_H
 #define SHOAL_NODE_IO_DAEMON_INTERNAL_H
@@ -52,8 +52,8 @@ struct daemon_activation {
     int64_t template_height; // height of its last template, which follows other rules
 };
 
-// Best first. RANK_BEHIND is worse than RANK_DISAGREES: a daemon that is behind one with other
-// rules no longer follows the chain that the coin's miners extend.
+// Best first. RANK_BEHIND is worse than RANK_DISAGREES: if a daemon with other rules has the better
+// tip, the coin's miners extend that chain, and the lagging daemon no longer follows it.
 enum daemon_rank { RANK_GOOD, RANK_SLOW, RANK_DISAGREES, RANK_BEHIND, RANK_FAILED };
 
 struct coin_daemon {
@@ -133,7 +133,8 @@ struct templates_state {
     bool wants_template;
     bool wants_poll; // poll without waiting for poll_at
     struct mono_time wanted_at;
-    // Any template on this tip will do, even a pending one; zero: a new request is needed.
+    // A template on this tip satisfies wants_template, even if it was requested earlier. Zero: a
+    // new request is needed.
     struct hash256 wanted_tip;
     struct mono_time refresh_at;
     struct mono_time poll_at;
@@ -182,7 +183,8 @@ struct headers_state {
     uint8_t back[HEADERS_BACK_MAX][HEADER_SIZE];
     size_t back_count;
     int64_t tip_height;
-    // The progress in a long gap, which a new tip does not reset. Heights; first is -1 without one.
+    // The progress in fetching a long gap: the height at which the fetch began, and the height that
+    // it has reached. A new tip does not reset them. `first` is -1 if there is no such gap.
     int64_t first, reached;
     int64_t low;  // height of a known header
     int64_t high; // height of an unknown header

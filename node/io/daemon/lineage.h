@@ -32,8 +32,8 @@ struct lineage {
 
 // The height of the next block to compare. False if the check has ended.
 bool lineage_next(struct lineage *lineage, int64_t *height);
-// result: that of getblockhash; absent if the daemon has refused the call. Only the anchor needs an
-// answer, so that a proxy may deny the others.
+// result: that of getblockhash; absent if the daemon has refused the call. Only the query for the
+// anchor must be answered, so an RPC proxy may deny the other queries.
 void lineage_take(struct lineage *lineage, struct json_value result);
 
 // The following need a check that has ended.
@@ -42,8 +42,8 @@ void lineage_take(struct lineage *lineage, struct json_value result);
 const char *lineage_other_coin(const struct lineage *lineage);
 // False with an error if the daemon follows another coin, or has another block than the anchor.
 bool lineage_is_right(const struct lineage *lineage, const char *url, struct error *error);
-// True if another chain has all blocks that were compared, too: the daemon is on a test chain, or
-// has not reached the fork yet.
+// True if the compared blocks do not identify the coin, because another chain has them too: the
+// daemon is on a test chain, or has not reached the fork yet.
 bool lineage_is_open(const struct lineage *lineage);
 
 // The chain that "subversion" of getnetworkinfo suggests, among those with the same first block as

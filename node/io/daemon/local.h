@@ -20,8 +20,9 @@ void local_coin_word(const struct chain_params *params, char word[LOCAL_WORD_SIZ
 void local_cookie_path(const struct chain_params *params, const char *data, size_t i, char *path,
                        size_t size);
 void local_own_cookie_path(const char *data, char *path, size_t size);
-// The daemon_product of an earlier chain row whose daemon is another product with the same program
-// name, and so the same folder; else NULL.
+// The name of another coin's daemon that has the same program name, and thus the same folder:
+// "Bitcoin Core" for Bitcoin Cash Node. Only earlier rows of the chain table count. NULL if there
+// is none.
 const char *local_namesake(const struct chain_params *params);
 // The key that configures a daemon of this chain instead, for messages.
 const char *local_config_key(const struct chain_params *params);

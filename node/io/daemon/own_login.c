@@ -42,7 +42,7 @@ static void hash_login(const struct cookie *cookie, struct own_login *login)
 
 bool own_login_open(const char *data, struct own_login *login, struct error *error)
 {
-    // The chain only selects advice, which is about a daemon's file and is not used here.
+    // Any chain will do: cookie_read needs it only for its error text, which is not used here.
     struct cookie cookie = {.params = chain_params_row(0)};
     local_own_cookie_path(data, cookie.path, sizeof(cookie.path));
     if (access(cookie.path, F_OK) != 0 && errno == ENOENT && !create(cookie.path, error))

@@ -18,7 +18,8 @@ static bool read_info(struct coin_daemon *daemon, struct json_value info, char c
     if (!json_to_text(json_get(info, "chainwork"), daemon->chainwork, sizeof(daemon->chainwork)))
         daemon->chainwork[0] = '\0';
     json_to_u64(json_get(info, "headers"), &headers);
-    // Headers come before the first block. Later they also reach a daemon that is stuck.
+    // New headers count as progress only until the daemon has its first block. After that, even a
+    // daemon that is stuck receives headers.
     if (daemon->height != (int64_t)height ||
         (height == 0 && daemon->headers_height != (int64_t)headers))
         daemon->moved_at = net_loop_now(daemon->backend->loop).mono;
@@ -91,7 +92,8 @@ static void end_probe(struct coin_daemon *daemon)
     backend_wake(daemon->backend);
 }
 
-// A daemon that denies the call passes.
+// Checks that the daemon's program name fits the coin. If the daemon denies getnetworkinfo, it
+// passes the check.
 static void on_program(void *context, const struct daemon_answer *answer)
 {
     struct coin_daemon *daemon = context;
@@ -118,7 +120,8 @@ static void on_program(void *context, const struct daemon_answer *answer)
         coin_daemon_fail(daemon, DAEMON_WRONG_CHAIN, error.text, false);
 }
 
-// Below the fork, only its program tells whether a daemon that nobody has chosen is the right one.
+// Until a daemon has synced to the fork, its blocks fit both coins. If the node has found the
+// daemon by itself, the name of the program must then decide.
 static bool needs_hint(const struct coin_daemon *daemon)
 {
     const struct lineage *lineage = &daemon->lineage;
@@ -174,9 +177,9 @@ static void on_block_id(void *context, const struct daemon_answer *answer)
     continue_check(daemon);
 }
 
-// The check is repeated for each new tip while the daemon is below the anchor. On a chain with
-// forks it always is, because a proxy can change to a daemon of the other coin without a failed
-// call.
+// Checks which coin the daemon follows. The check is repeated for each new tip while the daemon is
+// below the anchor. On a chain with forks it is repeated above the anchor too, because a proxy can
+// switch to a daemon of the other coin without any call failing.
 static void check_coin(struct coin_daemon *daemon)
 {
     const struct backend_config *config = &daemon->backend->config;

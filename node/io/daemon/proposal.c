@@ -190,7 +190,8 @@ void proposal_send(struct proposal *proposal, struct backend *backend)
                                           .answered = on_answer,
                                           .context = proposal};
     proposal->daemon = &backend->daemons[backend->templates.daemon];
-    // After this shorter time, a second daemon can take over before the work becomes unsafe.
+    // Time-outs of other calls are excused for only half of the proposal's time limit, so that a
+    // second daemon can take over before the work becomes unsafe.
     proposal->daemon->proposal_until =
         mono_after(net_loop_now(proposal->loop).mono, backend->config.template_timeout_ms);
     proposal->client.http = http_client_new(proposal->loop);

@@ -64,7 +64,8 @@ bool rpc_read_reply(struct json_value value, struct rpc_reply *reply)
 
 bool rpc_read_rule(const struct rpc_reply *reply, char rule[RPC_RULE_SIZE])
 {
-    // Texts of bitcoind and litecoind, of bcoin, and of both of the former without any rule.
+    // The first text is from bitcoind and litecoind, and the second from bcoin. bitcoind and
+    // litecoind send the third if the request names no rule at all.
     static const char *const beginnings[] = {"Support for '", "Client must support ",
                                              "getblocktemplate must be called with the "};
     for (size_t i = 0; i < sizeof(beginnings) / sizeof(beginnings[0]); i++) {

@@ -21,6 +21,7 @@ struct word {
     const char *passing;
 };
 
+// The submission of one block to one daemon.
 struct delivery {
     struct submission *submission;
     struct daemon_call call;
@@ -28,12 +29,14 @@ struct delivery {
     int64_t backoff_ms;
     // Doubled after each time-out: a block of several megabytes may need minutes
     int64_t timeout_ms;
+    // No further try follows: the daemon has judged the block, or submit_for_ms has passed.
     bool is_settled;
-    bool is_final;                  // the daemon has reported a final result
+    bool is_final; // settled by the daemon's verdict; false if the node has given up
     const struct word *last_answer; // the last answer, if it was a temporary one; else NULL
     struct error error;             // of the last try
 };
 
+// A block that is being submitted, with one delivery for each daemon.
 struct submission {
     LIST_ENTRY(submission) list_entry;
     struct backend *backend;
@@ -81,14 +84,15 @@ static void settle(struct delivery *delivery, enum block_fate fate, const char *
     delivery->is_settled = true;
     delivery->is_final = fate != BLOCK_UNREACHABLE;
     delivery->try_at = MONO_NEVER;
-    // The daemon has accepted the block, so it can accept pending blocks that build on it.
+    // Pending blocks that build on this one may have waited for it. Try them now, whatever the
+    // result.
     struct submission *child;
     LIST_FOREACH(child, &backend->submissions, list_entry) {
         if (hash_equal(&child->prev, &submission->hash))
             hurry(&child->deliveries[daemon_index(delivery)], net_loop_now(backend->loop).mono);
     }
-    // Accepted or stale: either way there is a new tip. The long-poll may already have delivered
-    // its template.
+    // If the block was accepted or is stale, the daemon has a new tip. Request a template after any
+    // result, unless the long-poll has already delivered one that builds on this block.
     if (!hash_equal(&backend->templates.session_prev, &submission->hash))
         templates_want_on(backend, &submission->hash);
     backend_wake(backend);
@@ -306,9 +310,10 @@ void backend_submit_again(struct backend *backend, const struct hash256 *hash, c
     backend_wake(backend);
 }
 
-// A daemon that has crashed may lack many blocks. All at once would fill its queue of calls, so
-// that it refuses polls and new blocks. Dogecoin Core 1.14 can also set its tip back if it connects
-// blocks on two threads. The end of a call wakes the backend, which then sends the next block.
+// A daemon that has crashed may lack many blocks. Sending them all at once would fill its queue of
+// calls, so that it refuses polls and new blocks. Dogecoin Core 1.14 can also set its tip back if
+// it connects blocks on two threads. The end of a call wakes the backend, which then sends the next
+// block.
 static bool is_queued(const struct delivery *delivery)
 {
     const struct submission *own = delivery->submission, *other;

@@ -9,8 +9,8 @@
 #define LONGPOLL_USELESS_MAX 3
 #define LONGPOLL_PAUSE_MS    250
 #define BLAMED_MAX_MS        (INT64_C(6) * 3600000) // longest pause of long-polls that block calls
-// A template is renewed no sooner than this many times the time that each of the last two took, so
-// that a slow daemon still gets to its own work.
+// The pause before a template is renewed is at least this factor times the duration of the faster
+// of the last two requests. That leaves a slow daemon time for its own work.
 #define REFRESH_FACTOR 3
 
 // A getblocktemplate reply that is parsed on another thread. Megabytes of JSON and transactions
@@ -250,7 +250,8 @@ static void apply_template(struct backend *backend, struct template_job *job)
     templates->has_session_prev = true;
     templates->session_prev = fresh->prev;
     plan_longpoll(backend, fresh);
-    // One late template is usually a pause. The next one then ends the daemon's mark as slow.
+    // A single slow template usually means only that the daemon has stalled briefly. So the shorter
+    // of the last two durations counts, and the next template can clear the slow mark.
     int64_t took_ms = job->arrived_at.ms - job->asked_at.ms;
     int64_t pause_ms =
         REFRESH_FACTOR * (took_ms < templates->took_ms ? took_ms : templates->took_ms);
@@ -504,7 +505,8 @@ static struct mono_time unsafe_at(const struct backend *backend)
                           mono_after(templates->asked_at, backend->config.template_age_max_ms));
 }
 
-// True if the daemon of the current template has headers beyond it, and none has taken its place.
+// True if the daemon of the current template has headers beyond it, and no other daemon has taken
+// over.
 static bool is_outdated(const struct backend *backend)
 {
     const struct templates_state *templates = &backend->templates;

@@ -13,7 +13,7 @@ int64_t tip_poll_interval_ms(struct backend *backend)
     return !templates_can_longpoll(backend) && poll_ms > POLL_ALONE_MS ? POLL_ALONE_MS : poll_ms;
 }
 
-// Reports a tip without a template, once.
+// Reports a new tip whose template has not arrived yet. Each tip is reported once.
 static void report_tip(struct backend *backend, const struct hash256 *tip)
 {
     struct templates_state *templates = &backend->templates;
@@ -59,7 +59,7 @@ static void receive_waited(struct backend *backend, const struct hash256 *tip, i
     templates->next_height = height + 1;
     backend_active(backend)->tip = *tip;
     if (hash_equal(tip, &templates->session_prev))
-        return; // its template was faster
+        return; // the template on this tip has arrived already
     report_tip(backend, tip);
     templates_want_on(backend, tip);
 }
@@ -91,7 +91,8 @@ void tip_wait(struct backend *backend)
     struct json_writer *writer = call_slot_begin(&templates->longpoll, "waitforblockheight");
     templates->waited_height = templates->next_height;
     json_write_i64(writer, NULL, templates->waited_height);
-    // The daemon does not notice that a client has gone, so an abandoned call ends by itself.
+    // The daemon does not notice that a client has gone. This time limit makes it end an abandoned
+    // call.
     json_write_i64(writer, NULL, backend->config.longpoll_left_ms);
     call_slot_send(&templates->longpoll, backend_active(backend),
                    backend->config.longpoll_timeout_ms, on_waited, false);

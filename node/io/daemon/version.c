@@ -7,7 +7,8 @@
 #include <string.h>
 #include "node/io/daemon/internal.h"
 
-// A daemon logs each call that its rpcwhitelist denies.
+// The pause after a refused request. It is long, because a daemon logs each call that its
+// rpcwhitelist denies.
 #define AFTER_REFUSAL_MS 3600000
 #define VERSION_SIZE     24
 

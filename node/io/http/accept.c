@@ -9,7 +9,7 @@
 #include "node/base/memory.h"
 #include "node/io/http/internal.h"
 
-#define TAILSCALE_INTERFACE     "tailscale" // and a number
+#define TAILSCALE_INTERFACE     "tailscale" // the interface's name is this prefix and a number
 #define CONNECTIONS_PER_ADDRESS 64
 // Limit of unsent bytes in the kernel for a client that does not read; the default is megabytes.
 #define UNREAD_MAX 131072
@@ -32,7 +32,8 @@ void http_handshake_end(struct http_connection *connection)
     uv_close((uv_handle_t *)&handshake->poll, net_handle_free);
 }
 
-// GnuTLS has no function for this, but it derives a secret (RFC 5705) only after the handshake.
+// True if the handshake is complete. GnuTLS has no function for this, but it derives a secret (RFC
+// 5705) only after the handshake.
 static bool is_over(gnutls_session_t session)
 {
     static const char label[] = "EXPORTER-shoal";
@@ -90,8 +91,8 @@ static size_t count_open(const struct http_core *core, const struct ip *host)
 }
 
 // Returns the connection that has waited longest for its client: for a request, for the rest of
-// one, or for an answer to be read. NULL if there is none. Of equal ones the oldest, which is
-// the last of the list.
+// one, or for an answer to be read. NULL if there is none. In a tie, the oldest connection is
+// chosen, which is the last in the list.
 static struct http_connection *find_silent(const struct http_core *core, const struct ip *host)
 {
     struct http_connection *silent = NULL, *at;
@@ -120,8 +121,9 @@ static bool make_room(const struct http_connection *connection)
     return true;
 }
 
-// The IPv6 addresses of Tailscale are private ones. Its IPv4 addresses are also those of a
-// provider's other customers, so the connection must have arrived at Tailscale's interface.
+// The IPv6 addresses of Tailscale are private ones. Its IPv4 addresses are in the range that
+// providers use for their customers (carrier-grade NAT), so the connection must have arrived at
+// Tailscale's interface.
 static bool is_through_tailscale(const struct ip *client, const struct ip *own)
 {
     uv_interface_address_t *list;

@@ -54,7 +54,7 @@ static void add_policy(const struct http_server_options *options, const struct h
     struct buffer policy;
     buffer_init_fixed(&policy, text, sizeof(text));
     write_text(&policy, "default-src 'none'; ");
-    if (strcmp(reply->content_type, "application/json") != 0) // which loads nothing
+    if (strcmp(reply->content_type, "application/json") != 0) // JSON loads no resources
         write_text(&policy,
                    "script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self'; "
                    "font-src 'self'; manifest-src 'self'; base-uri 'none'; form-action 'none'; ");
@@ -65,7 +65,7 @@ static void add_policy(const struct http_server_options *options, const struct h
     write_u8(&policy, 0);
     assert(!policy.failed);
     add(response, "content-security-policy", text);
-    // Has no form that names a site; browsers that know frame-ancestors ignore it.
+    // X-Frame-Options cannot allow a particular site; browsers that know frame-ancestors ignore it.
     add(response, "x-frame-options", options->origins_count == 0 ? "DENY" : NULL);
 }
 

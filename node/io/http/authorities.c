@@ -19,8 +19,8 @@
 #define WAIT_MS     5000
 #define LIFE_MS     (24 * 3600 * 1000)
 
-// As in libcurl 7.88 and 8.14 (lib/vtls/openssl.c), so that the same certificates are accepted:
-// also a listed one that no listed authority has signed.
+// As in libcurl 7.88 and 8.14 (lib/vtls/openssl.c), so that the same certificates are accepted. A
+// certificate in the trust store is accepted even if no trusted authority has signed it.
 #define FLAGS (X509_V_FLAG_TRUSTED_FIRST | X509_V_FLAG_PARTIAL_CHAIN)
 
 struct authorities {
@@ -106,7 +106,8 @@ static void run(void *data, struct net_call *call)
         return;
     char path[PATH_MAX];
     bundle_choose(reading->path, BUNDLED, path, sizeof(path));
-    (void)load_file(reading->store, path); // a container may have only own certificates
+    // May fail: a container may have only the operator's certificates.
+    (void)load_file(reading->store, path);
     reading->unreadable = load_own(reading->store);
     if (sk_X509_OBJECT_num(X509_STORE_get0_objects(reading->store)) > 0 &&
         X509_STORE_set_flags(reading->store, FLAGS) == 1)
@@ -219,7 +220,8 @@ void authorities_use_on_thread(void *easy)
         return;
     char path[PATH_MAX];
     bundle_choose(system, BUNDLED, path, sizeof(path));
-    // A system may have only own certificates, and libcurl fails on a file that it cannot read.
+    // A system may have only the operator's certificates, and libcurl fails on a file that it
+    // cannot read.
     curl_easy_setopt(easy, CURLOPT_CAINFO, access(path, R_OK) == 0 ? path : NULL);
 }
 

@@ -20,7 +20,8 @@ bool authorities_are_ready(struct authorities *authorities);
 void authorities_doubt(struct authorities *authorities);
 // Sets the certificates on an unstarted libcurl request (CURL *). `authorities` must outlive it.
 void authorities_use(struct authorities *authorities, void *easy);
-// The same for a request that runs on a thread of its own, and reads the certificates there.
+// Like authorities_use, for a request that runs on a thread of its own, and reads the certificates
+// there.
 void authorities_use_on_thread(void *easy);
 // Appends the remedy to libcurl's text for a refused certificate. `authorities` is NULL after
 // authorities_use_on_thread; the call then reads the disk.

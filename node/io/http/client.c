@@ -13,7 +13,7 @@
 #define HEADERS_SIZE_MAX 65536u
 #define CONNECTIONS_KEPT 32L
 // libcurl 7.88 reads up to a hundred buffers in one turn of the loop. A reply that is cut or sifted
-// has no limit of size, and gets the small one.
+// has no limit of size, and gets the small buffer.
 #define RECEIVE_BUFFER_SIZE       524288L
 #define SMALL_RECEIVE_BUFFER_SIZE 32768L
 // Upload buffer of libcurl, the most it writes in one turn of the loop. A found block is megabytes
@@ -38,7 +38,7 @@ struct http_exchange {
     struct buffer body;
     size_t headers_size;
     bool is_too_large, cuts_reply;
-    bool is_waiting; // for the authorities
+    bool is_waiting; // waits until the trusted certificates have been read
     int64_t started_ms;
     void (*sift)(void *context, const char *data, size_t size, struct buffer *body);
     http_answered *answered;

@@ -45,8 +45,8 @@ void client_route_find(struct net_loop *loop, enum net_party party, const char *
     write_proxy_url(proxy, host, route->proxy_url);
 }
 
-// A name such as "nas" may get a public address from a search domain or from the provider's
-// resolver.
+// Opens a socket for libcurl, but only to a private address. A name such as "nas" may get a public
+// address from a search domain or from the provider's resolver.
 static curl_socket_t open_private(void *context, curlsocktype purpose, struct curl_sockaddr *to)
 {
     struct client_route *route = context;
@@ -70,7 +70,7 @@ static int refuse_lookup(void *resolver, void *reserved, void *context)
 
 bool client_route_apply(struct client_route *route, void *easy)
 {
-    // Empty texts switch off the variables of the environment.
+    // An empty text makes libcurl ignore the proxy variables of the environment.
     return curl_easy_setopt(easy, CURLOPT_PROXY, route->proxy_url) == CURLE_OK &&
            curl_easy_setopt(easy, CURLOPT_NOPROXY, "") == CURLE_OK &&
            curl_easy_setopt(easy, CURLOPT_SOCKS5_AUTH, (long)CURLAUTH_BASIC) == CURLE_OK &&

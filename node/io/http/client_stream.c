@@ -13,7 +13,7 @@
 #define READS_MAX 64 // in one turn of the loop
 #define GRACE_MS  1000
 
-// While it connects, the thread owns it.
+// The libcurl handle of a stream. The lane's thread owns this struct while it connects.
 struct stream_dial {
     CURL *easy;
     struct client_route route;
@@ -215,7 +215,7 @@ struct client_stream *client_stream_open(struct net_loop *loop,
                                   .free_data = free_dial,
                                   .context = stream,
                                   .data = dial,
-                                  // Only if a resolver blocks longer than libcurl allows.
+                                  // Reached only if a resolver blocks longer than libcurl allows.
                                   .limit_ms = timeout_ms + GRACE_MS};
     if (dial != NULL && net_lane_submit(stream->lane, &task))
         return stream;

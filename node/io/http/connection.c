@@ -15,8 +15,8 @@
 #define IDLE_MS 60000 // from the end of an answer to the end of the next head
 #define HEAD_MS 10000 // for the first head
 #define BODY_MS 20000
-// A client that closes only its sending side looks like one that has left. It gets an answer that
-// takes less than this.
+// A client that closes only its sending side looks like one that has left. It still gets its answer
+// if the handler takes less than this time.
 #define LEFT_MS 1000
 
 void http_connection_wait(struct http_connection *connection, enum http_state state,
@@ -270,7 +270,9 @@ void http_connection_answer(struct http_core *core, uint64_t ticket, struct http
         http_connection_drop(connection);
 }
 
-// The library does not watch a suspended connection. A change is made even if its client leaves.
+// True if the client of a held GET or HEAD request has disconnected. The library does not notice
+// that on a suspended connection. Requests that change something are completed even if their client
+// leaves.
 static bool has_left(const struct http_connection *connection, struct now now)
 {
     struct pollfd wanted = {.fd = connection->descriptor, .events = POLLRDHUP};

@@ -7,7 +7,7 @@
 
 #define PLAIN_SIZE_MIN 200        // below it, the header field costs more than is saved
 #define PLAIN_SIZE_MAX (1u << 20) // other clients of the server wait meanwhile
-#define LEVEL          3          // the last of the fast ones
+#define LEVEL          3          // the highest of zlib's fast levels
 #define WITH_GZIP_HEAD 16
 #define MEMORY_LEVEL   8 // zlib's default
 

@@ -31,12 +31,13 @@ struct MHD_Response;
 struct http_socket; // a WebSocket taken over from the library
 
 struct http_stream {
+    // Bit set of the kinds of messages that the stream receives.
     uint32_t kinds;
     struct http_message **queue;
     struct ring ring;
     size_t capacity;
     size_t bytes;
-    // Bytes sent to it at its start, which do not count against the limit
+    // The size of the stream's initial messages, which do not count against the limit of its queue.
     size_t allowance;
     struct mono_time sent_at;     // time of the last message or ping
     struct buffer remainder;      // server-sent events: bytes that the library has not read yet

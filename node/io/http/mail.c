@@ -147,7 +147,8 @@ static bool has_smtp(void)
     return *name != NULL;
 }
 
-// The line of a server that refuses says more than libcurl does.
+// Describes a failure. If the server has refused the mail, its reply is kept, because it is more
+// specific than libcurl's error.
 static void explain(CURLcode result, char detail[CURL_ERROR_SIZE], struct mail_answer *answer)
 {
     const char *text = detail[0] != '\0' ? detail : curl_easy_strerror(result);

@@ -23,7 +23,7 @@ struct http_body {
 
 // Copies the data. The caller owns the one reference.
 struct http_body *http_body_new(const void *data, size_t size);
-// The same without an ETag, for a part of an answer.
+// Like http_body_new, but without an ETag, for a part of an answer.
 struct http_body *http_body_new_part(const void *data, size_t size);
 struct http_body *http_body_ref(struct http_body *body);
 void http_body_unref(struct http_body *body); // accepts NULL
@@ -48,8 +48,9 @@ struct http_reply {
     size_t notes_count;     // Shoal-Notes: gaps and notes of the file in the body; 0 for none
     // Shoal-Version; "" for none
     char version[HTTP_VERSION_SIZE];
-    // The server may gzip the body. Never with a secret: miners and peers choose texts beside it,
-    // and the size, which TLS does not hide, would show how much of it they have guessed (BREACH).
+    // The server may gzip the body. Never set it if the body contains a secret. Miners and peers
+    // choose other texts in the body, and the compressed size, which TLS does not hide, would show
+    // how much of the secret they have guessed (BREACH).
     bool may_compress;
     // Lifetime in the cache: other clients without credentials get the same reply without a call of
     // the handler. 0: not cached

@@ -11,7 +11,7 @@
 #include "node/io/http/internal.h"
 #include "node/base/thread.h"
 
-#define TURN_NS       2000000 // after which a turn takes no further request
+#define TURN_NS       2000000 // after this time, a turn of the loop handles no further request
 #define TURN_REQUESTS 4       // in one turn of the owner's loop, which also serves miners
 #define ENTRIES_MAX   65536   // limit of pending entries; above it, all streams are closed
 #define NICENESS      5       // of the thread: answers to miners have priority over web pages

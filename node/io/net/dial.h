@@ -6,12 +6,13 @@
 #include "node/io/net/proxy.h"
 #include "node/io/net/resolve.h"
 
-#define NET_DIAL_TIMEOUT_MS 10000 // the default
+#define NET_DIAL_TIMEOUT_MS 10000 // used if the options have no timeout_ms
 
 // dial.c: connects directly. The host of NET_PARTY_DAEMON may be a name.
 struct net_connection *net_dial(struct net_loop *loop, const struct net_connect_options *options,
                                 const struct net_connection_events *events, void *context);
-// proxy_dial.c: connects through the loop's proxy. With port 0, `connected` follows the login.
+// proxy_dial.c: connects through the loop's proxy. Port 0 only tests the proxy: no target is
+// requested, and `connected` is called as soon as the proxy has accepted the login.
 struct net_connection *net_proxy_dial(struct net_loop *loop,
                                       const struct net_connect_options *options,
                                       const struct net_connection_events *events, void *context);

@@ -9,7 +9,7 @@
 #include "node/io/net/uv_state.h"
 #include "node/base/thread.h"
 
-#define NICENESS 4 // of low priority: after the event loop, before web pages (http/server.c)
+#define NICENESS 4 // for low-priority lanes: below the event loop, above http/server.c
 
 enum call_state { CALL_WAITING, CALL_RUNNING, CALL_ENDED, CALL_STATES_COUNT };
 
@@ -22,7 +22,7 @@ struct net_call {
     TAILQ_ENTRY(net_call) entry;
     enum call_state state;
     bool is_committed;
-    bool is_given_up; // while running: its thread frees it
+    bool is_given_up; // if set while the task runs, its thread frees the call
 };
 
 struct lane_thread {
@@ -33,8 +33,10 @@ struct lane_thread {
 struct net_lane {
     struct net_lane_options options;
     struct lane_thread *threads;
-    size_t awaited_count;  // tasks whose `done` is to come; used by the loop only
-    bool *is_freed;        // of the report in progress, whose `done` may free the lane
+    size_t awaited_count; // tasks whose `done` is to come; used by the loop only
+    // Points to a flag of report_calls while that runs, because a `done` callback may free the
+    // lane.
+    bool *is_freed;
     pthread_mutex_t mutex; // guards the rest; never held during a callback
     pthread_cond_t has_work, has_ended;
     struct net_wake *wake;
@@ -149,8 +151,8 @@ struct call_report {
     bool has_data; // false: the task's thread frees the data
 };
 
-// Takes a call from the loop's care: it is freed here, or by its thread if it runs. Needs the
-// mutex.
+// Ends the loop's tracking of a call. The call is freed here, or by its thread if it is still
+// running. Needs the mutex.
 static struct call_report withdraw(struct net_call *call)
 {
     struct call_report report = {.task = call->task,

@@ -8,7 +8,8 @@
 #include "node/io/net/inherited.h"
 #include "node/base/memory.h"
 
-#define BACKLOG      65535 // miners that return at once; the system lowers it, see net_backlog_max
+// Many miners may reconnect at once. The system may lower this value: see net_backlog_max.
+#define BACKLOG      65535
 #define PATH_MAX_LEN (sizeof(((struct sockaddr_un *)NULL)->sun_path) - 1)
 
 struct net_listener {
@@ -50,8 +51,9 @@ void net_listener_forget(struct net_listener *listener)
     free_if_unused(listener);
 }
 
-// Reserves an eighth of the descriptors, at most 64, for everything but connections. Patient
-// listeners, those of miners, leave another eighth, at most 128, to peers, dashboard and commands.
+// Reserves an eighth of the descriptors, at most 64, for everything but connections. Listeners with
+// is_patient, which serve miners, leave another eighth, at most 128, to peers, dashboard and
+// commands.
 static int descriptor_limit(bool is_patient)
 {
     struct rlimit limit;
@@ -305,9 +307,9 @@ static bool switch_on(int descriptor, int level, int option)
     return setsockopt(descriptor, level, option, &on, sizeof(on)) == 0;
 }
 
-// Linux lets a socket bind a listening port if both have SO_REUSEPORT and one owner. A listener
-// gets the option only here, after listen: so the listener of a second node lacks it and cannot
-// bind.
+// Linux lets a socket bind a listening port if both have SO_REUSEPORT and belong to the same user.
+// A listener gets the option only here, after listen: so the listener of a second node lacks it and
+// cannot bind.
 int net_listener_share_port(const struct net_listener *listener)
 {
     struct sockaddr_storage address = {0};

@@ -99,7 +99,8 @@ static void write_queued(void *data, struct net_call *call)
         report_dropped(output, atomic_exchange(&output->refused_count, 0));
 }
 
-// The lane's thread continues during the wait. The signal then has its default effect.
+// Delays a crash, so that the lane's thread can write the last lines. The signal then has its
+// default effect.
 static void on_crash(int number)
 {
     struct timespec wait = {.tv_nsec = CRASH_WAIT_MS * 1000000L};

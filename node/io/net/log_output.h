@@ -1,7 +1,7 @@
 // A log that writes to a file descriptor such as standard error. Logging never blocks, even if a
-// terminal is paused, a pipe is full or a disk is slow. Up to 1 MiB of lines is buffered; further
-// lines are dropped and their number is logged when writing works again. The flags of the
-// descriptor are not changed, because other processes may share it.
+// terminal is paused, a pipe is full or a disk is slow. Lines are buffered in up to 2 MiB of
+// memory; further lines are dropped and their number is logged when writing works again. The flags
+// of the descriptor are not changed, because other processes may share it.
 #ifndef SHOAL_NODE_IO_NET_LOG_OUTPUT_H
 #define SHOAL_NODE_IO_NET_LOG_OUTPUT_H
 

@@ -12,7 +12,8 @@
 // An exchange with the router, owned by its thread until it is done.
 struct talk {
     bool is_removal;
-    bool is_check;    // changes nothing if the mapping stands; cleared if it does not
+    // Only verify the mapping. If it is gone, the flag is cleared and the port is mapped again.
+    bool is_check;
     char *router_url; // NULL: search the local network
     struct router router;
     struct router_mapping mapping; // to be added or removed

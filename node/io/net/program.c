@@ -26,7 +26,7 @@ struct last_line {
     bool has_ended;
 };
 
-// Variables such as SHOAL_DAEMON_PASSWORD stay behind.
+// Passes on only a few variables, so that the program gets no secret such as SHOAL_DAEMON_PASSWORD.
 static void select_environment(char *environment[VARIABLES_MAX + 1], char *proxy)
 {
     static const char *const kept[] = {"TZ=", "LANG=", "HOME="};
@@ -110,7 +110,7 @@ static void read_errors(struct pollfd *errors, int wait_ms, struct last_line *li
         add_byte(line, bytes[i]);
 }
 
-// Leaves the process in the table, so that no other one gets the number of its group.
+// Does not reap the process, so that the id of its process group cannot be reused yet.
 static bool has_ended(pid_t pid)
 {
     siginfo_t info = {.si_signo = 0};

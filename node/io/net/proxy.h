@@ -38,7 +38,7 @@ struct net_proxy_view {
     // reason. Tor without a network is NET_PROXY_UP, and this count grows.
     uint32_t unreached_count;
     char unreached_reason[NET_PROXY_REASON_SIZE];
-    bool is_awaited; // the loop has no proxy, although the configuration has one by now
+    bool is_awaited; // a proxy is configured, but takes effect only at the next start
 };
 
 // A part of each loop (net_loop_proxy). Only node/io changes it.

@@ -1,5 +1,5 @@
-// Tries the proxy while no other connection does, so that its state is also known on a node that
-// has all its peers, or none to dial.
+// Tests the proxy while the node opens no other connection through it, so that its state is also
+// known on a node that has all its peers, or none to dial.
 #include "node/io/net/dial.h"
 #include <stdlib.h>
 #include "node/base/memory.h"
@@ -9,7 +9,7 @@
 struct net_proxy_monitor {
     struct net_loop *loop;
     struct net_timer *timer;           // NULL after net_proxy_monitor_free
-    struct net_connection *connection; // of the running handshake; its end may free the watch
+    struct net_connection *connection; // of the running handshake; its end may free the monitor
     void (*tried)(void *context);
     void *context;
 };

@@ -58,7 +58,8 @@ void net_service_pass_on(int process)
     (void)net_service_notify(lines);
 }
 
-// A pipe that the manager closes when it has read the message (sd_notify_barrier(3)).
+// Sends the manager one end of a pipe, which the manager closes when it has read the message
+// (sd_notify_barrier(3)).
 void net_service_leave(void)
 {
     const char *path = getenv("NOTIFY_SOCKET");
@@ -78,7 +79,8 @@ void net_service_leave(void)
         close(file);
 }
 
-// systemd ignores MAINPID= with the present number, so the role goes to a helper process and back.
+// systemd ignores MAINPID= if it names the current main process. So a helper process becomes the
+// main process for a moment, and passes the role back.
 void net_service_adopt(int parent)
 {
     int go[2], self = getpid();

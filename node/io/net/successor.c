@@ -21,8 +21,8 @@
 #define ARGUMENTS_MAX 1024
 #define LISTENERS_MAX 256
 #define STACK_SIZE    (256u << 10) // of the intermediate process in launch_orphan
-// A disk that does not respond can block the new process. These limits, for sending to it and for
-// its end, keep it from blocking this one too.
+// A disk that does not respond can block the new process. These time limits, for sending to it and
+// for waiting until it has ended, keep the old process from blocking too.
 #define SEND_S 10
 #define END_MS 1000
 

@@ -100,8 +100,9 @@ static void close_slowly(struct net_connection *connection, const char *reason)
     net_timer_start(connection->linger, mono_after(net_loop_now(connection->loop).mono, LINGER_MS));
 }
 
-// libuv reads right after this call and then calls on_read, so all connections share one buffer. If
-// there is none, it reports UV_ENOBUFS and tries again in the next turn.
+// libuv reads right after this call and then calls on_read, so all connections share one buffer. A
+// connection that has just filled the buffer gets an empty one: libuv then reports UV_ENOBUFS and
+// tries again in the next turn.
 static void give_read_buffer(uv_handle_t *handle, size_t wanted, uv_buf_t *out)
 {
     struct net_connection *connection = handle->data;

@@ -16,10 +16,12 @@ struct tls_identity;
 // `error` that names the wrong file and the problem.
 struct tls_identity *tls_identity_open(const char *certificate, const char *key,
                                        struct error *error);
-// From one text with both, as tls_self_signed_write makes it. NULL if it is damaged.
+// Reads certificate and key from one PEM text, as tls_self_signed_write makes it. NULL if it is
+// damaged.
 struct tls_identity *tls_identity_parse(const struct buffer *pem);
 // Adds a second certificate and key, as one PEM text, before the first connection. A client gets
-// the first certificate that has the name that it requests (SNI), else the first one.
+// the first certificate that has the name that it requests (SNI). If none has, it gets the
+// identity's original certificate.
 bool tls_identity_add(struct tls_identity *identity, const struct buffer *pem);
 struct tls_identity *tls_identity_ref(struct tls_identity *identity);
 void tls_identity_unref(struct tls_identity *identity); // accepts NULL

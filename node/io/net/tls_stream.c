@@ -9,11 +9,11 @@
 #include "node/base/memory.h"
 
 #define HANDSHAKES_AT_ONCE 2
-// Of a client. A ClientHello with a post-quantum key has 2 KB.
+// The size limit of a client's handshake message. A ClientHello with a post-quantum key has 2 KB.
 #define HANDSHAKE_SIZE_MAX 16384
 // A record with its overhead
 #define RECORD_SIZE_MAX 18432
-// The first flight contains the certificate's file.
+// The server's first handshake messages contain the whole certificate chain.
 #define OUT_SIZE_MAX 262144
 
 struct tls_stream {
@@ -26,7 +26,7 @@ struct tls_stream {
     struct reader in;         // received bytes that GnuTLS has not read yet
     struct buffer out;        // encrypted bytes
     uint8_t *held;            // copy of received bytes during the handshake
-    atomic_bool is_closed;    // spares the lane a step that waits
+    atomic_bool is_closed;    // tells the lane to skip a queued step of the handshake
     int result;               // of the last step of the handshake
     bool is_busy;             // a step is in the lane
     bool is_open;             // the handshake is over
@@ -41,7 +41,8 @@ struct tls_server {
     gnutls_datum_t ticket_key;
     size_t streams_count;
     bool is_freed; // by its owner; the last stream frees the memory
-    // Decrypted bytes have less size than what was received: one read, after a part of a record.
+    // Decrypted data is smaller than its input, which is at most one read plus an incomplete record
+    // from earlier reads.
     uint8_t plain[NET_READ_SIZE + RECORD_SIZE_MAX];
 };
 
@@ -147,8 +148,8 @@ static void read_records(struct tls_stream *stream)
     }
 }
 
-// The client's reason for ending the handshake; -1 if it gave none. With TLS 1.3, OpenSSL refuses a
-// certificate without encryption, where GnuTLS expects it.
+// The client's reason for ending the handshake; -1 if it gave none. With TLS 1.3, an OpenSSL client
+// that refuses the certificate sends its alert unencrypted, while GnuTLS expects an encrypted one.
 static int find_alert(const struct tls_stream *stream)
 {
     static const uint8_t fatal[] = {0x15, 3, 3, 0, 2, GNUTLS_AL_FATAL}; // a record; a byte follows

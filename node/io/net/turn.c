@@ -1,13 +1,15 @@
-// Shares the turns of the loop. libuv reads all ready sockets in one turn, which for thousands of
-// miners would last as long as all their shares or logins. So patient connections are in two epoll
-// sets of their own, and each turn takes only some of the ready ones. The kernel keeps the others,
-// with their bytes: first come, first served.
+// Limits how much one turn of the event loop reads from miners. libuv reads all ready sockets in
+// one turn, which for thousands of miners would last as long as all their shares or logins. So the
+// connections of listeners with is_patient (tcp.h) are in two separate epoll sets, `preferred` and
+// `others`, and each turn takes only some of the ready ones. The kernel keeps the others, with
+// their bytes: first come, first served.
 #include "node/io/net/turn.h"
 #include <errno.h>
 #include <sys/epoll.h>
 #include <unistd.h>
 #include "node/io/net/uv_state.h"
 
+// For each set: the bytes of one read (SIZE), and the number of connections that are read (READS).
 #define PREFERRED_SIZE  2048
 #define PREFERRED_READS 16   // at once
 #define OTHER_SIZE      1024 // ten shares, or as many new channels of Stratum V2
@@ -17,7 +19,7 @@
 struct reads {
     size_t bytes; // see NET_TURN_BYTES
     bool has_more;
-    bool has_end; // of a connection
+    bool has_end; // a connection has ended
 };
 
 static void read_one(struct net_connection *connection, size_t size_max, struct reads *reads)
@@ -60,8 +62,9 @@ static void watch(struct net_readers *readers)
         uv_poll_stop(&readers->poll);
 }
 
-// libuv would remove the set from its own and add it again, for which the kernel visits each of its
-// sockets. So libuv watches a gate, whose only member is the set.
+// Mutes or unmutes an epoll set. To do that, libuv would remove the set from its own epoll set and
+// add it again, which makes the kernel visit every socket. So libuv polls a gate instead: an outer
+// epoll set whose only member is this set.
 static int set_gate(const struct net_readers *readers, int operation, bool is_open)
 {
     struct epoll_event event = {.events = is_open ? EPOLLIN : 0};
@@ -73,7 +76,8 @@ static void on_pause_over(uv_timer_t *timer)
     set_gate(timer->data, EPOLL_CTL_MOD, true);
 }
 
-// The end of a connection has no bytes, but costs its owner as much as many.
+// Reads one batch. The batch also ends when a connection closes: that adds no bytes to the count,
+// but costs the owner as much time as many bytes do.
 static void on_preferred_ready(uv_poll_t *poll, int status, int events)
 {
     (void)status;
@@ -104,7 +108,8 @@ static void on_others_ready(uv_poll_t *poll, int status, int events)
     turn->are_others_ready = true;
 }
 
-// Large batches make turns rare, so the others get more reads in each.
+// Large batches make turns rare, so the connections that are not preferred then get more reads per
+// turn.
 void net_turn_end(struct net_loop *loop)
 {
     struct net_turn *turn = &loop->turn;

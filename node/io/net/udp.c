@@ -19,7 +19,8 @@ struct net_udp {
     struct net_udp_stats stats;
 };
 
-// libuv reads right after this call and then calls on_datagram, so all sockets share one buffer.
+// libuv reads right after this call and then calls on_datagram, so all sockets can share one
+// buffer.
 static void give_read_buffer(uv_handle_t *handle, size_t wanted, uv_buf_t *out)
 {
     struct net_udp *udp = handle->data;

@@ -12,8 +12,8 @@
 #include "node/io/net/uv_state.h"
 #include "node/base/memory.h"
 
-#define WAIT_MS       500   // of the running loop
-#define WAIT_START_MS 60000 // before it runs
+#define WAIT_MS       500   // time limit of a call while the loop runs
+#define WAIT_START_MS 60000 // time limit before the loop runs
 
 struct socket_file {
     struct sockaddr_un address;

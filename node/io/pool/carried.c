@@ -1,4 +1,5 @@
-// The file is a sequence of: u32 key size, u32 value size, key with the prefix of its kind, value.
+// The file chain/carried is a sequence of records. Each has a u32 key size, a u32 value size, the
+// key (which begins with the prefix of its record kind) and the value.
 #include "node/io/pool/carried.h"
 #include <stdio.h>
 #include <string.h>
@@ -104,7 +105,8 @@ bool pool_carried_apply(struct store *store, const char *data, struct log *log, 
     enum private_file state = private_file_read(path, "passwords", log, &saved, error);
     bool is_applied = state == PRIVATE_FILE_READ && replace(store, &saved, error);
     if (is_applied) {
-        // The file goes also on a full disk: at the next start it would undo later changes.
+        // Delete the file even if the disk is too full to commit the records. Otherwise the next
+        // start would apply it again, and undo any changes made since.
         (void)store_settle(store, SETTLE_MS);
         (void)unlink(path);
     }

@@ -15,7 +15,8 @@
 // Deeper than any expected reorganisation.
 #define ANCHOR_DEPTH    144
 #define CALL_TIMEOUT_MS 10000
-// Only a template is longer, and of that call only an error is of interest.
+// Longer answers are cut. Only a template can be longer, and getblocktemplate is called only to see
+// whether it fails.
 #define ANSWER_SIZE_MAX 65536
 // Headers above the anchor whose median time covers fewer than eleven headers.
 #define HEADERS_OF_FEW 10
@@ -64,7 +65,7 @@ static void on_answered(void *context, const struct daemon_answer *answer)
 }
 
 struct parameter {
-    const char *text; // or a number
+    const char *text; // NULL: the parameter is `number`
     int64_t number;
     bool is_false; // a boolean false
     bool is_rules; // the argument of getblocktemplate
@@ -254,8 +255,9 @@ static bool try_anchor(struct rpc_client *client, const struct pool *pool, bool 
     return is_tried;
 }
 
-// Lowers *height to the last anchor that is not late. It bisects, because each year of fast blocks
-// adds 260 late ones. Overwrites the pool's anchor.
+// Lowers *height to the last possible anchor that is early enough before the change to fast blocks
+// (pool_anchor_is_late). It uses a binary search, because each year of fast blocks adds 260
+// candidates that are too late. Overwrites the pool's anchor.
 static bool skip_late_anchors(struct rpc_client *client, struct pool *pool, int64_t *height)
 {
     if (pool->chain->fast_time == 0)

@@ -72,7 +72,8 @@ const char *pool_earlier_key(size_t i, bool has_other_coin)
         "seed",         "secret",        "first-node",        "rendezvous",
         "upstream-url", "upstream-user", "upstream-password", "upstream-share",
         "coin-price",   "aux-coin-price"};
-    const size_t joining = 4; // the others are wrong only for another coin
+    // The first four keys belong to one pool; the others stay valid unless the coin changes.
+    const size_t joining = 4;
     return i < (has_other_coin ? sizeof(keys) / sizeof(keys[0]) : joining) ? keys[i] : NULL;
 }
 
@@ -90,8 +91,9 @@ static void note_if_set(const struct config *setup, const char *key, struct erro
         error_append(keys, "%s%s", error_is_set(keys) ? ", " : "", key);
 }
 
-// The keys that a browser has saved for the present pool, if a higher layer sets the next one.
-// `rendezvous` stays, or a node that must not announce itself would begin to.
+// Lists the keys that a browser has saved for the current pool, if a flag, variable or
+// configuration file sets the next pool. `rendezvous` is not listed: if the operator deleted it, a
+// node that must not announce itself would begin to do so.
 static struct error find_saved_keys(const struct config *config, bool has_other_coin)
 {
     char path[CONFIG_PATH_SIZE];
@@ -132,8 +134,9 @@ void pool_earlier_advise(const struct config *config, const struct hash256 *left
     error_append(text, "and restart the node");
 }
 
-// Settings keeps the settings of the pool that it leaves, and the former CONFIG_SETUP_FILE until
-// the node has started. If that start fails, the node returns to the pool of those kept settings.
+// True if the pool was changed on the Settings page. That page keeps the settings of the old pool,
+// and the former CONFIG_SETUP_FILE until the node has started. If that start fails, the node
+// returns to the pool of those kept settings.
 static bool is_changed_in_settings(const struct config *config, const struct pool *left,
                                    const struct pool *next)
 {

@@ -2,8 +2,8 @@
 // store in chain/ID.mdb, and after a change in Settings also the settings in pool-ID.conf. ID is
 // the beginning of the pool id. Blocks on the disk.
 //
-// A change by flag, variable or file needs `leave-pool`. It writes no settings: these are the
-// owner's, and a start that fails or is interrupted would have to undo that.
+// A change by flag, variable or file needs `leave-pool`. The node writes no settings in that case,
+// because the owner maintains them, and a failed or interrupted start would have to undo the write.
 #ifndef SHOAL_NODE_IO_POOL_EARLIER_H
 #define SHOAL_NODE_IO_POOL_EARLIER_H
 
@@ -41,8 +41,8 @@ void pool_earlier_advise(const struct config *config, const struct hash256 *left
 bool pool_earlier_check_change(const struct config *config, const struct pool *left,
                                const struct pool *next, struct error *error);
 
-// Both functions need a closed store, can be repeated after a crash, and return false with errno.
-// This one renames the store to chain/ID.mdb.
+// The next two functions need a closed store, can be repeated after a crash, and return false with
+// errno. This one renames the store to chain/ID.mdb.
 bool pool_earlier_keep_store(const char *data, const struct hash256 *id);
 // Takes the store of this pool into use again, if it has one and no other is in use.
 bool pool_earlier_take_store(const char *data, const struct hash256 *id, bool *is_taken);

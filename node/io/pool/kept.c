@@ -82,8 +82,9 @@ static void remove_folder(const char *path)
     (void)rmdir(path);
 }
 
-// A store needs a folder of its own, but only until it is open. Opening repairs it, so a damaged
-// one is copied. So is any on a file system without links.
+// A store can only be opened in a folder of its own, so the file is hard-linked into a temporary
+// folder. A damaged store is copied instead, because opening it would repair, and thus change, the
+// original. The file is also copied if the file system has no hard links.
 static void open_store(struct pool_kept *kept, const char *data)
 {
     char path[PATH_SIZE], folder[PATH_SIZE], place[PATH_SIZE];
@@ -114,7 +115,8 @@ static bool note_loss(void *context, struct bytes_view key, struct bytes_view va
     return true;
 }
 
-// A mark is from the repair at this opening, or from one on which no node has acted.
+// Sets has_lost from the store's RECORD_DAMAGE records. They come from the repair when the store
+// was just opened, or from an earlier repair that no node has handled.
 static enum found read_losses(struct pool_kept *kept)
 {
     return record_each(

@@ -29,7 +29,8 @@ bool pool_kept_list(const char *data, struct pool_kept **items, size_t *count);
 // Opens the store, or a repaired copy of a damaged one, and finds its pool. The caller closes the
 // store. current: the pool of the node.
 void pool_kept_open(struct pool_kept *kept, const char *data, const struct pool *current);
-// Finds the pool with this id, to which the store in use belongs. An unknown one has only its id.
+// Finds the pool with this id, to which the store in use belongs. If the pool is unknown, only
+// pool->id is set.
 void pool_kept_identify(struct store *store, const char *data, const struct hash256 *id,
                         struct pool *pool);
 // Records the pool in the active store, so that its coins are known after the store is put aside.

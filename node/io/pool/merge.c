@@ -49,7 +49,8 @@ static struct bytes_view key_at(struct merge_place place, struct bytes_view key,
     return (struct bytes_view){out->bytes, out->size};
 }
 
-// The last room on the disk is left to shares and found blocks.
+// Waits for the commit. Also fails if the disk is nearly full, because the remaining space is
+// reserved for shares and found blocks.
 static bool write_pending(struct store *store)
 {
     for (unsigned waits = 0; !store_settle(store, WAIT_MS); waits++) {

@@ -63,7 +63,7 @@ void pool_merge_add(struct pool_merge *merge, struct merge_place place, struct b
 
 // Adds the missing records of one kind.
 void pool_merge_kind(struct pool_merge *merge, enum record_kind kind);
-// The same for all kinds of CARRY_ADD and CARRY_BY_COIN.
+// Calls pool_merge_kind for all kinds of CARRY_ADD and CARRY_BY_COIN.
 void pool_merge_plain_kinds(struct pool_merge *merge);
 
 #endif

@@ -5,7 +5,8 @@
 #include "sharechain/pool/built_in.h"
 #include "sharechain/pool/canonical.h"
 
-// A broken link counts: its owner meant a file, and did not choose a public pool.
+// A broken symbolic link counts as a file: the operator meant a file, and did not choose a public
+// pool.
 static bool is_file(const char *path)
 {
     struct stat status;
