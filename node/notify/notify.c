@@ -40,11 +40,11 @@ struct notify {
     struct roster *roster;
     struct detectors *detectors;
     struct notify_history *history;
-    // The look that has filled it is saved when it is empty, so that a crash loses no message.
+    // The detectors' state is saved only once this is empty, so that a crash loses no message.
     struct notify_backlog backlog;
     bool is_looking;               // the detectors need another turn
-    bool is_saving;                // so does their record
-    uint64_t number_before;        // of the outbox, when that look began
+    bool is_saving;                // encoding their record needs another turn
+    uint64_t number_before;        // outbox_last_number when the current look began
     struct detector_node failures; // of receivers; the code of each is the receiver's id
     struct notify_delivery *to[NOTIFY_RECEIVERS_MAX];
     size_t to_count;
@@ -122,8 +122,8 @@ static void add_for_program(void *context, const struct script *payout,
     delivery_add(context, "", message);
 }
 
-// Such an event may have folded facts, so programs and receivers of one address get it from the
-// backlog, like owners.
+// An event about workers may have folded facts, so programs and receivers of one address get it
+// from the backlog, like owners.
 static bool is_of_workers(const struct notify_event *event)
 {
     return notify_kind_find(event->kind)->subject == NOTIFY_OF_WORKERS;
@@ -200,8 +200,9 @@ static void on_event(void *context, const struct notify_event *event)
     }
 }
 
-// This names a receiver, so it reaches neither owners nor the history. Receivers that fail
-// themselves are left out: without internet, each would wait with a message about all others.
+// Reports a failing receiver. The message names it, so it reaches neither owners nor the history.
+// Other failing receivers are left out: without internet, each would queue a message about all
+// others.
 static void on_failure(void *context, const struct notify_event *event)
 {
     struct notify *notify = context;
@@ -375,7 +376,7 @@ static void finish_look(struct notify *notify, struct now now)
     save_state(notify);
     if (outbox_last_number(notify->means.outbox) == notify->number_before)
         return;
-    // New messages, together with what was reported.
+    // Commit the new messages together with the record of what was reported.
     notify->means.saved = store_flush(notify->options.store);
     notify->means.saved_at = now.mono;
 }

@@ -2,7 +2,7 @@
 // docs/guides/notifications.md is the manual.
 //
 //   kinds           the table of what can be reported, with the texts
-//   watches         find events, in the answers of node/view
+//   detectors       find events, in the answers of node/view
 //   paid_marks      remember the blocks whose payments were reported
 //   compose, draft  make the message of an event for each audience
 //   history         keeps the latest messages for the dashboard

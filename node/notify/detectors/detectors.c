@@ -7,7 +7,7 @@
 #include "node/base/memory.h"
 
 #define VERSION           3
-#define VERSION_WITH_BITS 2 // for the troubles of a worker, instead of their names
+#define VERSION_WITH_BITS 2 // stored a worker's troubles as a bit set, not by name
 
 struct detectors {
     struct detector_node node;

@@ -1,4 +1,4 @@
-// Input for one *look*: a pass of all watches, which notify.c runs every few seconds.
+// Input for one *look*: a pass of all detectors, which notify.c runs every few seconds.
 #ifndef SHOAL_NODE_NOTIFY_DETECTORS_LOOK_H
 #define SHOAL_NODE_NOTIFY_DETECTORS_LOOK_H
 

@@ -215,7 +215,7 @@ static void look_for_payments(struct money_check *check, enum coin coin)
     int64_t height = view_each_new_payment(check->look->view, coin, above, &reader);
     if (height < 0)
         return;
-    if (height < above) { // the beginning was that of another chain
+    if (height < above) { // history_height came from another chain
         paid_marks_begin(marks, height);
         check->detector->has_changed = true;
     }
@@ -252,8 +252,9 @@ static void look_for_unconfirmed(struct money_check *check, enum coin coin)
     notify(check, &check->unconfirmed, "unconfirmed_payment");
 }
 
-// History is no news. But only a lender vouches for the height of a borrowed auxiliary template,
-// so the first daemon of that chain reports all payments that it finds.
+// Sets the height and block number from which this coin is reported; earlier events are skipped. A
+// borrowed auxiliary chain starts at height 0, because only the lender vouches for its height. So
+// all payments that the first daemon of that chain finds are reported.
 static void begin(struct money_check *check, enum coin coin)
 {
     struct coin_progress *progress = &check->detector->progress[coin];
@@ -263,7 +264,7 @@ static void begin(struct money_check *check, enum coin coin)
         height = coin == COIN_AUX ? 0 : progress->unconfirmed_mark;
     if (height < 0)
         return;
-    if (!progress->paid.has_begun) // otherwise they come from an earlier pool
+    if (!progress->paid.has_begun) // else the marks come from an earlier pool
         paid_marks_begin(&progress->paid, height);
     progress->block_number = view_each_new_block(view, coin, UINT64_MAX, see_news, check);
     progress->has_begun = check->detector->has_changed = true;
@@ -443,7 +444,8 @@ bool detector_money_has_changed(struct detector_money *detector)
     return has_changed;
 }
 
-// Earlier releases have only this height. If it is above the marks, one of them has run last.
+// Earlier releases store only this height, and no marks. If it is above the marks, such a release
+// ran last, and all blocks up to the height count as reported.
 static void paid_height_field(struct codec *codec, struct coin_progress *progress)
 {
     int64_t top = paid_marks_top(&progress->paid), height = top;

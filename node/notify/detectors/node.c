@@ -35,8 +35,9 @@ static struct watched_problem *find(struct detector_node *detector, const char *
     return NULL;
 }
 
-// An incident begins when it happens, so the stored beginning tells which one was reported last.
-// A further one waits, because on a test chain nearly each share is a block.
+// True if a reported problem has recurred: it has another time than the incident that was reported,
+// or it affects more than before. The new report is delayed, because on a test chain nearly each
+// share is a block.
 static bool has_happened_again(const struct watched_problem *problem,
                                const struct detector_problem *seen, const struct look *look)
 {
@@ -103,9 +104,9 @@ static bool is_due(const struct detector_node *detector, bool is_there, int64_t 
     return false;
 }
 
-// Reports the news in one message: that of `only`, or with NULL of all problems that are not
-// urgent. Later problems are often effects of the first one, so only that one gives advice. They
-// follow that advice, whose words refer to its own problem.
+// Sends one message about problems that have begun (is_there) or ended: about `only`, or with NULL
+// about all that are not urgent. Later problems are often effects of the first, so only the first
+// gives advice. Their texts come after that advice, because its words refer to the first problem.
 static void notify(struct detector_node *detector, const struct watched_problem *only,
                    bool is_there, struct now now)
 {
@@ -138,7 +139,8 @@ static void notify(struct detector_node *detector, const struct watched_problem 
     detector->happened(detector->context, &event);
 }
 
-// The message of an urgent problem can name its effect, which is then no news. Its end still is.
+// If the message of an urgent problem has named its effect, the effect gets no message of its own.
+// The end of the effect is still reported.
 static void skip_told_effect(struct detector_node *detector, const struct watched_problem *cause)
 {
     struct watched_problem *effect = cause->effect == NULL ? NULL : find(detector, cause->effect);
@@ -146,7 +148,8 @@ static void skip_told_effect(struct detector_node *detector, const struct watche
         effect->is_notified = true;
 }
 
-// The end waits as that of any problem does, so that one that comes and goes causes one message.
+// An urgent problem is reported at once. Its end waits like that of any problem, so that a problem
+// that comes and goes causes only one message.
 static void notify_urgent(struct detector_node *detector, int64_t wait_ms, struct now now)
 {
     for (size_t i = 0; i < detector->count; i++) {
@@ -230,8 +233,8 @@ static void see_problem(void *context, const struct view_problem *problem)
     detector_node_see(check->detector, &seen, check->look);
 }
 
-// A warning that has become a loss is reported again. That waits for the message about an effect,
-// such as idle miners, which would say the same.
+// A reported problem that begins to cost money is reported again. This is delayed, because a
+// message about its effect, such as idle miners, may report the loss first.
 static void see_loss(struct watched_problem *problem, const struct view_alert *alert,
                      const struct look *look)
 {

@@ -82,8 +82,8 @@ static bool is_far(double value, double saved)
     return fabs(value - saved) > ENERGY_STEP * saved;
 }
 
-// Updates the address and the power efficiency of the worker's device. Returns whether that
-// efficiency is current.
+// Updates the address and the energy use of the worker's device. Returns whether the energy use is
+// current.
 static bool follow_device(struct detector_workers *detector, struct watched *watched,
                           const struct examined_worker *worker)
 {

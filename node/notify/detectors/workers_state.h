@@ -1,5 +1,5 @@
-// The private state of the files detector_workers*.c: a table of the workers that have a trouble or
-// a known device, and the progress of looking at them and of saving them.
+// The private state of workers.c, workers_examine.c and workers_state.c: a table of the workers
+// that have a trouble or a known device, and the progress of looking at them and of saving them.
 #ifndef SHOAL_NODE_NOTIFY_DETECTORS_WORKERS_STATE_H
 #define SHOAL_NODE_NOTIFY_DETECTORS_WORKERS_STATE_H
 

@@ -3,8 +3,8 @@
 //
 // The backlog is empty or pending: backlog_add fills it, and backlog_take empties it, the oldest
 // event first. It exists only in memory. While it is pending, notify.c therefore pauses the
-// watches, starts no delivery from its timer, and does not save which events it has reported. After
-// a crash, the detectors find those events again.
+// detectors, starts no delivery from its timer, and does not save which events it has reported.
+// After a crash, the detectors find those events again.
 //
 // Invariant: each event in it has at least one fact left. Its facts are grouped by address before
 // the first ones are taken, so that an owner gets one message for each event.

@@ -14,7 +14,8 @@ int digest_compare(const void *a, const void *b)
     return order != 0 ? order : script_compare(&left->payout, &right->payout);
 }
 
-// The sum follows the workers that a message names. Further facts can only move it back.
+// Keeps the first MESSAGE_WORKERS_MAX facts, which a message can name, and sums all others into the
+// next one. Further facts can only push that sum further down the order, so it is never named.
 static void fold(struct notify_digest *digest)
 {
     const struct sorted_range place = {MESSAGE_WORKERS_MAX, MESSAGE_WORKERS_MAX + 1};

@@ -46,7 +46,7 @@ void draft_clean_name(const char *name, char out[NOTIFY_NAME_SIZE])
 
 static void shorten(const char *address, char out[32])
 {
-    address += cashaddr_prefix_size(address, strlen(address)); // it tells no addresses apart
+    address += cashaddr_prefix_size(address, strlen(address)); // all addresses share the prefix
     size_t size = strlen(address);
     if (size <= 2 * ADDRESS_SHOWN + 3)
         snprintf(out, 32, "%.31s", address);

@@ -13,7 +13,7 @@
 
 // A worker whose power costs more than it earns is profitable again from this margin on.
 #define PROFIT_FACTOR 1.1
-// The averages of a slow worker have followed its hashrate once that is this part of them.
+// A slow worker's averages have settled once its hashrate reaches this fraction of them.
 #define SETTLED_PART 0.97f
 
 static const char *plural(size_t count)
@@ -201,7 +201,8 @@ static void write_rejects(const struct draft *draft)
     draft_text(draft, "Up to 2 %% is normal. Check network and overclocking.");
 }
 
-// A machine that was paused for its cost reports nothing, so its last efficiency decides the end.
+// A machine that was paused for its cost reports nothing, so its last known energy use decides when
+// the trouble ends.
 static void examine_margin(const struct examined_worker *worker, struct worker_trouble *trouble)
 {
     const struct margin *margin = &worker->margin;

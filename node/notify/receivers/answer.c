@@ -133,7 +133,8 @@ struct outbox_answer answer_of_http(enum receiver_kind kind, const struct http_a
     return answer;
 }
 
-// 5xx is permanent (RFC 5321, 4.2.1). Before the text, it cannot concern the message.
+// 5xx is permanent (RFC 5321, 4.2.1). The message can be at fault only if the server has refused it
+// after receiving its text.
 struct outbox_answer answer_of_mail(const struct mail_answer *mail)
 {
     struct outbox_answer answer = {.result = OUTBOX_FAILED};

@@ -14,7 +14,8 @@
 #define SLACK_SIZE_MAX   3000
 #define PLAIN_SIZE_MAX   4000
 #define DISCORD_SIZE_MAX 2000
-// Later messages name their delay, because their texts count from when they were written.
+// A message that is sent this late states its delay, because durations in its text count from when
+// it was written.
 #define LATE_MS (INT64_C(5) * 60 * 1000)
 // A line has at most 78 characters (RFC 5322) and an encoded word 75 (RFC 2047).
 #define WORD_BYTES 36

@@ -317,7 +317,8 @@ static void trim(struct outbox *outbox, struct outbox_queue *queue)
     }
 }
 
-// Other messages do not wait for the failures of guests, unless the receiver has named a time.
+// Ends a retry pause that only messages about guests have caused, so that other messages do not
+// wait for it. A pause that the receiver has asked for stays.
 static void end_pause_of_guests(struct outbox_queue *queue)
 {
     if (queue->failures > 0 && queue->answer.wait_ms == 0)
