@@ -22,7 +22,7 @@ struct chain_news {
 
 // Checks the progress once a second. Returns true if this call did so.
 bool chain_news_turn_ended(struct chain_news *news, const struct swarm *swarm, struct now now);
-// One such check, with figures from the caller.
+// Reports what has changed between the last check and `progress`.
 void chain_news_look(struct chain_news *news, const struct swarm_progress *progress,
                      struct now now);
 

@@ -14,7 +14,8 @@
 // A verdict ends if no blocks have confirmed it for this long: they may have been dated ahead.
 #define CONFIRMED_MS (3 * 3600 * 1000)
 
-// k of the next block. The median time shows it even while the node lacks the headers.
+// The blocks per level at the next block: more than 1 once fast blocks have begun. The median time
+// shows this even while the node lacks the headers.
 static int64_t blocks_per_level(const struct chain_params *chain, int64_t median_time)
 {
     return chain->fast_time != 0 && median_time >= chain->fast_time ? FAST_BLOCKS_PER_LEVEL : 1;

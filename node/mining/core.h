@@ -12,8 +12,8 @@
 struct node_core {
     const struct config *config; // a reload changes some keys
     const struct pool *pool;
-    bool is_built_in;      // the policy of built-in pools applies
-                           // (docs/protocol/protocol.md, Built-in pools)
+    // The policy of built-in pools applies (docs/protocol/protocol.md, Built-in pools).
+    bool is_built_in;
     uint32_t switch_level; // as in struct node_options
     struct net_loop *loop;
     struct log *log;

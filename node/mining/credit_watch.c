@@ -8,8 +8,8 @@
 #define CHANCE_SIGMAS    4
 #define FORGIVE_WINDOWS  13
 
-// By the count. Rests must grow: with rests of one window, a stranger who fills the window before
-// each return would take half of all income.
+// The length of a rest in windows, by the number of strikes. Rests must grow: with rests of one
+// window, a stranger who fills the window before each return would take half of all income.
 static const int64_t rest_windows[CREDIT_COUNT_MAX + 1] = {0, 0, 1, 4, 13};
 
 static int64_t window_of(const struct credit_watch *watch)
@@ -132,9 +132,10 @@ static size_t lightest_lost(const struct credit_set *set, size_t except)
     return lightest;
 }
 
-// Only a long series can show that a loss just above the limit is no chance. So while the loss is
-// above it, nothing is forgotten: the two oldest credited samples become one, or else the two
-// lightest lost ones. A merged credited sample later leaves with the lost ones of its time.
+// Frees a place in a full set. Only a long series can show that a loss just above LOST_PART_MAX is
+// not bad luck. So while the loss is above that limit, samples are merged instead of dropped: the
+// two oldest credited ones, or else the two lightest lost ones. A merged credited sample is later
+// dropped together with the lost samples before it.
 static void make_room(const struct credit_watch *watch, struct credit_set *set)
 {
     bool merges = figures_of(watch, set).lost_part > LOST_PART_MAX;
@@ -201,9 +202,10 @@ static void count_strike(struct credit_watch *watch, struct level level)
     watch->rest_until = end;
 }
 
-// The samples of a true loss below the limit often exceed it, and such strikes must not add up to
-// rests. This is the test of a binomial count, whose half sample keeps a single heavy one from
-// deciding. Weights differ, so its unit is the lost samples' mean weight, taken by weight.
+// True if bad luck cannot explain the loss. Even if the true loss is below the limit, the sampled
+// loss often exceeds it, and such strikes must not add up to rests. This is a binomial test. Half a
+// sample is subtracted, so that a single heavy sample cannot decide. Weights differ, so the test
+// counts in units of the lost samples' weighted mean weight.
 static bool is_beyond_chance(const struct credit_set *set, double lost_part)
 {
     double sum = 0, squares = 0;
@@ -215,7 +217,8 @@ static bool is_beyond_chance(const struct credit_set *set, double lost_part)
     return lost - 0.5 > allowed + CHANCE_SIGMAS * sqrt(allowed * (1 - LOST_PART_MAX));
 }
 
-// Returns true for a strike that is news. One that begins no rest is news once a window.
+// Records a strike if too much is lost. Returns true if the owner must be notified. Strikes that
+// begin no rest are reported only once a window.
 static bool find_strike(struct credit_watch *watch, enum credit_group group, struct wall_time now)
 {
     struct credit_set *set = &watch->sets[group];

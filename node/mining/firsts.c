@@ -1,4 +1,4 @@
-//   RECORD_FIRSTS   no key -> one byte, the sum of those reached
+//   RECORD_FIRSTS   no key -> one byte, a bit set of enum first
 #include "node/mining/firsts.h"
 #include "node/mining/swarm/swarm.h"
 #include "node/mining/upstream/feeds.h"
@@ -20,7 +20,8 @@ static void save(struct firsts *firsts, struct store *store, unsigned reached)
     record_put(store, RECORD_FIRSTS, RECORD_NO_KEY, (struct bytes_view){&firsts->reached, 1});
 }
 
-// Earlier releases have no such record. In doubt, what their node is set up for has worked.
+// Guesses the firsts if the record is missing, as with earlier releases. If the node has run
+// before, everything that it is configured for is assumed to have worked.
 static unsigned presume(const struct node_core *core, bool has_run)
 {
     const struct config *config = core->config;

@@ -5,23 +5,24 @@
 //   daemons               peers         source  seeks peers  may lend
 //   lagging               AHEAD         peers   yes          as GOOD while that lead is new
 //   lagging               other         daemon  yes          as GOOD
-//   GOOD                  any           daemon  no           yes, unless it refuses or is dubious
-//   TRAILING              AHEAD         peers   yes          no
-//   TRAILING              other         daemon  no           as GOOD
+//   GOOD                  any           daemon  no           unless refusing, forked or still
+//   MAYBE_BEHIND          AHEAD         peers   yes          no
+//   MAYBE_BEHIND          other         daemon  no           as GOOD
 //   BEHIND                AHEAD         peers   yes          no
 //   BEHIND                other         daemon  yes          no
 //   any other             LEVEL, AHEAD  peers   yes          no
-//   DOUBTED               other         daemon  yes          no
+//   FAILED_SINCE          other         daemon  yes          no
 //   EXPIRED               UNTRIED       daemon  yes          no
 //   STARTING              other         none    no           no
-//   LATE, NONE, EXPIRED   other         none    yes          no
+//   SLOW, NONE, EXPIRED   other         none    yes          no
 //
-// A *lagging* daemon is GOOD or TRAILING, but steadily late. Its loan stays open, and bridges the
-// delay of each block. A withdrawn offer costs borrowers seconds, so a short lead withdraws none.
+// A *lagging* daemon is GOOD or MAYBE_BEHIND, but steadily gets blocks late. The node then keeps a
+// loan open, which bridges the delay of each block. It goes on lending while the peers' lead is
+// new, because a withdrawn offer costs borrowers seconds.
 //
-// A trailing daemon neither begins a loan nor ends one. A working daemon that refuses the node's
-// blocks begins none either: that fault may lie in the node's own coinbases. While the daemon
-// disagrees about the coin's upgrade, the node neither borrows nor lends, and needs no sync.
+// MAYBE_BEHIND neither begins a loan nor ends one. A working daemon that refuses the node's blocks
+// begins none either: that fault may lie in the node's own coinbases. While the daemon disagrees
+// about the coin's upgrade, the node neither borrows nor lends, and needs no sync.
 //
 // 2. The node's own jobs, and where miners work.
 //

@@ -91,7 +91,7 @@ void stopwatch_work_made(struct stopwatch *watch, const struct trace_block *new_
         if (overtaken.began_ns != 0)
             publish(watch, &overtaken, watch->sending.work_made_ns);
     }
-    watch->block_ns = 0; // or its miners have an empty block, and get the template
+    watch->block_ns = 0; // also without new_block, as when a template replaces an empty block
 }
 
 void stopwatch_work_sent(struct stopwatch *watch)

@@ -75,9 +75,9 @@ void stopwatch_submit_answered(struct stopwatch *watch, uint64_t mark);
 // Bytes were written to a miner's socket: all answers and jobs created since the last write.
 void stopwatch_sent(struct stopwatch *watch);
 
-// A new block, reported by the daemon alone or by its template, starts the measurement; call the
-// last two functions before and after stratum_set_work. new_block is NULL for further work on the
-// same block.
+// These four measure a new block. The first two start the measurement, when the daemon reports a
+// tip or a template. Call stopwatch_work_made before stratum_set_work, and stopwatch_work_sent once
+// all miners have their job. new_block is NULL for further work on the same block.
 void stopwatch_tip_seen(struct stopwatch *watch);
 void stopwatch_template_seen(struct stopwatch *watch);
 void stopwatch_work_made(struct stopwatch *watch, const struct trace_block *new_block);

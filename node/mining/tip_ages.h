@@ -31,7 +31,7 @@ struct tip_ages {
 void tip_ages_follow(struct tip_ages *ages, int64_t height, int64_t time_s, struct now now);
 // The age of the last tip at its arrival, by the present setting of the clock.
 int64_t tip_ages_last_s(const struct tip_ages *ages, struct now now);
-// True if that tip was neither old nor dated far ahead.
+// True if the last tip was neither old nor dated far ahead.
 bool tip_ages_confirm_clock(const struct tip_ages *ages, struct now now);
 
 #endif

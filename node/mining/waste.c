@@ -6,7 +6,7 @@
 #define COMPARED_MS   600000 // after the last share of another node
 #define GAPS_AVERAGED 16
 #define UNSEEN_FACTOR 2
-// A connection from the internet is believed to waste so many times its accepted work.
+// Scales the cap on the work that a remote connection's rejected share counts for (believed_work).
 #define REJECTED_FACTOR 4
 #define ECHO_MS         1000
 
@@ -165,9 +165,10 @@ static void follow_jobs(struct node_waste *waste, enum coin coin, struct seen_bl
         block_delay_follow(&of->jobs, &tip, headers_of(waste, coin), of->accepted));
 }
 
-// A delay is seen only from the next share of another node on, and in a small pool often not at
-// all. If shares come at random times, one average gap for each seen delay makes up for both. The
-// limit keeps a few short delays from looking long by chance.
+// Estimates the part of a daemon's delay that the node has missed. A delay is seen only from the
+// next share of another node on, and in a small pool often not at all. If shares come at random
+// times, adding one average gap to each seen delay makes up for both. The limit keeps a few short
+// delays from looking long by chance.
 static double unseen_ms(const struct coin_waste *of, double seen_ms)
 {
     return fmin(of->news_gap_ms, UNSEEN_FACTOR * seen_ms);

@@ -97,9 +97,9 @@ static bool witnesses_match(const struct share *share, const struct block_parts 
     return hash_equal(&commitment, &share->witness_commitment);
 }
 
-// Neither id of a transaction covers its MWEB flag, and only Litecoin's last one may have it. The
-// MWEB data follows that one. A copy without both looks complete, so no copy of a Litecoin block is
-// known to be true until the daemon has the block.
+// Neither the txid nor the wtxid covers a transaction's MWEB flag. Only the last transaction of a
+// Litecoin block may have the flag, and the MWEB data follows it. A copy that lacks both flag and
+// data looks complete, so no copy of a Litecoin block is certain until the daemon has the block.
 static enum chain_copy check_parts(const struct chain_port *port, const struct share *share,
                                    struct block_parts *parts)
 {
@@ -128,8 +128,9 @@ struct block_share {
     struct hash256 pow;
 };
 
-// NULL for an old block, whose header could be sent again to reuse its proof of work. The daemon's
-// height counts, as a peer can supply cheap headers above it on a test chain.
+// Returns the header's parent. NULL if the parent is unknown, or if the block is old: a peer could
+// send an old header again to reuse its proof of work. Age is measured from the daemon's height,
+// because on a test chain a peer can supply cheap headers above it.
 static const struct header_node *find_recent_parent(const struct chain_port *port,
                                                     const struct header *header)
 {
@@ -148,7 +149,8 @@ static bool awaits_own_block(const struct chain_port *port, const struct block_s
            target_bits_are_met(&found->pow, header.bits);
 }
 
-// Bounds the daemon's load from repeated blocks, and from the cheap ones of a test chain.
+// Reserves a slot in `admitted` for the block. False if it has one already, or if none is free.
+// This bounds the daemon's load from repeated blocks, and from the cheap ones of a test chain.
 static bool take_place(struct chain_port *port, const struct hash256 *id, struct now now)
 {
     struct admitted_block *place = NULL;
@@ -209,7 +211,8 @@ void chain_port_add_aux_tip(struct chain_port *port, const struct hash256 *id, u
         (struct aux_tip){*id, bits};
 }
 
-// The share-chain does not check tip and bits, so only those that the local daemon has named count.
+// The share-chain does not check the auxiliary tip and bits in a share, so they must match a tip
+// that the local daemon has reported.
 static bool awaits_aux_block(const struct chain_port *port, const struct block_share *found)
 {
     const struct aux_work *aux = &found->share.aux_work;

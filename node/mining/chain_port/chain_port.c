@@ -8,7 +8,7 @@
 #include "node/coin/pow/target.h"
 
 #define TIDY_MS 5 // between two steps of sharechain_tidy
-// Late reads are repeated when the disk answers, and at least this often.
+// Reads that returned FOUND_LATER are repeated when the disk answers, and at least this often.
 #define RETRY_MS 1000
 // Sync and tidying wait while this much is not on disk.
 #define PENDING_BYTES_MAX (8u << 20)
@@ -212,10 +212,11 @@ static bool is_far_from_tip(const struct chain_port *port, const struct share *s
     return ahead > horizon || -ahead > horizon;
 }
 
-// Shares that wait or are dropped cause no penalty, yet their proof of work must be hashed. With a
-// slow hash function, peers could use up the processor with invented or repeated ones. So these
-// come from a small budget, common to all peers. Those left out are requested again when a link
-// credits them.
+// Decides whether a share's proof of work may be computed. A share that has to wait or is dropped
+// costs its sender no penalty, so with a slow hash function, peers could use up the processor with
+// invented or repeated shares. Waiting shares are therefore hashed from a small budget, common to
+// all peers, and dropped ones not at all. A skipped share is requested again when a link credits
+// it.
 static bool may_hash(struct chain_port *port, const struct share_arrival *arrival, struct now now)
 {
     static const struct token_limit limit = {.count = 100, .per_ms = 1000, .burst = 400};
@@ -394,7 +395,7 @@ static size_t port_lacking(void *context, enum missing_kind kind, struct hash256
     return sharechain_lacking(port->chain, kind, ids, sources, count_max);
 }
 
-// A held link lacks only time.
+// A held link only waits for its time, so nothing is requested for it.
 static size_t port_link_lacking(void *context, const struct link_lack *wanted, struct hash256 *ids,
                                 uint32_t *sources, size_t count_max)
 {
@@ -512,7 +513,7 @@ void chain_port_tick(struct chain_port *port, struct now now)
         sharechain_retry(port->chain);
     }
     if (mono_is_due(port->tidy_at, now) && !sharechain_is_tidy(port->chain)) {
-        // Each step repeats the reads that were late, which a silent disk does not answer.
+        // Each step repeats the pending reads, so steps are rarer while the disk does not answer.
         bool is_silent = sharechain_disk_is_silent(port->chain);
         port->tidy_at = mono_after(now.mono, is_silent ? RETRY_MS : TIDY_MS);
         follow_daemon(port);

@@ -8,10 +8,11 @@
 // restarts do not prolong it.
 #define OTHER_KEPT_MS  INT64_C(86400000)
 #define OTHER_WAITS_MS 3600000 // but at least this long in a running node, to find a peer
-#define OTHER_LOST_MS  600000  // a complete one that the own chain has overtaken
+// A complete other chain is kept this long after the own chain has overtaken it.
+#define OTHER_LOST_MS 600000
 
-// The last link of the proven chain that this chain has. The proof begins at one of its links,
-// possibly on a stale branch, and may share more of them.
+// Returns the height and id of the last link of the proof that `chain` also has. The proof begins
+// at a link of `chain`, possibly on a stale branch, and further links may be common to both.
 static uint32_t last_here(const struct chain_proof *proof, const struct sharechain *chain,
                           struct hash256 *id)
 {
@@ -70,7 +71,8 @@ static enum found is_allowed(const struct chain_proof *proof, const struct hash2
     return agrees;
 }
 
-// Only once it has happened: no peer may serve the links of a proven chain.
+// A deep fork is logged only after the switch, because it is possible that no peer serves the links
+// of a proven chain.
 static void log_deep_fork(struct chain_port *port)
 {
     struct sharechain_changes changes = sharechain_changes(port->chain);
@@ -187,7 +189,8 @@ static enum chain_fetch fail(struct chain_port *port, const char *reason, struct
     return CHAIN_FETCH_CONTRADICTED;
 }
 
-// A node that leaves no links, or few that it shares a past with, needs no daemon to decide.
+// True if the daemon must confirm a replacement that abandons `depth` own links. Versions 1 and 2
+// allow a shallow fork without it.
 static bool needs_daemon(const struct chain_port *port, uint32_t depth)
 {
     return depth > (port->pool->version >= 3 ? 0 : CHAIN_PORT_FORK_MAX);
@@ -232,8 +235,9 @@ static enum chain_fetch try_to_replace(struct chain_proof *proof, struct now now
     return CHAIN_FETCH_DONE;
 }
 
-// The own chain is dead if it ended two windows of levels before the proven one: no node keeps its
-// links. No claim enters this. The daemon confirms the blocks, so a live chain never looks dead.
+// Deletes a dead own chain if the disk needs room for the proven one. The own chain is dead if it
+// ended two windows of levels earlier: no node keeps its links. This relies on no claim of a peer.
+// The daemon confirms the blocks, so a live chain never looks dead.
 static void make_room(const struct chain_proof *proof)
 {
     struct chain_port *port = proof->port;
@@ -291,7 +295,7 @@ void follow_tick(struct chain_port *port, struct now now)
     log_deep_fork(port);
     if (has_other && port->beside->chain == NULL)
         take_restored(port, now);
-    // The share-chain also discards it, if it cannot supply the older skeletons.
+    // The share-chain itself discards the other chain if it cannot supply the older skeletons.
     if (port->beside->chain == NULL || (has_other && !mono_is_due(port->other_until, now)))
         return;
     if (!has_other || is_abandoned(port, now))

@@ -23,9 +23,10 @@
 #define ABOVE_MINIMUM_BITS 16
 #define PLAIN_PERIOD       2016 // see header_chain_plain_bits
 #define NEAR_TARGET_BITS   2
-#define PAID_HEADERS       8     // by one share or link: its prev, and the ancestors of that
-#define ASERT_AHEAD_MAX_S  10800 // an hour more than daemons allow, for wrong clocks
-#define ASERT_EASIER_BITS  8     // than the anchor header
+// Headers that one share or link pays for: its prev and the nearest ancestors.
+#define PAID_HEADERS      8
+#define ASERT_AHEAD_MAX_S 10800 // an hour more than daemons allow, for wrong clocks
+#define ASERT_EASIER_BITS 8     // a target may be this many bits easier than the anchor header's
 
 // The bursts suffice for the stale blocks of a new node's first sync.
 static const struct token_limit common_limit = {.count = 1, .per_ms = 60000, .burst = 4096};
@@ -77,9 +78,9 @@ static bool claims_real_work(const struct chain_port *port, const struct offered
            !is_as_hard(of_one(port->pool->chain->bits_limit), ABOVE_MINIMUM_BITS, claimed);
 }
 
-// Such a header must not raise the best one, whatever pays for it: the height of the best header
-// decides which work is recent. At a lower height it is harmless, and a valid share may build on
-// it.
+// A header that is dated too far ahead must not become the highest, even if a budget covers it: the
+// height of the best header decides which work is recent. At a lower height it is harmless, and a
+// valid share may build on it.
 static bool is_too_early(const struct header_chain *known, const struct header *header,
                          int64_t height, struct now now)
 {
@@ -87,9 +88,10 @@ static bool is_too_early(const struct header_chain *known, const struct header *
            height > header_chain_best(known)->height;
 }
 
-// The clock alone is no defence: a time that is 78 days after the anchor's is long past. The target
-// alone would let cheap headers become the best one, whose height decides which work is recent.
-// The target of its children counts too, or every share on a late header would be a block.
+// With ASERT, both the time and the target of a header are limited. A limit on the time alone
+// fails, because 78 days after the anchor is long past. A limit on the target alone would let a
+// cheap header become the best one, whose height decides which work is recent. The target of the
+// header's children is limited too, or every share on a header with a late time would be a block.
 static bool is_beyond_asert_limits(const struct chain_port *port,
                                    const struct offered_header *offered, struct now now)
 {
@@ -167,8 +169,9 @@ static enum verdict admit(struct chain_port *port, const uint8_t *bytes, int64_t
     struct hash256 id;
     header_decode(bytes, &offered.header);
     header_id(bytes, &id);
-    // The daemon may have given one that is beyond the limits. It must not end the answer. A child
-    // of the best header is always new, which saves a search of the whole index.
+    // A known header passes: the daemon may have supplied one that is beyond the limits, and the
+    // remaining headers of the answer must still be read. A child of the best header is always new,
+    // which saves a search of the whole index.
     if (!hash_equal(&offered.header.prev, &header_chain_best(known)->id) &&
         header_chain_has(known, &id))
         return VERDICT_VALID;
@@ -183,7 +186,7 @@ enum verdict port_add_headers(void *context, uint32_t source, const uint8_t *hea
                               struct now now)
 {
     struct chain_port *port = context;
-    (void)source; // a new connection would renew a budget of its own
+    (void)source; // a peer could reset a per-source budget by reconnecting
     struct header_chain *known = sharechain_headers(port->chain);
     size_t hashed_left = port->hashes->results != NULL ? HEADERS_HASHED_MAX : SIZE_MAX;
     size_t first_paid = count == 0 ? 0 : count - paid_by_share(port, headers, count);
@@ -219,8 +222,8 @@ void port_retry_headers(struct chain_port *port, struct now now)
     buffer_clear(&headers);
 }
 
-// It counts levels. By fast blocks, a node whose headers are five hours old would have no key in
-// common with the others.
+// The period of the topic keys is counted in levels. If it were counted in fast blocks, a node
+// whose headers are five hours old would have no key in common with other nodes.
 void chain_port_topic_blocks(const struct chain_port *port, struct hash256 blocks[2])
 {
     const struct header_chain *headers = sharechain_headers(port->chain);

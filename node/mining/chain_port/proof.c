@@ -6,9 +6,9 @@
 #define SKELETONS_IN_MEMORY 2048    // larger proofs move to the store
 #define TRIMMED_AT_ONCE     65536   // links
 #define LUCK_LINKS          32      // margin for short windows, where luck counts more
-#define OTHER_IDS           8       // of a locator
+#define OTHER_IDS           8       // most links of the other chain in a locator
 #define WHOLE_PROOF_MS      3600000 // between two starts from the base, beside a stuck own chain
-// Version 3: a longer proof is unproven work.
+// Version 3: these two limit the length of a proof (is_too_long). A longer one is refused.
 #define LINKS_FREE       100000
 #define LINKS_PER_WINDOW 12000
 
@@ -90,7 +90,7 @@ static bool start_walk(struct chain_port *port, struct chain_proof *proof)
 }
 
 // A peer can send old skeletons again and again at no cost. A node with recent work of its own
-// therefore stores a long proof only after one has shown more.
+// therefore writes a long proof to disk only after an earlier proof has shown more work.
 static bool must_fit_memory(struct chain_port *port)
 {
     struct chain_tip own;
@@ -185,9 +185,10 @@ static void keep(struct chain_proof *proof, const uint8_t *bytes, size_t size)
     write_bytes(&proof->skeletons, bytes, size);
 }
 
-// Versions 1 and 2: the height after which that many quarters of a window of work remain up to the
-// epoch of a share on this link. Doubles after each start that was too late. 0: the whole proof is
-// needed, and perhaps more.
+// Versions 1 and 2: walks back from the epoch of a share on the link at `height`, until it has
+// passed `quarters` quarters of a window of work, and sets *behind to the height reached. The
+// amount doubles after each fetch that began too high. *behind is 0 if the whole proof is needed,
+// and perhaps more.
 static enum found windows_behind(const struct chain_proof *proof, int64_t height, uint64_t quarters,
                                  int64_t *behind)
 {
@@ -217,10 +218,11 @@ static enum found windows_behind(const struct chain_proof *proof, int64_t height
     return FOUND_NO;
 }
 
-// In versions 1 and 2, two windows by work suffice if that is less than the base. Skeletons show
-// work, not credits; these differ by luck and by shares left out: a quarter of a window and
-// LUCK_LINKS. Shares may still be credited for a horizon, and stale links may credit equally old
-// ones, whose windows reach further back: half a window.
+// In versions 1 and 2, the start may lie above the base if two windows of work follow it. Two
+// margins are added. Skeletons show work, which differs from credits by luck and by shares left
+// out: this adds a quarter of a window and LUCK_LINKS. Shares may still be credited for a horizon,
+// and stale links may credit equally old ones, whose windows reach further back: this adds half a
+// window.
 enum found proof_start(const struct chain_proof *proof, int64_t *start)
 {
     const struct pool *pool = proof->port->pool;
@@ -249,8 +251,8 @@ static void trim(struct chain_proof *proof)
         trail_trim(&proof->trail, (uint32_t)(start - TRIMMED_AT_ONCE));
 }
 
-// Checks the result in advance, before a header is requested: a skeleton that does not follow the
-// last link needs none.
+// True if the skeleton follows the last link of the proof. This is checked first, so that no header
+// is requested for a skeleton that will be refused.
 static bool stands_on_last(const struct chain_proof *proof, const struct skeleton *skeleton)
 {
     if (proof->trail.count == 0)

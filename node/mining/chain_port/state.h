@@ -1,6 +1,6 @@
-// Internals of the port, for chain_port*.c only: chain_port.c (queries and objects from peers),
-// _held.c (links ahead of the clock), _block.c (whole blocks), _proof.c (chains of skeletons),
-// _follow.c (proven chains), _headers.c (block headers) and _hash.c (slow proofs of work).
+// Internals of the port, for this folder only: chain_port.c (queries and objects from peers),
+// held.c (links ahead of the clock), block.c (whole blocks), proof.c (chains of skeletons),
+// follow.c (proven chains), headers.c (block headers) and hash.c (slow proofs of work).
 #ifndef SHOAL_NODE_MINING_CHAIN_PORT_STATE_H
 #define SHOAL_NODE_MINING_CHAIN_PORT_STATE_H
 

@@ -1,6 +1,7 @@
 #include "node/mining/daemons/agreement.h"
 
-// The least time of a template follows the median time of its prev.
+// True if the next block is a fast one by the pool's rules (time) or by the daemon's (lower
+// subsidy). A template's min_time follows the median time of its prev.
 static bool is_fast_for_either(const struct chain_params *chain,
                                const struct block_template *newest)
 {
@@ -8,7 +9,8 @@ static bool is_fast_for_either(const struct chain_params *chain,
            newest->coinbase_value < chain_subsidy(chain, PACE_USUAL, newest->height);
 }
 
-// A larger value is no difference, because the pool's blocks may have any larger one.
+// True if the template has the bits and subsidy that the pool expects. A larger coinbase value also
+// passes, because the pool's blocks may have any value above the subsidy.
 static bool follows(const struct header_chain *headers, const struct header_node *prev,
                     const struct block_template *newest)
 {

@@ -9,7 +9,8 @@
 #define VERSION     1
 #define PREFIX_SIZE 2
 #define AGAIN_MS    60000
-// Borrowers blame a lender whose templates ignore their block for twice as long.
+// Lending stops if no daemon has answered a block after this time. Borrowers blame a lender whose
+// templates ignore their block for twice as long.
 #define ANSWER_MS 5000
 // With this many levels on top, the coin's network has the block, or will never take it.
 #define BURIED_DEPTH 3

@@ -62,8 +62,9 @@ static bool is_far_above(const struct header_node *header, int64_t height)
     return levels_above(header_level(header), pace_level(header->pace, height)) >= LEAD_LEVELS;
 }
 
-// After a start of the node or the daemon, the lead may be old already. The time of the header that
-// completed it then stands for its arrival.
+// Estimates how long the headers have led the daemon. After a start of the node or the daemon, the
+// lead may be old already, so it counts from the time in the first header that is LEAD_LEVELS
+// ahead.
 static int64_t lead_at_start_ms(const struct header_node *best, int64_t height, struct now now)
 {
     const struct header_node *first = best;
@@ -109,8 +110,9 @@ static enum behind_state judge_own(struct chain_behind *behind,
     return is_sure || behind->state == BEHIND_PROVEN ? BEHIND_PROVEN : BEHIND_SUSPECTED;
 }
 
-// The least time of a template is that of the sixth newest block. The five blocks after that one
-// have taken less than AUX_STILL_MS, so the tip has at least the remaining age.
+// A lower limit for the age of the auxiliary tip at start-up. A template's min_time is the time of
+// the sixth newest block, and the five blocks after it are assumed to have taken less than
+// AUX_STILL_MS.
 static int64_t stillness_at_start_ms(const struct block_template *first)
 {
     int64_t age_ms = 1000 * ((int64_t)first->time - first->min_time) - AUX_STILL_MS;

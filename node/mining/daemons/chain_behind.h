@@ -4,10 +4,10 @@
 //
 //   state      the pool's own coin                       the auxiliary chain, which has no headers
 //   UNKNOWN    no template on a known header yet         no new tip since a start
-//   NONE       the headers lead by less than two levels' the last new tip is recent
+//   NO         the headers lead by less than two levels' the last new tip is recent
 //              work, or the daemon refuses their branch
 //   SUSPECTED  they lead by that work
-//   BEHIND     they have led for ten minutes             no new tip for 20 minutes
+//   PROVEN     they have led for ten minutes             no new tip for 20 minutes
 //
 // A block of this pool or of a borrower does not count as a new tip, because it reaches the daemon
 // without the coin's peers. A lag outlasts a restart of the daemon and a live upgrade, because

@@ -6,8 +6,8 @@
 #include "node/coin/coinbase.h"
 #include "node/io/daemon/local.h"
 
-// Work from a replaced daemon is served for a minute at most, but a daemon that is down may take
-// long to accept a block.
+// Replaced daemons still receive found blocks for this long. Their work is served for a minute at
+// most, but a daemon that is down may take long to accept a block.
 #define LEFT_FOR_MS     600000
 #define UNSAFE_AFTER_MS 60000
 #define POLLS_MISSED    3 // a single one can be lost
@@ -78,7 +78,7 @@ static struct backend *open_own(const struct node_daemons *daemons, struct error
     return open_backend(daemons, &daemons->core->config->daemon, config, error);
 }
 
-// It fetches no headers.
+// The backend of the auxiliary chain fetches no headers.
 static struct backend *open_aux(const struct node_daemons *daemons, struct error *error)
 {
     const struct aux_chain *aux = daemons->core->pool->aux_chain;

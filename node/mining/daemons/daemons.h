@@ -54,7 +54,8 @@ bool daemons_are_current(const struct node_daemons *daemons);
 // Time for which miners keep work that no daemon confirms: a minute, or less if a fall-back pool
 // has other work for them.
 int64_t daemons_unsafe_after_ms(const struct config *config);
-// Time between two polls of the tip: as configured, or shorter so that several fit into that time.
+// Time between two polls of the tip: as configured, or shorter so that several polls fit into
+// daemons_unsafe_after_ms.
 int64_t daemons_poll_ms(const struct config *config);
 // Applies changed keys of the fall-back pools to the daemons in use.
 void daemons_configure(const struct node_daemons *daemons);

@@ -8,7 +8,7 @@
 
 #define VALUE_SIZE  96
 #define NUMBERS_MAX 8
-// Of plausible values. Devices report 0 or -1 for a missing or sleeping sensor.
+// The range of plausible values. Devices report 0 or -1 for a missing or sleeping sensor.
 #define VALUE_MIN       0.1
 #define WATTS_MAX       1e5
 #define TEMPERATURE_MAX 200
@@ -57,7 +57,7 @@ static bool read_next(struct bytes_view *remainder, const char *name, struct rep
     memcpy(text, remainder->data, remainder->size < VALUE_SIZE ? remainder->size : VALUE_SIZE - 1);
     char *at = text, *end;
     if (strchr(":[", name[name_size - 1]) == NULL)
-        at += strcspn(at, ":") + (strchr(at, ':') != NULL); // the name goes on with a board
+        at += strcspn(at, ":") + (strchr(at, ':') != NULL); // skip the board's number
     at += strspn(at, " \t\r\n[\"");
     for (; value->count < NUMBERS_MAX; at = end + strspn(end, " \t\r\n,-")) {
         double number = strtod(at, &end);

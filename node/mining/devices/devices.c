@@ -12,10 +12,10 @@
 
 #define INTERVAL_MS      60000 // between two attempts at a device
 #define INTERVAL_MS_MAX  3600000
-#define LOOK_PART        12 // looks at the connections in an interval
+#define LOOK_PART        12 // the connections are listed this many times per interval
 #define TIMEOUT_MS       2000
 #define REPLY_SIZE_MAX   65536
-#define GOOD_MS          600000 // of figures
+#define GOOD_MS          600000 // figures stay valid for this long
 #define REQUESTS_AT_ONCE 32
 #define HTTP_PORT        80
 #define CGMINER_PORT     4028
@@ -23,8 +23,8 @@
 // Rounds after which a device that lacks a figure gets all requests again.
 #define SEARCH_ROUNDS 10
 
-// A round sends these requests in turn, until it has both figures. Later rounds send only those
-// that have brought one.
+// A round sends these requests in turn, until it has both power and temperature. Later rounds send
+// only the requests that have returned a figure.
 enum way { AXEOS, SUMMARY, STATS, NEW_STATS, TUNER_STATUS, TEMPS, WAYS_COUNT };
 static const char *const cgminer_requests[WAYS_COUNT] = {
     [SUMMARY] = "{\"command\":\"summary\"}",                  // Whatsminer
@@ -46,13 +46,13 @@ struct device {
     struct net_address address;
     struct device_round round;
     unsigned rounds;
-    unsigned useful_ways; // a bit for each
+    unsigned useful_ways; // bit set of enum way: requests that returned a figure
     bool has_figures;
     struct device_figures figures;
     struct mono_time read_at, next_at;
     int64_t wait_ms;
-    uint64_t look;                  // the last one that found its connection
-    struct http_exchange *exchange; // the pending request, or
+    uint64_t look;                  // the last devices.look that found its connection
+    struct http_exchange *exchange; // the pending request is either this or `call`
     struct cgminer_call *call;
 };
 
@@ -322,8 +322,9 @@ static int compare_keys(const void *a, const void *b)
     return memcmp(&left->key, &right->key, sizeof(left->key));
 }
 
-// Keeps only those that differ from all others: several miners behind one address are behind a
-// router or proxy, and figures of several devices with one name would not fit their hashrate.
+// Keeps only the candidates that are unique by `compare`. Several miners with one address are
+// behind a router or proxy, and the figures of one device would not fit the hashrate of several
+// with one name.
 static void keep_single(struct device_candidates *candidates,
                         int (*compare)(const void *, const void *))
 {

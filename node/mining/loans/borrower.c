@@ -18,8 +18,8 @@
 
 _Static_assert(CONFIG_LIST_MAX <= LOAN_NAMED_MAX, "the network takes all named lenders");
 
-// A new tip interrupts all miners. It costs a lender nothing unless it is a higher block of the
-// pool's own chain.
+// Limits changes of the tip, because each interrupts all miners. A lender can invent them at no
+// cost, except for a higher block of the pool's own coin.
 static const struct token_limit tips_limit = {.count = 1, .per_ms = 2000, .burst = 20};
 
 // The borrowing of one coin.
@@ -31,8 +31,8 @@ struct coin_borrowing {
     struct token_bucket tips;
     struct mono_time expires_at; // of the work's template; MONO_NEVER: not the borrower's concern
     uint32_t loans_lost;
-    bool has_resumed; // the blocks of the last process
-    bool has_old_tip; // a template was refused for that, and none was taken since
+    bool has_resumed; // resume_blocks has run
+    bool has_old_tip; // a tip was refused as too old, and no template was accepted since
     struct borrower_handed handed;
 };
 
@@ -316,7 +316,8 @@ static void on_tips(void *context, const struct loan_tip *tips, size_t count)
     take(borrower, of, empty, &(struct loan_lender){.id = {{{0}}}});
 }
 
-// Returns when to try again; MONO_NEVER if no template waits.
+// Puts the waiting template into use, if tips_limit allows. Returns when to try again; MONO_NEVER
+// if no template waits any more.
 static struct mono_time document_next(struct coin_borrowing *of, struct now now)
 {
     if (of->next == NULL)

@@ -2,8 +2,9 @@
 #include <stdlib.h>
 #include "node/coin/pow/target.h"
 
-// Shares on a prev that lacks the work of this many levels may earn no credit. Up to here, the
-// best header may be that of a withheld or invalid block.
+// Shares may earn no credit if their prev is behind the best header by the work of this many
+// levels. A smaller lag is tolerated, because the best header may belong to a withheld or invalid
+// block.
 #define BEHIND_LEVELS_MAX 3
 #define VERSION_MIN       4    // BIP 65
 #define AUX_TIME_OFF_S    7200 // daemons refuse later blocks

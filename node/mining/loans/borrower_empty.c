@@ -25,7 +25,7 @@ static const struct header_node *follow(struct empty_choice *choice, const struc
     const struct mono_time until = mono_after(now.mono, EMPTY_FOLLOWED_MS);
     if (followed != NULL &&
         (mono_is_due(choice->followed_until, now) || is_old(pool, followed, now))) {
-        // It has had its minute, also if it is the best header.
+        // The followed header has expired. It must not get another minute as the best header.
         choice->is_led = true;
         choice->led_since = mono_after(now.mono, -EMPTY_FOLLOWED_MS);
         followed = NULL;

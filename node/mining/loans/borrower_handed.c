@@ -102,7 +102,8 @@ static void report(struct borrower_handed *handed, const struct handed_over *blo
     if (block->next_tip == NEXT_TIP_FOLLOWS || block->next_tip == NEXT_TIP_UNCLEAR)
         return;
     bool is_proven = !block->is_excused && block->is_spoiled;
-    // No headers could correct the false loss of an auxiliary block. The ledger will doubt it.
+    // If an auxiliary block were wrongly reported as lost, no headers could correct that. So
+    // without proof the receipt stands, and the ledger will doubt the block.
     bool may_arrive = blocks->coin == COIN_AUX && found != NULL && block_is_taken(found) &&
                       block->next_tip == NEXT_TIP_NONE && !is_proven;
     if (!may_arrive)

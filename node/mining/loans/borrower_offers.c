@@ -38,7 +38,8 @@ void borrower_offers_add(struct borrower_offers *offers, const struct hash256 *i
     offers->look_at = now;
 }
 
-// False if there is no such empty block. It waits for a late disk, and for the network's start.
+// Passes the block to the network. False if its bytes are gone, or if it is not empty. While the
+// disk read is pending or the network has not started, `is_offered` stays false for another try.
 static bool begin(struct borrower_offers *offers, struct empty_offer *offer,
                   const struct ledger_block *block)
 {
@@ -56,7 +57,7 @@ static bool begin(struct borrower_offers *offers, struct empty_offer *offer,
         offers->swarm, (struct bytes_view){bytes->data, bytes->size}, block->is_solo);
     if (offer->is_offered)
         buffer_clear(bytes);
-    // An earlier process has reported that.
+    // An earlier process has already reported the block as missing.
     if (block->find.has_fate && !block_is_taken(block))
         offer->state = OFFER_MISSING;
     return true;

@@ -80,7 +80,7 @@ static bool is_on(const struct node_core *core)
 
 static void offer(struct lender *lender, struct block_template *newest, struct mono_time now)
 {
-    // Earlier transactions may take the place of the newest ones, but the time must not age.
+    // The offer may have the transactions of an earlier template, but always has the newest time.
     struct block_template offered = *lent_templates_add(&lender->lent, newest, now);
     offered.version = newest->version;
     offered.time = newest->time;
@@ -92,7 +92,8 @@ static void offer(struct lender *lender, struct block_template *newest, struct m
     swarm_lend(lender->swarm, lender->coin, &(struct bytes_view){bytes, encoded.size});
 }
 
-// A borrower asks for an unknown prev at once, and after an empty answer only a second later.
+// A template is offered only once the node can serve the header of its prev. A borrower requests an
+// unknown prev at once, and waits a second after an empty answer.
 static bool lacks_header(const struct lender *lender, const struct block_template *newest)
 {
     return newest != NULL && lender->coin == COIN_OWN &&

@@ -95,7 +95,8 @@ static void on_done(void *context, void *data)
 static void give_keys(struct run *run, const struct v2_keys *keys)
 {
     run->keys = *keys;
-    run->server.certificate = keys->certificate.sent; // empty and thus due, with the authority key
+    // If the authority key is on the node, this certificate is empty and thus due for signing.
+    run->server.certificate = keys->certificate.sent;
     if (keys->place == V2_AUTHORITY_ON_NODE) {
         v2_key_init(&run->server.key, &run->env);
         return;

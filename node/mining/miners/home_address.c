@@ -18,7 +18,7 @@ static void load(struct home_address *home, struct store *store)
     buffer_clear(&value);
 }
 
-// A machine with cable and Wi-Fi has several addresses.
+// True if no interface has this address. A machine with cable and Wi-Fi has several addresses.
 static bool lacks(const struct net_loop *loop, const struct ip *ip)
 {
     struct net_addresses own = net_interfaces_addresses(loop);

@@ -486,9 +486,9 @@ void miners_set_limits(struct node_miners *miners)
         .difficulty_min = config->stratum_difficulty_min,
         .shares_per_minute = config->stratum_shares_per_minute,
         .version_mask = config->stratum_version_mask,
-        // The work of most fall-back pools has eight bytes.
+        // Most fall-back pools leave eight bytes of extranonce.
         .extranonce_max = config->upstream_url.count > 0 ? 8 : COINBASE_EXTRANONCE_SIZE,
-        // Without such a daemon, miners earn the pool's own coin only.
+        // Without an auxiliary daemon, miners earn the pool's own coin only.
         .is_aux_optional = config->aux_daemon.urls.count == 0,
         .devices_trusted = miners->device_overrides,
         .devices_trusted_count = config->stratum_device_override.count,

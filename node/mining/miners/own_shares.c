@@ -146,8 +146,8 @@ static void submit_block(struct node_own_shares *own, const struct node_workbase
     if (!is_written)
         log_plain(own->core->log, LOG_ERROR, "found", "found block is too large, not submitted");
     // The header has its proof of work, so the next work need not wait until the daemon announces
-    // it. Peers may withhold the block, and its header would make all honest ones look
-    // behind.
+    // it. The header of a borrowed block is not added: peers may withhold that block, and its
+    // header would then make all honest peers look behind.
     if (!block_template_is_borrowed(work->block_template))
         sharechain_add_header(own->core->sharechain, found->header);
     struct header header;
@@ -238,7 +238,7 @@ uint64_t own_share_found(struct node_own_shares *own, const struct stratum_share
     struct hash256 id;
     own->last_ns = stopwatch_share_found(own->stopwatch);
     if (own->core->pool->chain->pow == POW_SHA256D)
-        id = found->hash; // of the same header
+        id = found->hash; // with SHA256d, the proof of work is the id
     else
         header_id(found->header, &id);
     bool is_new_aux_block = found->is_aux_block && submit_aux_block(own, work, found);
@@ -254,7 +254,7 @@ uint64_t own_share_found(struct node_own_shares *own, const struct stratum_share
     const struct chain_block own_block = {COIN_OWN, block.data, block.size};
     if (block.size > 0)
         swarm_block_found(own->swarm, &id, &own_block);
-    // This block follows the pool's own, which is rarer.
+    // The auxiliary block is relayed second, because a block of the pool's own coin is rarer.
     if (is_new_aux_block && !block_template_is_borrowed(work->aux_template))
         blocks_relay_aux(own->swarm, &id, work->aux_template);
     if (block.size > 0 && !wanted_work)

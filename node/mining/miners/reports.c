@@ -78,7 +78,8 @@ static void on_device_refused(void *context, const struct stratum_refused_device
               LOG_U64("coinbase_max", device->coinbase_max), LOG_TEXT("reason", device->reason));
 }
 
-// The book has the work since the start, and that which the statements still lacked then.
+// True if this address has mined here. mined_scripts covers earlier runs. The miner book adds the
+// work since the start, and work that had not reached the statements by then.
 static bool has_mined(void *context, const struct script *payout)
 {
     const struct node_miners *miners = context;

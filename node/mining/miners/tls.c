@@ -24,7 +24,8 @@ struct miners_tls {
     struct log *log;
     struct tls_server *server;
     struct tls_identity *certificate; // made by this node
-    struct tls_identity *served;      // the same with `names`; NULL before the first handshake
+    // `certificate` extended to `names`; NULL before the first handshake.
+    struct tls_identity *served;
     struct host_names names;
     struct mono_time log_again_at[TLS_REFUSALS_COUNT]; // limits the log lines
 };

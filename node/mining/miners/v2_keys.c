@@ -36,7 +36,8 @@ static struct key_path path_of(const char *data, const char *name)
     return path;
 }
 
-// A link to a secret that is not mounted counts, so that no new key takes its place.
+// A dangling symbolic link counts as a file: its secret may only be unmounted, and no new key must
+// take its place.
 static bool has_file(const char *data, const char *name)
 {
     struct stat status;

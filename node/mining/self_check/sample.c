@@ -67,7 +67,7 @@ struct self_check_sample *self_check_sample_new_fresh(struct node_work *work, en
     struct node_workbase *base = work_draft(work, coin);
     if (base == NULL)
         return NULL;
-    // This script is valid on every chain. The block has no proof of work, so it never pays it.
+    // This script is valid on every chain. It is never paid, as the block has no proof of work.
     const struct script script = script_p2pkh((const uint8_t[20]){0});
     const struct payee payee = jobs_payee(base, &(struct payee){script, script});
     static const struct team no_team;

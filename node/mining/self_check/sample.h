@@ -9,7 +9,7 @@
 struct self_check_sample {
     struct stratum_share share; // points to the members below
     bool is_fresh;
-    struct node_workbase base; // base.prefix points into `prefix` below
+    struct node_workbase base; // base.prefix owns the bytes to which `prefix` points
     struct payee payee;
     struct stratum_commitment commitment;
     struct coinbase_prefix prefix;

@@ -21,14 +21,15 @@
 // The daemon holds its main lock during a check, and is busiest after a new block.
 #define QUIET_MS 5000
 #define POLL_MS  1000
-// For this long, a check waits for a share of another miner, or for any share, before it makes do.
+// A check waits this long for a share of another miner before it uses the same miner's again, and
+// this long for any share before it uses a fresh job.
 #define PATIENCE_MS 30000
 // A daemon goes on with a call that the node has given up, and makes no template meanwhile. So a
 // call that has taken this long without a verdict is not repeated soon.
 #define SLOW_MS 30000
 #define CALM_MS 86400000
 
-// The coinbases of these differ in their structure, so each has its own checks.
+// These kinds of coinbase differ in their structure, so each has its own checks.
 enum coinbase_kind { KIND_SOLO, KIND_PAYS_FINDER, KIND_SHARED, KINDS_COUNT };
 
 enum self_check_step { STEP_IDLE, STEP_WAITING, STEP_BUILDING, STEP_BUILT, STEP_ASKING };
@@ -58,7 +59,7 @@ struct self_check {
     char daemon[PROPOSAL_URL_SIZE];   // the last one whose template was in use
     struct hash256 tips[COINS_COUNT]; // the last ones seen
     struct mono_time quiet_until;
-    struct mono_time rest_until; // after a slow call
+    struct mono_time rest_until; // checks pause until then after a slow call
     struct mono_time share_at[KINDS_COUNT];
     struct mono_time fresh_at;              // MONO_NEVER: no fresh job is wanted
     struct mono_time guest_at;              // the next time at which a guest can ask for one
@@ -70,7 +71,7 @@ struct self_check {
     struct self_check_result refusal;
     struct mono_time refusal_until;
     struct mono_time calm_until; // no refused share opens a refusal before this time
-    bool has_failed_over;        // and the next daemon has not answered yet
+    bool has_failed_over; // a daemon was left for a refusal, and the next one has not answered yet
     bool is_stopped;
 };
 
@@ -167,7 +168,7 @@ static void set_stopped(struct self_check *check, bool is_stopped)
     check->is_stopped = is_stopped;
 }
 
-// The fresh job gave no reason to stop, so the refused share is all that the owner has to learn.
+// Opens the refusal of a miner's share, once the check of a fresh job has given no reason to stop.
 static void report_suspicion(struct self_check *check, struct now now)
 {
     if (check->suspicion.state == SELF_CHECK_REFUSED &&
@@ -419,9 +420,9 @@ static void watch_tips(struct self_check *check, struct now now)
     }
 }
 
-// Nothing is known of another daemon's templates, or of any after a start. Shares may never come:
-// miners have left if the work was stopped before the start. If the daemon before was left for a
-// refusal, or this one was, the check does not wait for a share at all.
+// Schedules checks after a start or a change of daemon, when no template has been checked yet. A
+// fresh job is scheduled too, because shares may never come: miners have left if the work was
+// stopped before the start. While a refusal is open, the check does not wait for a share at all.
 static void watch_daemon(struct self_check *check, struct now now)
 {
     const char *daemon = proposal_daemon(check->daemons->backend);

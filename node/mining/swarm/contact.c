@@ -1,5 +1,6 @@
-// The node's last contact with another member: under which secret, and at which level of the coin.
-// It lets a node mine through a change of the secret, and tells for how long it has been apart.
+// Records a hash of the pool's secret, and the coin's level, as of the last time that the node had
+// a peer. The hash shows that the secret has changed since, so that the node can keep mining while
+// the other members still have the old one. The level shows how long the node has had no peer.
 //
 //   RECORD_CONTACT   no key -> see `fields`; missing until the node has had a peer
 #include <sodium.h>

@@ -144,9 +144,9 @@ static bool make_identity(struct swarm *swarm)
     return true;
 }
 
-// With peer-proof, shares carry a tag derived from the identity and a stored salt, which the record
-// publishes. Otherwise the tag is zeros, as at all such nodes: any lasting value of its own would
-// link the payout addresses at this node.
+// With peer-proof, shares carry a tag derived from the identity and a stored salt, which the node's
+// DHT record publishes. Without peer-proof the tag is zeros: any lasting value would show which
+// payout addresses mine at the same node.
 static bool set_node_tag(struct swarm *swarm, struct error *error)
 {
     const struct node_core *core = swarm->core;

@@ -1,5 +1,5 @@
-// Borrowed templates: passes the node's wishes to the network engine, and keeps them until that has
-// started.
+// Borrowed templates: passes the node's requests to the network engine, and keeps them until the
+// engine has started.
 #include "node/mining/swarm/state.h"
 
 #define POLL_MS 60000
@@ -26,7 +26,8 @@ void swarm_poll_headers(struct swarm *swarm, struct now now)
     network_poll_headers(swarm->network);
 }
 
-// After a live upgrade, miners have jobs while the names of the seeds are being resolved.
+// Keeps a block that was found before the engine has started. After a live upgrade, miners have
+// jobs while the names of the seeds are still being resolved.
 static void keep_block(struct swarm *swarm, const struct loan_block *block)
 {
     const struct loan_borrower_events *events = &swarm->events.borrower;

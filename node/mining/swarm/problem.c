@@ -10,7 +10,8 @@
 #define LINKS_MANY     2000  // a sync takes at least five seconds then
 #define SYNC_LONG_MS   20000
 
-// Nothing tells why a knock has no answer. Over TCP, a key does not help with that.
+// Advice for seeds without a key, because an unanswered knock does not show its cause. Behind a
+// proxy the node knocks over TCP, where a key would not help.
 static const char *knock_advice(const struct swarm *swarm)
 {
     for (size_t i = 0; i < swarm->seeds_count && !swarm->is_proxied; i++) {
@@ -101,7 +102,8 @@ bool swarm_lacks_many_links(const struct swarm *swarm)
         return false;
     network_stats(swarm->network, &stats);
     sharechain_tip(swarm->core->sharechain, &tip);
-    // The estimate also covers another chain, whose heights say nothing about the own ones.
+    // The estimated time also covers the fetch of an other chain, whose heights cannot be compared
+    // with those of the own chain.
     return stats.sync.target_height > (uint64_t)tip.height + LINKS_MANY ||
            (stats.sync.is_behind && stats.sync.remaining_ms > SYNC_LONG_MS);
 }
@@ -279,7 +281,8 @@ struct swarm_problem swarm_problem(const struct swarm *swarm)
                                             "page (\"shoal chain\") shows the progress."};
 }
 
-// Only a peer passes on the proof of a twin, and the twin may take an hour to dial that peer again.
+// True if the node cannot rule out a twin yet. Only a peer passes on the proof of a twin, and the
+// twin may take an hour to dial that peer again.
 static bool may_hide_twin(const struct swarm *swarm)
 {
     const struct now now = net_loop_now(swarm->core->loop);

@@ -90,8 +90,8 @@ static void note_failure(struct swarm_bootstrap *host, const char *reason)
     host->has_failed = true;
 }
 
-// Filters in the DNS answer the names of BitTorrent with a local address. Only the operator may
-// choose such a host.
+// DNS filters resolve BitTorrent's host names to a local address. So a local address is accepted
+// only if the operator has configured the host.
 static bool is_acceptable(const struct swarm *swarm, const struct endpoint *endpoint)
 {
     if (swarm->core->config->rendezvous_node.count > 0)
@@ -156,7 +156,7 @@ static const char *no_dht_advice(const struct swarm *swarm)
            "firewall blocks outgoing UDP or BitTorrent. " OTHER_WAY;
 }
 
-// The router or a peer has confirmed any address but that of peer-public.
+// A known address was confirmed by the router or a peer, unless it comes from peer-public.
 bool swarm_could_forwarding_help(const struct swarm *swarm, const struct rendezvous_view *view)
 {
     return !swarm->is_behind_two_routers &&

@@ -44,7 +44,8 @@ void swarm_rules_change(struct swarm *swarm, struct level level)
         return;
     }
     swarm->rule_change_since = net_loop_now(swarm->core->loop).wall;
-    // Owners compare it with the heights of their daemon. Before U, the result may be too low.
+    // The warning names a height, because owners compare it with that of their daemon. Before fast
+    // blocks have begun, this height may be too low.
     struct pace pace = header_chain_best(sharechain_headers(swarm->core->sharechain))->pace;
     int64_t height = pace_first_height(pace, level);
     snprintf(swarm->rule_change, sizeof(swarm->rule_change),

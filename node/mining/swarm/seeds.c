@@ -97,8 +97,9 @@ enum seed_state swarm_seeds_state(const struct swarm *swarm, const struct swarm_
     return found;
 }
 
-// A request with an old key gets no answer that this node can read; only a knock tells it from a
-// closed port. The network engine has just queried the seed.
+// Logs the state of a seed that the engine has just queried, and knocks if it has not answered. A
+// request with an outdated key gets no readable answer, so only a knock distinguishes a changed key
+// from a closed port.
 static void check(struct swarm_seed *seed)
 {
     struct swarm *swarm = seed->swarm;

@@ -50,7 +50,8 @@ void swarm_seeds_problem_init(struct swarm *swarm)
              swarm->membership.is_private ? HIDDEN_ADVICE : "", swarm->no_peer_advice);
 }
 
-// Answers of another pool, and those whose record the clock rules out, leave a seed "silent".
+// False if the seed may have answered after all. It also has the state "silent" if its answer came
+// from another pool, or if this node refused its record because of a wrong clock.
 static bool is_silence_real(const struct swarm *swarm)
 {
     struct dht_stats stats;

@@ -1,4 +1,4 @@
-// Internals of the swarm, for swarm*.c only (see swarm.h).
+// Internals of the swarm, for this folder only (see swarm.h).
 #ifndef SHOAL_NODE_MINING_SWARM_STATE_H
 #define SHOAL_NODE_MINING_SWARM_STATE_H
 
@@ -254,7 +254,8 @@ bool swarm_is_continued(const struct swarm *swarm);
 // Whether this is the only node of a new pool, as far as it can tell.
 bool swarm_is_first(const struct swarm *swarm);
 
-// rules.c: most peers announce a change of rules at this coin level; 0: no longer.
+// rules.c. swarm_rules_change gets the coin level for which most peers announce a change of rules,
+// or 0 if they no longer do.
 bool swarm_rules_load(struct swarm *swarm); // false if the store cannot be read
 void swarm_rules_change(struct swarm *swarm, struct level level);
 uint32_t swarm_rules_switch(const struct swarm *swarm); // `switch` of the own HELLO

@@ -10,8 +10,8 @@
 #define STRANGERS_LOG_MS 60000             // between two log lines about refused connections
 #define SWITCH_AHEAD_S   (2 * 365 * 86400) // longest notice of a change of rules
 
-// Each identity has its own known peers. A stranger can give its address to one node alone, and
-// would recognise that node by the call of its other identity.
+// Each identity has its own known peers. Otherwise a stranger could give an address to this node
+// alone, and recognise the node when its other identity dials that address.
 static struct bytes_view saved_key(const struct swarm *swarm)
 {
     static const uint8_t proxied[] = "-proxy";

@@ -3,10 +3,10 @@
 // keeps the node's identity and saved peers. Decides with the engine whether mining may start
 // (docs/protocol/protocol.md, section 9).
 //
-// Files: swarm.c (life cycle), streams.c (sockets), seeds.c (seeds), rendezvous.c
-// (mainline DHT), identity.c (keys), chain.c (share-chain), loans.c (borrowed
-// templates), contact.c (the last peer), swarm_*problem.c (problems and advice). mining.c
-// connects it with the other parts.
+// Files: swarm.c (life cycle), streams.c (sockets), seeds.c (seeds), rendezvous.c (mainline DHT),
+// identity.c (keys), chain.c (share-chain), loans.c (borrowed templates), contact.c (the last
+// peer), rules.c (changes of rules), problem.c and seeds_problem.c (problems and advice). mining.c
+// connects the swarm with the other parts.
 #ifndef SHOAL_NODE_MINING_SWARM_SWARM_H
 #define SHOAL_NODE_MINING_SWARM_SWARM_H
 

@@ -158,7 +158,7 @@ bool trial_daemon_check_pool(const struct pool_daemon *daemon, const struct pool
     if (check(daemon, pool->chain, pool, found))
         return true;
     const char *coin = found->state.other_coin;
-    // Between chains with the same first block, the detection may rest on a hint alone.
+    // Between chains with the same first block, the detection may rely on a hint alone.
     if (coin == NULL && found->state.is_accepted && trial_daemon_detect(daemon, &other) &&
         other.chain != pool->chain && !lineage_shares_start(other.chain, pool->chain))
         coin = chain_title(other.chain);

@@ -26,10 +26,10 @@ bool trial_daemon_detect(const struct pool_daemon *daemon, struct trial_daemon *
 // The alternative RPC port for a daemon whose namesake (local.h) occupies the usual one. 0 if the
 // chain has no namesake.
 uint16_t trial_daemon_spare_port(const struct chain_params *chain);
-// Looks for a daemon of this chain on this machine, at these ports and with a cookie file. False if
-// nothing listens there; found->error is set if the daemon needs a user and a password, or if it
-// has accepted the node and is not usable, for example because it runs another coin.
-// data: the data directory.
+// Looks for a daemon of this chain on this machine, at the spare and the usual RPC port, and tries
+// the usual cookie files. False if nothing listens there. found->error is set if the daemon needs a
+// user and a password, or if it has accepted the node and is not usable, for example because it
+// runs another coin. data: the data directory.
 bool trial_daemon_find(const struct chain_params *chain, const char *data,
                        struct trial_daemon *found);
 // True if trial_daemon_find could return this URL and cookie file. A page may choose no other

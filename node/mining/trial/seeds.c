@@ -140,7 +140,8 @@ static void on_datagram(void *context, const struct net_address *from, const uin
 {
     struct seed_run *run = context;
     struct datagram_head head;
-    // An answer to a request would sign a record, which the running node takes for that of a twin.
+    // Requests are ignored. An answer would sign a record with the node's identity, which the
+    // running node would mistake for that of a twin.
     if (!datagram_head_decode(data, size, &head) || head.kind == DATAGRAM_REQUEST ||
         head.kind == DATAGRAM_KNOCK)
         return;

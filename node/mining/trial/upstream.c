@@ -16,7 +16,7 @@ struct asked_pool {
     struct buffer received;
     size_t read;          // bytes of the lines so far
     struct error failure; // clear: subscribed
-    bool lacks_proxy;     // its address may well be right
+    bool lacks_proxy;     // the address needs a proxy, and none is set
 };
 
 struct upstream_run {

@@ -31,7 +31,7 @@ static const char too_busy[] =
     "less to do";
 
 enum step {
-    STEP_HOLD,    // waits until the log of work is short and the store can be held
+    STEP_HOLD,    // waits until the miner book's log is short and the store can be held
     STEP_LOAD,    // waits for "loaded"
     STEP_PENDING, // waits for hashes, for answers of fall-back pools and for operators' actions
 };
@@ -291,7 +291,7 @@ static void hold_store(struct attempt *attempt)
 {
     struct node_upgrade *upgrade = attempt->upgrade;
     struct node_core *core = upgrade->mining->core;
-    // The new process replays the log of work while miners wait.
+    // The new process replays the miner book's log while miners wait, so it is shortened first.
     if (attempt->flushed == 0 && !miner_book_shorten_log(upgrade->mining->books->miner_book)) {
         look_again(attempt, LOOK_MS);
         return;

@@ -6,7 +6,8 @@
 #define SAMPLE_MS       5000
 #define SAMPLES         20
 #define SUSPECT_SAMPLES 12
-// A vote rests on few samples, so that a slow miner soon notices a pool that has turned bad.
+// A miner's vote uses only its last few samples, so that even a slow miner soon notices a pool that
+// has turned bad.
 #define VOTE_SAMPLES 5
 #define VOTE_MS      1800000 // after its last answer, a miner has no vote
 // A miner with so many good samples in a row, the last one so recent, proves that the pool works.
@@ -15,14 +16,15 @@
 // A single suspect waits so long for the first answers of the other miners. Some never have any,
 // because they are too small for the pool's difficulty.
 #define WITNESS_MS 300000
-// So many miners whose last sample is bad, and so recent, need no suspect among them.
+// The pool can be blamed without a suspect if CROWD_MINERS miners have a bad last sample that is
+// younger than CROWD_MS.
 #define CROWD_MINERS 12
 #define CROWD_MS     300000
 
 #define SECTION_BITS 8
 #define SECTIONS     (1u << SECTION_BITS)
-#define FORGET_FROM  64 // miners; fewer keep their samples, however slow they are
-#define SWEEP_VISITS 16 // at least, of sections and miners, for each new miner
+#define FORGET_FROM  64 // silent miners are forgotten only from this number of miners on
+#define SWEEP_VISITS 16 // least number of sections and miners swept for each new miner
 
 struct miner_answers {
     uint64_t id;
@@ -30,7 +32,8 @@ struct miner_answers {
     struct mono_time suspect_since; // MONO_NEVER: it is no suspect
 };
 
-// A new miner shifts only its own section. Unlike a map, sections are freed without a walk.
+// A bucket of the hash table. Inserting a miner moves only the entries of its section. Unlike a
+// map, the sections are freed without visiting each miner.
 struct answers_section {
     struct miner_answers *miners; // sorted by id
     size_t count, capacity;

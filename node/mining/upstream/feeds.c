@@ -31,7 +31,7 @@ struct move_batch {
     enum stratum_group group;
     struct upstreams_search search; // of that group
     bool has_more;                  // for the next batch
-    bool is_outdated;               // a miner that it has passed may have to move now
+    bool is_outdated; // a miner that the batch has already visited may have to move now
 };
 
 struct feeds {
@@ -41,7 +41,7 @@ struct feeds {
     struct work_plan plan;
     struct fallback groups[STRATUM_GROUPS_COUNT];
     bool have_pools_failed;
-    bool has_diverted;         // miners that need a login, since the search for them began
+    bool has_diverted;         // a diverted miner has arrived since the last search began
     unsigned split_configured; // percent
     unsigned split_applied;    // to the engine; 0 while no group has a split
     struct mono_time move_at;  // the next miners change no earlier
@@ -71,7 +71,7 @@ static bool on_diverted(void *context)
     return true;
 }
 
-// The miners of both coins need all that the others need, so they leave first and return last.
+// The miners of both coins need the work of both, so they leave first and return last.
 static const struct fallback *neediest(const struct feeds *feeds)
 {
     return &feeds->groups[STRATUM_BOTH_COINS];

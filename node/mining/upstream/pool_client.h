@@ -1,5 +1,5 @@
-// One connection to a pool: a socket (net/client_stream) with the Stratum client
-// (stratum/upstream). Used by pool_connection.c.
+// One connection to a pool: a socket (client_stream.h) with the Stratum client (upstream.h). Used
+// by pool_connection.c.
 #ifndef SHOAL_NODE_MINING_UPSTREAM_POOL_CLIENT_H
 #define SHOAL_NODE_MINING_UPSTREAM_POOL_CLIENT_H
 

@@ -34,9 +34,10 @@
 #define STEADY_MS  60000  // A connection that has lasted so long does not count as a failure.
 #define QUIET_MS   10000  // In a split, neither does one that has had no share for so long.
 #define REFUSED_MS 120000 // Refusals expire: a pool without its daemon refuses all names.
-#define AVOIDED_MS 300000 // Then a login tries a pool again that served only the others.
+#define AVOIDED_MS 300000 // For so long, a login avoids a pool that served only other logins.
 
-#define DEAF_MS      300000 // Then a pool is asked for the floor of the chips again.
+// A pool that has ignored the chips' difficulty floor is not asked for it for this long.
+#define DEAF_MS      300000
 #define FADED_FACTOR 8 // A pool's difficulty that is so far below that of the miners is too low.
 
 #define REDIRECTS_MAX    5     // More requests to reconnect in quick succession are a loop.
@@ -149,7 +150,8 @@ static bool pays(const struct upstream_job *job, const struct script *payout)
             memmem(job->before, job->before_size, payout->bytes, payout->size) != NULL);
 }
 
-// A pool is expected to hold the pay if the operator has chosen an account there.
+// True if the pool should pay the miner in its coinbase, and has not. That is not expected of the
+// node's own pool, or if the operator has configured an account instead of the miner's address.
 bool pool_connection_lacks_payment(const struct pool_connection *connection)
 {
     return !connection->has_paid && !pool_of(connection)->url.is_own_pool &&
@@ -287,7 +289,8 @@ static void on_job(void *context, const struct upstream_job *job)
         pool_connection_drop(connection);
         return;
     }
-    // Below the floor of the chips, work goes unreported. But that is no reason to leave the pool.
+    // The pool has ignored the requested difficulty floor, below which chips report no shares. That
+    // is no reason to leave the pool, so the login connects again without the request.
     if (is_first && job->difficulty < connection->floor_asked) {
         pool_of(connection)->deaf_until = mono_after(pool_logins_now(logins).mono, DEAF_MS);
         pool_connection_drop(connection);

@@ -19,7 +19,7 @@ static bool read_url(const struct pool_list *list, const char *text, struct pool
     return !(url->is_own_pool && list->skips_own_pool);
 }
 
-// The default user has the worker's name too, but the owner has not asked for it.
+// True if the owner has put {worker} into a pattern. The default upstream-user does not count.
 static bool names_workers(const struct config *config)
 {
     return strstr(config->upstream_password, UPSTREAM_WORKER) != NULL ||
@@ -186,7 +186,8 @@ struct mono_time pool_list_deadline(const struct pool_list *list, const struct p
         const struct listed_pool *pool = &list->items[i];
         // A pool whose wait ends may be better than the login's present one.
         next = sooner(next, choice_retry_at(&list->choice, needs->refusing | ~(1u << i)), now);
-        // The miners of a split wait for a suitable pool for any time, so its terms must expire.
+        // The miners of a split wait indefinitely for a suitable pool, so look again when its terms
+        // expire.
         if (needs->present == CHOICE_NONE)
             next = sooner(sooner(next, pool->room_until, now), pool->mask_until, now);
     }

@@ -103,7 +103,8 @@ enum stratum_lack pool_list_find_lack(const struct listed_pool *pool,
 // The pool that the login should use; CHOICE_NONE if there is none for now.
 size_t pool_list_choose(const struct pool_list *list, const struct pool_needs *needs,
                         struct now now);
-// The next time at which that answer may change by itself; MONO_NEVER if there is none.
+// The next time at which the result of pool_list_choose may change by itself; MONO_NEVER if there
+// is none.
 struct mono_time pool_list_deadline(const struct pool_list *list, const struct pool_needs *needs,
                                     struct now now);
 

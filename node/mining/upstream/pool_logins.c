@@ -17,8 +17,9 @@
 #define OUTAGE_MS      300000 // A pool that is down for longer is not expected back.
 #define UNUSED_MS      1000 // No event tells when a feed expects no more shares, so a timer looks.
 
-// Miners with own work in reserve first wait for a new connection, as a change may cost them
-// theirs. If no pool suits them, that work is solo for good, so the owner is told first.
+// When the login's miners get the node's own jobs because no pool serves them. They first wait for
+// a new connection to a pool, because a change of feed may disconnect them. If no pool suits them,
+// they will mine solo for good, so the wait lasts until the owner has been notified.
 static struct mono_time yield_at(const struct pool_logins *logins, const struct pool_login *login)
 {
     bool has_reserve =
@@ -256,7 +257,8 @@ static void on_timer(void *context, struct now now)
     for (size_t i = logins->count; i-- > 0;) {
         struct pool_login *login = logins->items[i];
         struct stratum_feed_view feed = stratum_feed_view(pool_login_feed(login), now);
-        // An impatient device must not begin the wait for a hanging pool again.
+        // A new login stays, so that a device that reconnects does not restart the wait for a
+        // hanging pool.
         bool is_awaited =
             login->is_new && !mono_is_due(mono_after(login->idle_since, IDLE_MAX_MS), now);
         if (feed.miners > 0 || is_refused(login, now) || (logins->is_probing && i == 0)) {

@@ -34,10 +34,11 @@ struct login_profile {
     struct credentials_miner miner;
     struct script payout;
     enum stratum_group group;
-    struct credentials credentials; // for all pools but the node's own
-    bool is_guest;                  // guests share no login with the owner's miners
-    bool is_diverted;               // its miners cannot use the node's own work
-    struct stratum_needs needs;     // in a login, those of all its miners
+    // From the configured patterns; other nodes of the own pool get the miner's own names instead.
+    struct credentials credentials;
+    bool is_guest;              // guests share no login with the owner's miners
+    bool is_diverted;           // its miners cannot use the node's own work
+    struct stratum_needs needs; // in a login, those of all its miners
 };
 
 // Logins are numbered from 0 to count - 1. The numbers stay valid until the next turn of the loop.

@@ -22,8 +22,8 @@
 // Further workers of an address share these logins, because pools disconnect many small
 // connections from one host.
 #define LOGINS_PER_ADDRESS 8
-// Workers whose names the owner has asked for share only beyond so many logins of the owner. The
-// other logins remain for further addresses.
+// If the owner has configured {worker}, each worker gets its own login until the owner's miners
+// have this many. Further workers share logins, which leaves the remainder for further addresses.
 #define NAMED_LOGINS_MAX (POOL_LOGINS_MAX / 2)
 
 struct upstreams {
@@ -103,7 +103,8 @@ static enum stratum_group group_of(const struct stratum_session_view *miner)
     return miner->aux_payout != NULL ? STRATUM_BOTH_COINS : STRATUM_ONE_COIN;
 }
 
-// Minimums within a factor of two count as equal: a proxy has another one for each channel.
+// Minimum difficulties with the same power of two count as equal, because a proxy has a different
+// one for each channel.
 static bool needs_the_same(const struct stratum_needs *a, const struct stratum_needs *b)
 {
     return a->room_min == b->room_min && a->coinbase_max == b->coinbase_max &&
@@ -120,7 +121,8 @@ static bool is_alike(const struct login_profile *a, const struct login_profile *
            needs_the_same(&a->needs, &b->needs);
 }
 
-// Other nodes of the own pool allow a guest only few connections.
+// True if the worker should get a login under its own name. Not if the own pool is listed: its
+// other nodes allow a guest only few connections.
 static bool has_own_name(const struct upstreams *upstreams, const struct login_profile *wanted)
 {
     return upstreams->pools.names_workers && !wanted->is_guest && !upstreams->pools.has_own_pool;
@@ -220,7 +222,7 @@ static bool place(struct upstreams *upstreams, struct channel_id channel, bool i
 // Miners on the wrong feed are collected first, because the engine must not be called while it
 // lists them.
 struct misplaced {
-    bool are_diverted; // those of all groups
+    bool are_diverted; // collect the diverted miners of all groups instead
     enum stratum_group group;
     bool is_split;
     struct channel_id ids[UPSTREAMS_MOVES_AT_ONCE];

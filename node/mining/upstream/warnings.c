@@ -2,7 +2,7 @@
 #include <string.h>
 #include "node/base/telemetry/log_limit.h"
 
-#define SUSPICION_MS 600000 // The status shows so long that a pool rejects a single miner.
+#define SUSPICION_MS 600000 // The warning about a single rejected miner is shown this long.
 #define TERMS_MS     660000 // longer than a miner waits before it tries an unsuitable pool again
 
 void warnings_rejected(struct warnings *all, const char *reason, struct now now)

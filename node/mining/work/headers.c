@@ -30,7 +30,7 @@ static struct block_template *make_empty(const struct node_work *work,
                                          const struct header_node *tip)
 {
     struct now now = net_loop_now(work->core->loop);
-    // The latest one stays valid: a change of the wanted version bits is no consensus rule.
+    // The last template's version stays valid: consensus does not require changed version bits.
     uint32_t version = work->coins[COIN_OWN].sources.own->version;
     return empty_block_template(work->core->sharechain, version, tip, now.mono, now);
 }
@@ -100,8 +100,9 @@ static void refuse_tip(struct node_work *work)
     backend_cancel_headers(own->daemons.backend);
 }
 
-// Only the template on a refused tip tells another upgrade from another chain. If it is still to
-// come, it causes the next fetch.
+// After the pool has refused the daemon's tip, only the template on that tip shows whether the
+// daemon runs another chain or merely disagrees about the upgrade. If that template has not arrived
+// yet, it will cause another fetch.
 static bool is_on_other_chain(struct node_work *work)
 {
     struct coin_sources *sources = &work->coins[COIN_OWN].sources;
@@ -129,8 +130,9 @@ void work_headers_arrived(void *context, const uint8_t *headers, size_t count)
                                          "header"));
 }
 
-// A late read counts as known. Otherwise the search for the last common header would end at an old
-// one that the disk has not returned yet, and years of headers would be fetched again.
+// A header whose read is still pending counts as known. Otherwise the search for the last common
+// header would end at an old one that the disk has not returned yet, and years of headers would be
+// fetched again.
 bool work_has_header(void *context, const struct hash256 *id)
 {
     return recall_header(context, id) != FOUND_NO;

@@ -7,13 +7,14 @@
 // While this node needs a share that proves its work, one job in this many carries the node tag
 // instead of the miner's team.
 #define JOBS_PER_PROOF 8
-// On regtest, a miner beyond one of these gets its own difficulty. They are the same limit at the
-// default rate of shares.
+// On regtest, a miner that exceeds either limit gets its own difficulty instead of the grain's. The
+// two limits are equal at the default rate of shares.
 #define REGTEST_LINKS_PER_SECOND 4
 #define REGTEST_LINKS_PER_SHARE  16
 
-// A job that proves this node's work ignores the rest of its address: a small node beside large
-// ones would wait too long for a share.
+// For a job that proves this node's work, only the connection's hashrate counts, not the address's
+// part of the pool. If the address also mines at large nodes, a small node would otherwise wait too
+// long for a share.
 static uint8_t choose_shift(const struct node_work *work, const struct mint *mint,
                             const struct stratum_job_request *request, bool is_proof)
 {

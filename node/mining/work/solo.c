@@ -34,7 +34,8 @@ void solo_commitment(const struct chain_params *chain, const struct node_workbas
                      const struct payee *payee, struct stratum_commitment *commitment,
                      struct buffer *prefix)
 {
-    // A hash of the mint would differ too, but peers could then tell which node found the block.
+    // The salt makes the coinbases of two workbases differ. A hash of the mint would do that too,
+    // but peers could then tell which node found the block.
     *commitment = (struct stratum_commitment){.share_info_hash = work->solo_salt,
                                               .time_max = work->mint->header_time_max,
                                               .is_solo = true};

@@ -208,9 +208,9 @@ static void stop_if_stale(struct node_work *work, const char *reason)
     work->facts.no_jobs = reason;
 }
 
-// The header of prev is also fetched if no job needs it. Only it tells whether the daemon
-// disagrees. The lender needs it for its offer, and a node that waits for its first peer for the
-// keys of rendezvous.
+// Fetches the header of the daemon's tip even if no job needs it. Only that header shows whether
+// the daemon disagrees with the pool. The lender needs it for its offer, and a node that waits for
+// its first peer derives the keys of rendezvous from the headers.
 static void fetch_daemon_header(struct node_work *work, struct now now)
 {
     const struct coin_sources *sources = &work->coins[COIN_OWN].sources;
@@ -368,7 +368,8 @@ static void serve(struct node_work *work, struct node_workbase *base)
     address_parts_update(&work->parts, work->core->env, work->core->sharechain, mint);
 }
 
-// Such a node may not borrow, or must search the DHT for a lender, which takes minutes.
+// True for a new node without a template or a configured daemon that will not get work soon: it may
+// not borrow, or must search the DHT for a lender, which takes minutes.
 static bool begins_with_nothing(const struct node_work *work)
 {
     const struct config *config = work->core->config;
@@ -398,8 +399,8 @@ static void look_at_node(struct node_work *work)
         clock_refuses_work(work->clock, work->block_template, plan_is_alone(facts));
 }
 
-// The work of the plan that holds if jobs can be made; NULL if there is none. Only an attempt shows
-// whether they can, so this renews the fact `no_jobs`.
+// Tries to make the workbase that the plan calls for, ignoring the last failure. NULL if there is
+// none. Only an attempt shows whether jobs can be made, so this updates the fact `no_jobs`.
 static struct node_workbase *try_plan(struct node_work *work)
 {
     struct work_facts hoped = work->facts;
@@ -421,7 +422,7 @@ static struct node_workbase *try_plan(struct node_work *work)
     return base;
 }
 
-// The other reasons for a stop have a line of their own, with details.
+// The reasons for a stop that log_plan reports. The others are logged elsewhere, with details.
 static bool is_refusal(enum work_reason reason)
 {
     return reason == REASON_CLOCK || reason == REASON_REFUSED || reason == REASON_NOT_SYNCED;
