@@ -99,7 +99,7 @@ static void pass_on_repair(struct node *node)
     data->lost_tables = 0;
 }
 
-// Follows a commit, the answer to a late read, and the moment at which the disk becomes silent.
+// Called after a commit, when a pending read has finished, and when the disk stops answering.
 static void on_store_woken(void *context)
 {
     struct node *node = context;
@@ -331,9 +331,12 @@ static bool open_servers(struct node *node, struct error *error)
     return node->control != NULL && dashboard_open(&node->dashboard, error);
 }
 
-// Nothing happens in the parts until the loop runs. A process that takes over does the slow steps
-// before takeover_join, from which on miners wait; it gets the ports of peers and the latest
-// records there. In any other, the node listens to miners only after it has found a seed in its
+// Nothing happens in the parts until the loop runs.
+//
+// In a live upgrade, miners wait from takeover_join on, so the slow steps come before it. The swarm
+// opens after it, because the peer ports and the latest records are available only then.
+//
+// In a normal start, the node listens for miners only after it has found a seed in its
 // configuration and has ended the intake, so that they use their backup pool until then.
 static bool open_parts(struct node *node, struct error *error)
 {
