@@ -17,7 +17,9 @@ const OTHERS = ['miners', 'miner', 'worker', 'blocks', 'block', 'chain', 'share'
 const EVERYWHERE = { status: 'status', daemons: 'daemons', session: 'session' };
 const CLOCK_MS = 1000;
 const AGAIN_MS = 1000;
-const CHAIN_MAX = 3; // documents of which each one names the next: the addresses, the owner, its work
+// The path of a document can depend on another document. The longest such chain has three: the
+// addresses, the owner, and the owner's work.
+const CHAIN_MAX = 3;
 
 /** @typedef {{ name: string, parameter: string, places: URLSearchParams }} Place */
 /**
@@ -29,7 +31,10 @@ const CHAIN_MAX = 3; // documents of which each one names the next: the addresse
 
 const store = new Documents(scheduleShow);
 const news = makeNews();
-/** @type {Paths} Apart from those of the page, which uses the same names for other paths. */
+/**
+ * @type {Paths} Kept apart from the page's paths, because the page uses the same names for other
+ * paths.
+ */
 let newsPaths = {};
 /** @type {Open | null} */
 let open = null;
@@ -140,7 +145,8 @@ function documentsOf(paths) {
 
 /** @param {Open} shown @returns {Paths} */
 function want(shown) {
-    // The store may have the first documents of a chain already, so that no answer continues it.
+    // Resolve dependent paths now: if the store already has the first documents of a chain, no
+    // answer will arrive to trigger the next step.
     let paths = shown.paths ?? EVERYWHERE;
     for (let i = 0; i < CHAIN_MAX; i++)
         paths = { ...EVERYWHERE,

@@ -6,7 +6,8 @@ import { count, counted, difficulty, hashrate, shortlyAgo } from '../figures/uni
 import { hashrateNow, rejectedWords, stateOf, STATES, workerLink } from './workers.js';
 
 const DAY_S = 86400;
-const SUMMED_FROM = 5; // workers; phones list only fewer
+// From this many workers on, the card sums them up by state. Phones list only the first four.
+const SUMMED_FROM = 5;
 
 /** @typedef {Api['Activity']} Activity */
 
@@ -36,7 +37,7 @@ function rateFigures(activity, now) {
     ];
 }
 
-/** The hashrate has three places in the overview's first card, so that the earnings fit between. */
+/** Returns three separate elements, so that the overview can put the earnings between them. */
 export function makeRate() {
     const parts = makeCard('rate', '');
     const [main, others] = [makeFigures('Hashrate'), makeFigures('Average and shares', 'of-shares')];

@@ -54,7 +54,7 @@ function windowFacts({ window: paid, is_whole: isWhole }) {
 }
 
 /**
- * If the list has several pages, the node's own addresses also get one of their own.
+ * If the list has several pages, the node's own addresses are also shown in a separate list.
  * @param {string} block - The path of its document.
  * @param {Known} known
  * @param {URLSearchParams} places

@@ -44,7 +44,11 @@ function behindRow({ choice, upstream }, isAux) {
              href: '#/manual/choice-of-work' };
 }
 
-/** Other rows show how bad a cause is. @param {Api['Status']} status @returns {Fact} */
+/**
+ * This row never warns, because the rows of the causes do.
+ * @param {Api['Status']} status
+ * @returns {Fact}
+ */
 function choiceRow({ choice: { code, reason, supply } }) {
     const tone = ['daemon', 'borrowing'].includes(code) ? 'ok' : 'idle';
     return { label: 'Choice of work', tone, words: SUPPLY_WORDS[supply], note: reason };

@@ -96,7 +96,7 @@ export function makePool() {
         card.hidden = isApart || pace.textContent === '';
         fillFigures(figures, figuresOf(documents));
         const newest = documents.links?.links ?? [];
-        const most = Math.max(...newest.map(sharesOf)); // fills its tile
+        const most = Math.max(...newest.map(sharesOf)); // the largest link fills its tile
         links.hidden = newest.length === 0;
         syncChildren(strip, newest, {
             key: ({ id }) => id, create: makeLinkTile,

@@ -7,7 +7,8 @@ import { counted, inCurrency } from '../figures/units.js';
 const SHOWN_MAX = 10;
 
 /**
- * A number with at most three digits behind the first ones: 17.5, 3,420, 0.084.
+ * Formats a figure with two significant digits below 1, up to two decimals below 100, and no
+ * decimals from there on: 0.084, 17.5, 3,420.
  * @param {number | null} value - null: unknown.
  * @param {string} unit - Follows the number; empty for money.
  * @returns {string}

@@ -89,7 +89,7 @@ export function rejectedWords(worker) {
 }
 
 /**
- * In one unit, as the columns are narrow.
+ * Formats an age in a single unit, because the columns are narrow.
  * @param {number | null} seconds
  * @param {number} now
  */
@@ -119,7 +119,7 @@ export function detailsOf(worker, now) {
 }
 
 /**
- * The button that removes an absent worker, for followActions (widgets/forms.js) with REMOVAL.
+ * The button that removes an absent worker, for followActions (widgets/forms.js) with removalDeed.
  * @param {string} address
  * @param {string} name
  * @returns {HTMLElement}

@@ -23,7 +23,8 @@ function stepsOf(history, span, now) {
     const joinedS = span === 'hour' ? FINE_S * Math.ceil(known.length / FINE_STEPS_MAX) : 1;
     /** @type {Step[]} */
     const steps = [];
-    // A new miner has begun within its first long step, and the hour tells when.
+    // A new miner has started partway through its first step of the day or week. The finer steps of
+    // the hour give the exact start.
     const hour = history.hour ?? [];
     const begun = hour.length > 0 && hour.length < 3600 / FINE_S ? hour[0][0] : 0;
     known.forEach(([border, value, shares, rejected], i) => {

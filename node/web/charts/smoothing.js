@@ -3,9 +3,9 @@
 // a miner that stops. The steps are therefore first cut wherever they differ by more than chance
 // explains, and then averaged only within each piece.
 
-// How many shares an average reaches to each side. Under 2 % of noise remain.
+// An average includes this many shares on each side, which leaves under 2 % of noise.
 const REACH_SHARES = 2500;
-const REACH_STEPS_MIN = 8; // the remaining noise of a farm would look like a saw
+const REACH_STEPS_MIN = 8; // with fewer steps, the curve of a farm would be jagged
 // Twice the logarithm of the likelihood ratio from which a change counts as real: five standard
 // deviations, because thousands of intervals are tried.
 const CHANGE_MIN = 25;

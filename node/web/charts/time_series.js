@@ -113,7 +113,8 @@ function inWords({ points, unit, label, empty }) {
 }
 
 /**
- * The curve is smoothed, so its extremes would contradict figures of a short time beside it.
+ * Describes the average, not the extremes: those of the smoothed curve would contradict the
+ * short-term figures beside the chart.
  * @param {Chart} chart - With points.
  */
 function averageWords({ points, unit }) {

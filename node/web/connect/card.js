@@ -1,7 +1,7 @@
 // The card "Connect your miner". Its form (form.js) loads when the card is first shown.
 import { makeCard } from '../widgets/parts.js';
 
-/** @returns {boolean} Whether the page was opened by an address that is valid only there. */
+/** @returns {boolean} Whether the page was opened by a loopback address. */
 export function isOnThisMachine() {
     return /^(127\.[\d.]+|0\.0\.0\.0|\[::1?\]|(.*\.)?localhost\.?)$/.test(location.hostname);
 }

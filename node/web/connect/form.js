@@ -1,5 +1,6 @@
-// The form of "Connect your miner": addresses and device in, the values for its settings out, and
-// below them its progress up to the first share. The node checks the addresses (document "connect").
+// The form of "Connect your miner". The owner enters payout addresses and chooses a device. The
+// form shows the values for the device's settings, and the miner's progress up to its first share.
+// The node checks the addresses (document "connect").
 import { isOnThisMachine } from './card.js';
 import { devicesFor, limitAdvice, PROTOCOLS, protocolsOf, settingsOf, userOf } from './devices.js';
 import { copy } from '../widgets/copy.js';
@@ -33,8 +34,8 @@ function sizeOf(text) {
 }
 
 /**
- * A name may serve only the browser, as that of a proxy or a VPN does, so the node's address in a
- * home network comes first.
+ * Returns the host to suggest for the miner. The page's host name may work only in this browser,
+ * for example through a proxy or a VPN, so the node's IP address in a home network is preferred.
  * @param {Api['Connect']} answer @param {string} protocol
  */
 function usualHost({ own_ip: ownIp, certificate }, protocol) {

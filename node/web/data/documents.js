@@ -12,10 +12,11 @@ const TIMEOUT_MS = 75000;       // other documents and changes may take the node
 const TICK_MS = 200;
 const REST_MS = 900;       // between two requests for one document
 const REST_FACTOR = 5;     // times the duration of the last request, if that is longer
-const REST_MAX_MS = 5000;  // the longest rest, so that a returning node is noticed
+const REST_MAX_MS = 5000;  // the longest pause, so that a returning node is noticed
 const POLL_MS = 1000;      // without events
-const RENEW_MS = 5000;     // with events: confirmations, ages and counters cause none
-const LIVELY_MS = 2000 - TICK_MS / 2; // the same for LIVELY: the tick nearest to two seconds
+const RENEW_MS = 5000;     // with events, since confirmations, ages and counters cause no event
+// Replaces RENEW_MS for the LIVELY documents. It selects the tick nearest to two seconds.
+const LIVELY_MS = 2000 - TICK_MS / 2;
 const MISSING_MS = 15000;  // after a problem
 const LIFE_MAX_MS = 2000;  // how long the node may answer from its cache
 const KEPT_MS = 15000;     // how long the node keeps a version
@@ -176,8 +177,8 @@ export class Documents {
             data.now + (performance.now() - receivedAt) / 1000;
     }
 
-    // Fetches the named documents again after a change, or all without names. A second time later,
-    // because the node may answer the first request from its cache.
+    // Fetches the named documents again after a change, or all without names. It repeats that after
+    // LIFE_MAX_MS, because the node may answer the first request from its cache.
     /** @param {string[]} names */
     renew(...names) {
         this.makeOld(names);

@@ -67,7 +67,10 @@ function unpaidFigure({ unconfirmed, gaps }) {
         { label, value: 'Not paid yet', note: 'in this node’s records' };
 }
 
-/** Every new node lacks the time before its start. @param {{ cause: string }} gap */
+/**
+ * Gaps from before the node had joined, or had a daemon, are normal for a new node.
+ * @param {{ cause: string }} gap
+ */
 export function isUnusualGap({ cause }) {
     return !['joined_later', 'no_daemon'].includes(cause);
 }

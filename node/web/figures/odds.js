@@ -25,9 +25,10 @@ export function waitWords(status, seconds) {
 }
 
 /**
- * The wait alone and in the pool. For a pool without other miners, it gives the smallest size that
- * shortens the wait as far as a block's payouts allow.
- * The wait leads, because a whole block in large digits would look like the better offer.
+ * Returns the average wait for a payment, solo and in the pool. If the pool has no other miners,
+ * the second figure is for an example pool: the smallest one that shortens the wait as far as the
+ * number of payouts in a block allows. The wait is the main value, because a whole block in large
+ * digits would look like the better offer.
  * @param {Api['Status']} status
  * @param {number} rate - In hashes per second.
  * @returns {Figure[]} None outside their range.

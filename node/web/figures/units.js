@@ -241,7 +241,10 @@ export function duration(seconds) {
     return `${Math.floor(s / 86400)}${NO_BREAK}d ${Math.floor(s / 3600) % 24}${NO_BREAK}h`;
 }
 
-/** @type {[string, number, number][]} - Units, their seconds, and from which number on the next. */
+/**
+ * @type {[string, number, number][]} - Each unit, its length in seconds, and the count from which
+ * the next unit is used.
+ */
 const LENGTHS = [['second', 1, 120], ['minute', 60, 120], ['hour', 3600, 48], ['day', 86400, 60],
                  ['month', 2629800, 24]];
 const YEAR_S = 31557600;
@@ -270,7 +273,7 @@ export function ago(then, now) {
 }
 
 /**
- * The same in one unit, where room is short.
+ * As `ago`, but with only the largest unit, for narrow places.
  * @param {number} then
  * @param {number} now
  */

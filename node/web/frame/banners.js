@@ -91,8 +91,8 @@ const CLOSED = {
 };
 
 /**
- * Explains why the next block pays only its finder. Of a node that is alone, the checklist or an
- * alert says that.
+ * Explains why the next block pays only its finder. If the node is alone, the checklist or an alert
+ * explains that instead.
  * @param {Api['Status']} status
  * @returns {Banner[]}
  */

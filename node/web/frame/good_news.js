@@ -1,6 +1,7 @@
-// The large notice for a block or a payment, above every page. It stays until it is dismissed, so it
-// also reports what happened while the page was closed. Only blocks in the coin's chain count, and
-// unconfirmed ones, which the notice calls so. The notice of a block that is lost later goes away.
+// The large notice for a block or a payment, above every page. It stays until it is dismissed, so
+// it also reports what happened while the page was closed. Only blocks in the coin's chain count,
+// and unconfirmed ones, which the notice marks as unconfirmed. The notice of a block that is lost
+// later goes away.
 import { byId, make, rebuild } from '../widgets/dom.js';
 import { ADDRESSES_PATH, pathOf } from '../figures/earnings.js';
 import { blockLink, isPaid, ownerAddress } from '../widgets/parts.js';

@@ -48,7 +48,7 @@ function routeOf(place) {
 }
 
 /**
- * The pages for developers are not here, so their links stay words.
+ * The pages for developers are not built in, so links to them become plain text.
  * @param {string} target - Of a link or a picture in `source`.
  * @param {Source} source
  */
@@ -62,7 +62,11 @@ export function hrefOf(target, source) {
     return pages.get(name)?.path === pathname ? routeOf(name + hash) : null;
 }
 
-/** Today's address of a heading that a release had. @param {string} name @param {string} anchor */
+/**
+ * Returns the current address of a heading that has moved since an earlier release.
+ * @param {string} name
+ * @param {string} anchor
+ */
 export function movedHref(name, anchor) {
     const place = moves.get(`${name}#${anchor}`) ?? moves.get(`${name}#*`)?.replace('*', anchor);
     return place === undefined ? null : routeOf(place);

@@ -195,8 +195,8 @@ const unseenColumns = [
 ];
 
 /**
- * The pool's list also has the blocks found here, so their own list is folded. It opens for a
- * block that only it shows, and for a page address with a position in it.
+ * The pool's list also has the blocks found here, so their own list is folded. It opens if it has a
+ * block that the pool's list lacks, or if the URL selects one of its pages.
  * @param {ReturnType<typeof makeFold>} fold
  * @param {{ total: number, blocks: Api['FoundBlock'][] }} found
  * @param {Known['history']} pool

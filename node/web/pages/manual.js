@@ -6,7 +6,11 @@ import { makeMarkdown } from '../manual/markdown.js';
 
 const SIDEBAR_FROM_PX = 860; // as in style.css
 
-/** Above the text, all groups are folded. @param {string} name @param {boolean} isSidebar */
+/**
+ * Builds the table of contents. Only as a sidebar does it unfold the current page's group.
+ * @param {string} name
+ * @param {boolean} isSidebar
+ */
 function makeContents(name, isSidebar) {
     const shown = `#/manual/${name}`;
     const makeLink = (/** @type {{ words: string, href: string }} */ { words, href }) =>

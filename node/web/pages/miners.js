@@ -175,7 +175,10 @@ function hrefWith(places, name, value) {
     return `#/miners${query === '' ? '' : `?${query}`}`;
 }
 
-/** @param {Api['Workers']['groups'][number]} group @returns {string} As in "hall1- (20, 3 not well)". */
+/**
+ * @param {Api['Workers']['groups'][number]} group
+ * @returns {string} As in "hall1- (20, 3 with a problem)".
+ */
 function groupWords({ prefix, workers_count: all, ...states }) {
     const troubled = states.workers_away + states.workers_silent + states.workers_low;
     return `${prefix} (${count(all)}${troubled === 0 ? '' : `, ${count(troubled)} with a problem`})`;

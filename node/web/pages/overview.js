@@ -47,7 +47,8 @@ function ownDocuments(documents) {
         activity: activityPathOf(own.is_known_here ? address : null) }) };
 }
 
-// On Bitcoin, a factory's address is a valid user, so the node serves that miner.
+// On Bitcoin, the firmware's factory-set payout address is a valid user name, so the node serves
+// that miner.
 function makeFactoryNote() {
     const card = makeVerdict('factory');
     /** @param {Shown} documents */

@@ -1,6 +1,6 @@
 // The Payments tab: the next payout of one address, its past payments with sums by period, the file
-// for tax records, and statements that divide a sum among its workers. Without an address in the
-// page address it is about the owner's, or asks for one.
+// for tax records, and statements that divide a sum among its workers. If the URL names no payout
+// address, the tab uses the owner's, or asks for one.
 import { choicePathOf, makeAddressChoice } from '../cards/address_choice.js';
 import { make, partOf, rebuild, setText, setTone } from '../widgets/dom.js';
 import { ADDRESSES_PATH, isUnusualGap, pathOf as minerPathOf } from '../figures/earnings.js';
@@ -144,7 +144,7 @@ function coinOf({ is_aux: isAux, is_earlier_coin: isEarlier, chain }) {
 
 /**
  * @param {URLSearchParams} places
- * @returns {Record<string, string>} That parameter of the page, if it has one.
+ * @returns {Record<string, string>} The parameter of the page's URL that selects a coin, if any.
  */
 function chosenCoin(places) {
     return Object.fromEntries([...places].filter(([name]) => ['coin', 'chain'].includes(name)));
@@ -186,7 +186,8 @@ function showNotes(place, texts) {
 }
 
 /**
- * Saves the file of payments, and shows its notes: that of a tax program has no rows for them.
+ * Saves the file of payments, and shows its notes: the formats of tax programs have no rows for
+ * them.
  * @param {Chosen} chosen
  * @param {Values} values
  * @param {HTMLElement} outcome
@@ -394,7 +395,8 @@ function isPayoutAddress({ is_aux: isAux, is_earlier_coin: isEarlier }) {
 }
 
 /**
- * Every new node lacks the time before its start. That matters once an address has earned something.
+ * The records of every new node have a gap before its start. That gap is shown only once the
+ * address has earned something.
  * @param {Api['Payments']} last
  * @param {Api['Address'] | null} miner
  */

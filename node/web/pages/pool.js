@@ -178,7 +178,8 @@ function makePayouts(root, id, money) {
         const { next_block: next, upcoming } = payouts;
         const isPaying = next !== null && !next.is_solo;
         const rows = isPaying ? nextBlockRows(next, upcoming, money) : soloRows(payouts, money);
-        card.card.hidden = money === AUX_MONEY && rows.length === 0; // it would repeat the first
+        // An empty card for the second coin would only repeat the first coin's card.
+        card.card.hidden = money === AUX_MONEY && rows.length === 0;
         setTitle(card, `Payouts of the pool’s next ${money.chain()} block`);
         setLead(card, payoutLead(payouts, status));
         fillPlace(place, rows.map(withName), {

@@ -15,7 +15,8 @@ function archiveOf({ product }) {
 
 /**
  * The service must not take the ports of another program, which could then fail at the next boot.
- * The peer port follows the RPC port. A namesake may be stopped, so its folder counts too.
+ * The peer port follows the RPC port. Another coin's daemon with the same program name may be
+ * stopped right now, so its data folder also counts as a sign that the ports are taken.
  * @param {Daemon} daemon
  */
 function portsCheck({ usual_port: port, spare_port: spare, program, configuration }) {

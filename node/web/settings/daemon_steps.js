@@ -45,7 +45,11 @@ function makeService(daemon, id) {
              `${daemon.namesake ?? 'other installations'} untouched.`));
 }
 
-/** Only lines that cost an installation neither blocks nor wallet. @param {Daemon} daemon @param {string} id */
+/**
+ * Offers only the configuration lines that cannot cost an existing full node its blocks or wallet.
+ * @param {Daemon} daemon
+ * @param {string} id
+ */
 function makeExisting({ product, configuration }, id) {
     const lines = configuration?.match(/^(server|rpcauth|blockmaxsize|proxy|listen)=.*\n/gm) ?? [];
     return make('details', {}, make('summary', {}, `I already run ${product}`),

@@ -133,7 +133,7 @@ export class CardForm {
         this.wrong = ''; // the field that the last problem named
         for (const entry of this.entries.values()) {
             entry.place.addEventListener('input', () => {
-                entry.isChosen = !isFirstStart; // whose state has the answers as its values
+                entry.isChosen = !isFirstStart; // the setup keeps the answers in its own state
                 if (entry.input.hasAttribute('aria-invalid'))
                     setFieldProblem(entry.input, '');
             });

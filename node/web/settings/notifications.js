@@ -1,6 +1,6 @@
-// Notifications for owners of miners, and on the settings page: receivers with their last answer, a
-// test, and a form for each kind of receiver. The forms compose what an operator could also write as
-// `notify` in the file.
+// The Notifications card of Settings: the receivers with their last answer, a test button, and a
+// form for each kind of receiver. Also the subscription hint on the page of a payout address. The
+// forms compose what an operator could also write as `notify` in the file.
 import { make, setText, setTone } from '../widgets/dom.js';
 import { send } from '../data/documents.js';
 import { buttonOf, followActions, makeForm, makeOutcome } from '../widgets/forms.js';

@@ -1,5 +1,5 @@
-// The dashboard's links on the page of the first start: those to the manual, and those to a card of
-// Settings or to the field of a key (widgets/remedies.js). Typed answers stay meanwhile.
+// Handles the dashboard's links on the page of the first start: those to the manual, and those to a
+// card of Settings or to the field of a key (widgets/remedies.js). Typed answers are kept.
 import { byId, make } from '../widgets/dom.js';
 import { manual } from '../pages/manual.js';
 import { currentScreen } from './screens.js';
@@ -25,7 +25,7 @@ function showStep(steps, name) {
         key === name && type !== 'choice')?.name ?? '');
 }
 
-// A link to the current address would cause no event.
+// Clears the URL's hash, because a second click on the same link would fire no hashchange event.
 function forgetAddress() {
     history.replaceState(history.state, '', location.pathname + location.search);
 }

@@ -91,7 +91,7 @@ function clearFaults(cards) {
 }
 
 /**
- * Shows each at its field, else in its card, else beside the last button.
+ * Shows each fault at its field, else in its card, else beside the last button.
  * @param {Fault[]} faults
  * @returns {Step | undefined} The first card that has one.
  */
@@ -184,7 +184,7 @@ function takeAnswer(card, field, value) {
     inputs.faults = inputs.faults.filter((fault) => cardOf(fault) !== card || fault.field !== name);
     clearFaults(affectedBy(card, field));
     if (name === 'invitation' || name === 'choice') {
-        delete inputs.answers.pool.trust; // it was about another maker
+        delete inputs.answers.pool.trust; // that answer was about the previous invitation
         clearTimeout(typingTimer);
         if (typedIn('pool').invitation)
             typingTimer = setTimeout(readInvitation, TYPING_MS);

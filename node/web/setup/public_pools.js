@@ -23,7 +23,7 @@ function optionOf(start, name) {
 }
 
 /**
- * The first is the coin whose blocks take the least work, and so pay most often.
+ * The first option is the coin whose blocks take the least work, and so pay most often.
  * @param {Start} start
  * @param {boolean} hasTests - With all test chains; else with those whose full node was found.
  * @returns {Option[]}

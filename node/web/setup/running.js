@@ -70,7 +70,10 @@ function showCause(status) {
     showBanners(byId('banners'), [...alarmsOf({ isLost: false, status }), ...coinNoticesOf(status)]);
 }
 
-/** A browser lets this page ask nothing at another port. @param {string} address */
+/**
+ * Links to a dashboard on another port, which the browser does not let this page query.
+ * @param {string} address
+ */
 function showMoved(address) {
     rebuild(byId('steps'), address, () => [make('li', { 'data-tone': 'ok' },
         `The node starts. Its dashboard is at ${address}, where you connect your miner`)]);

@@ -1,5 +1,6 @@
-// The screens of the first start, of which one is visible. An element names those that have it in
-// its attribute data-screens. The browser's history follows them, so "back" keeps the answers.
+// The screens of the first start, of which one is visible. The attribute data-screens of an element
+// lists the screens on which it appears. The browser's history has an entry for each screen, so
+// "back" keeps the answers.
 import { byId, setText } from '../widgets/dom.js';
 
 /** @typedef {'code' | 'pool' | 'work' | 'restore' | 'running'} Screen */
@@ -46,7 +47,7 @@ export function beginScreens(follow) {
     history.replaceState({ screen: current, page: performance.timeOrigin }, '');
     draw(current);
     byId('back').addEventListener('click', () => showScreen(current === 'work' ? 'pool' : 'code'));
-    // The entries from before a reload would skip the password.
+    // Ignore history entries from before a reload: they would skip the screen for the password.
     addEventListener('popstate', ({ state }) => {
         if (state?.page === performance.timeOrigin && current !== 'running')
             draw(state.screen);

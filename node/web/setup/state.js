@@ -19,7 +19,7 @@ import { auxCoinOf, chainOf, chosenDaemon, describeDaemon, offeredAuxDaemons, of
  * @property {string | null} chain - Null if it is unknown.
  * @property {string | null} program
  * @property {string | null} product - The name under which it is published.
- * @property {string | null} usual_product - The same, or a guess by its port.
+ * @property {string | null} usual_product - `product`, or a guess from the daemon's port.
  * @property {string | null} size_option - A line that its configuration file needs.
  * @property {boolean} is_accepted - It needs no other user and password.
  * @property {number} height
@@ -71,7 +71,7 @@ import { auxCoinOf, chainOf, chosenDaemon, describeDaemon, offeredAuxDaemons, of
  * @typedef {object} Choices
  * @property {string} device - Its id in connect/devices.js.
  * @property {Daemon | null} known - The daemon of the answers, once its program is known.
- * @property {Daemon | null} knownAux - The same of the second coin, once it has answered a test.
+ * @property {Daemon | null} knownAux - The daemon of the second coin, once it has answered a test.
  * @property {boolean} hasProxy - A proxy is chosen or configured.
  * @property {boolean} isFounder - A new pool is chosen.
  * @property {boolean} hasNoDaemon - "No daemon yet" is chosen for the first coin.
@@ -80,7 +80,7 @@ import { auxCoinOf, chainOf, chosenDaemon, describeDaemon, offeredAuxDaemons, of
  *     typed invitation.
  * @property {boolean} isPrivate - The pool has a secret.
  * @property {boolean} trustsMaker - Of the invitation.
- * @property {boolean} wouldBorrow - The answer about the first daemon asks for that.
+ * @property {boolean} wouldBorrow - The answer about the first daemon implies borrowing.
  * @property {boolean} wouldBorrowAux
  */
 

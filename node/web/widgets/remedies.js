@@ -60,7 +60,8 @@ const REMEDIES = [
      ''],
 ];
 
-// The longest phrase goes first, because it may contain another. A phrase is no part of a longer name.
+// The longest phrase goes first, because it may contain another. A phrase does not match inside a
+// longer name, or in parentheses.
 const PHRASES = new RegExp(`(?<!\\([^()]*)(${REMEDIES.map(([phrase]) => phrase).sort((a, b) => b.length - a.length)
     .map((phrase) => (/^\w/.test(phrase) ? '(?<![\\w./-])' : '') + phrase.replace(/[()]/g, '\\$&'))
     .join('|')})(?![\\w-])`);

@@ -9,8 +9,8 @@ function classOf({ kind, isMinor }) {
 }
 
 /**
- * The first column is the row header. Phones leave out minor columns. Without any, they show a row
- * as a card; the ARIA roles keep it a table for screen readers.
+ * The first column is the row header. Phones leave out minor columns. If a table has no minor
+ * columns, phones show each row as a card; the ARIA roles keep it a table for screen readers.
  * @template Row
  * @param {string} caption
  * @param {Column<Row>[]} columns

@@ -107,7 +107,7 @@ const device = {
     },
 };
 
-// It stands beside the code, before the node has told anything about itself.
+// This card is on the screen of the setup code, so it cannot use any facts about the node yet.
 /** @type {CardKind} */
 const account = {
     name: 'account',

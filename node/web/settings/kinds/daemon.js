@@ -159,7 +159,8 @@ export function offeredDaemons({ daemon, found = [] }) {
 }
 
 /**
- * Until the first daemon is known, that of the coins for which it is usual.
+ * Returns the pool's second coin, or null. While neither the pool nor the first daemon is known, it
+ * returns the second coin of the first pair in `merged`.
  * @param {Start} start
  */
 export function auxCoinOf({ pool, invited, known, isFounder, merged, publicName, public: pools }) {

@@ -55,7 +55,8 @@ async function textOf(file) {
 }
 
 /**
- * The fields that belong to a choice. Seeds appear for any pool once the node has missed them.
+ * The fields that belong to a choice. Seeds appear for any pool once the node has reported a
+ * problem with that field.
  * @param {string} choice
  * @param {Values} typed
  * @param {string} wrong
@@ -102,7 +103,8 @@ function firstOptions(start, { more }) {
             ...waysOf(start.hasProxy).filter(({ value }) => more === '1' || value !== 'file')];
 }
 
-// At the first start, the hashrate follows the full node, which reports the difficulty.
+// At the first start, the card of the hashrate comes after that of the full node, which reports the
+// difficulty.
 /** @type {CardKind} */
 export const odds = {
     name: 'chances',
