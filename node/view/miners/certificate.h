@@ -1,4 +1,5 @@
-// The certificate of Stratum V2 that an offline authority has signed, and the files around it.
+// The certificate of Stratum V2 that an offline authority has signed, and the state of the key
+// files.
 #ifndef SHOAL_NODE_VIEW_MINERS_CERTIFICATE_H
 #define SHOAL_NODE_VIEW_MINERS_CERTIFICATE_H
 

@@ -13,7 +13,7 @@
 
 static_assert(VIEW_CERTIFICATE_SIZE >= MINERS_TLS_PEM_SIZE, "the certificate must fit");
 
-// False without a valid address. The text is never repeated: it may be a private key.
+// False without a valid address. The error never quotes the input, which may be a private key.
 static bool read_address(const struct chain_params *params, const char *given,
                          struct script *script, struct error *why)
 {
@@ -52,7 +52,7 @@ static struct ip ip_of(const char *address)
                : (struct ip){.family = IP_NONE};
 }
 
-// A listener on all addresses is reached at that of the machine.
+// A listener that is bound to the wildcard address is reached at the machine's own IP address.
 static struct ip reached_at(const struct view *view, struct ip bound)
 {
     bool is_any = ip_equal(&bound, &(struct ip){.family = bound.family});
@@ -119,7 +119,8 @@ struct view_own_addresses view_own_addresses(const struct view *view)
     return own;
 }
 
-// A miner with a wrong user name can be told from those of strangers only by its network.
+// Returns true if a refused miner probably belongs to the requester. Its user name may be wrong, so
+// only its IP address can show that.
 static bool is_of_client(const struct ip *miner, const struct ip *client)
 {
     return ip_is_same_host(miner, client) || (ip_is_home(miner) && ip_is_home(client));
@@ -141,7 +142,7 @@ static void add_refusal(void *context, const struct stratum_refused_device *devi
     if (page->now.wall.ms - device->time.ms > VIEW_REFUSAL_LASTS_MS ||
         !(row.is_private || row.has_address || is_of_client(&row.ip, &page->question->client)))
         return;
-    // Keeps the newest ones, and prefers those with the address.
+    // Keeps the newest refusals, and prefers those of the requested payout address.
     size_t place = page->refusals_count;
     if (place < VIEW_REFUSALS_MAX)
         page->refusals_count++;

@@ -1,11 +1,13 @@
-// What the fault report needs besides the documents.
+// Data for the fault report, which an operator attaches to a bug report: the connected devices by
+// kind, the recording of Stratum messages, and the log's warnings. The remainder of the report
+// comes from the API's documents.
 #ifndef SHOAL_NODE_VIEW_MINERS_FAULTS_H
 #define SHOAL_NODE_VIEW_MINERS_FAULTS_H
 
 #include "node/view/view.h"
 #include "stratum/connections/recording.h"
 
-// More than all kinds of stratum/devices/miner_kind.c with both protocols.
+// Exceeds the number of device kinds (stratum/devices/miner_kind.c) times the two Stratum versions.
 #define VIEW_KINDS_MAX 128
 
 // The connected devices by kind and protocol.

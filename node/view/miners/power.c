@@ -29,6 +29,7 @@ struct view_market view_market(const struct view *view)
     };
 }
 
+// The result has NaN for unknown values. `day` counts as unknown if its income is NaN.
 static struct view_margin make_margin(const struct energy_use *energy_use, struct margin day)
 {
     return (struct view_margin){
@@ -58,6 +59,8 @@ static void add_device(void *context, const struct view_worker *worker)
     struct energy_use now = {worker->book.figures.hashrates[RATE_1H], device.watts,
                              sum->energy_use.aux_part};
     struct margin day = view_margin_of(&now, &sum->market);
+    // view_margin_of returns 0 for unknown figures. From here on, an unknown income is NaN, so that
+    // the sum over all devices becomes unknown, too.
     day.income =
         day.cost > 0 && !view_is_work_divided(now.hashrate, device.hashrate) ? day.income : NAN;
     power->devices =

@@ -64,7 +64,7 @@ static void add_miner(void *context, const struct miner_view *miner)
     list->items[list->count++] = *miner;
 }
 
-// Largest first. Equal (idle) addresses: the last share first.
+// Sorts by hashrate, the highest first. Among equal (idle) addresses, the newest share comes first.
 static int compare_miners(const void *a, const void *b)
 {
     const struct miner_view *left = a, *right = b;
@@ -167,8 +167,8 @@ static bool begin_group(struct view_workers *list, const char *name)
     return true;
 }
 
-// Groups are formed after the beginning that all names share. When a name shortens that, all
-// workers before it become one group.
+// Tracks the prefix that all names share; groups are formed by the part of the name that follows
+// it. When a new name shortens the prefix, all earlier workers become one group.
 static void follow_common(struct view_workers *list, const char *name)
 {
     if (list->count == 0) {
@@ -237,7 +237,7 @@ static void prefetch_line(const struct picking *picking, const struct worker_lin
 }
 
 struct worker_mark {
-    uintptr_t worker; // only compared: it may have left
+    uintptr_t worker; // a pointer that is only compared, because the worker may be freed
     size_t slot;
 };
 
@@ -311,7 +311,8 @@ static void end_first_walk(struct view_workers *list, size_t page_begin)
     list->place = (struct worker_place){.name = ""};
 }
 
-// A new worker may have the mark of one that has left, so it must fit the choice.
+// In the second walk, records the name of a marked worker. A new worker may reuse the memory
+// address of a removed one, so the filters are checked again.
 static void name_line(struct view_workers *list, const struct picking *picking,
                       const struct worker_line *line)
 {

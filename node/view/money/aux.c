@@ -132,7 +132,7 @@ struct aux_outlook {
     struct coinbase_output outputs[COINBASE_OUTPUTS_MAX];
     size_t outputs_count;
     struct view_aux_earnings *earnings; // of the miner whose addresses are being added
-    double part;                        // of these in the window
+    double part;                        // fraction of the window that those addresses have
 };
 
 static void read_outlook(struct aux_outlook *outlook, const struct view *view)

@@ -16,7 +16,7 @@ struct view_beside {
 void view_beside_init(struct view_beside *beside, const struct view *view, enum coin coin);
 void view_beside_clear(struct view_beside *beside);
 
-// An address that shares name together with one of the other chain.
+// An address that appears in shares together with a given address of the other chain.
 struct view_pair {
     struct view_payee payee;
     double part; // fraction of the other address's work

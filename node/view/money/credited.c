@@ -1,13 +1,15 @@
 // Shares do not name their node, so the node infers work at other nodes from its own records. Both
-// tests below err about once in a thousand times; in doubt an address mines, and mines only here.
+// tests below err about once in a thousand times; in doubt, an address counts as still mining, and
+// as mining only at this node.
 #include "node/view/money/credited.h"
 #include <math.h>
 #include "node/view/state.h"
 
 #define CREDIT_DELAY_S 600   // the longest usual time from a share to the link that credits it
 #define ERROR_CHANCE   0.001 // of calling a miner stopped
-// Work counts as more than expected from this many standard deviations and further shares on. The
-// shares cover small counts, whose distribution has a long tail.
+// The credited shares count as more than expected if the excess is above EXCESS_DEVIATIONS standard
+// deviations plus EXCESS_SHARES. The second term covers small counts, whose distribution has a long
+// tail.
 #define EXCESS_DEVIATIONS 3
 #define EXCESS_SHARES     4
 
@@ -35,7 +37,7 @@ static void add_stretch(void *context, const struct miner_stretch *stretch)
 }
 
 // The work that this node has accepted from the address since that time, or a little earlier.
-// Infinite while the read is late, so that no credit seems to exceed it.
+// Infinite while the store has not finished the read, so that no credit seems to exceed it.
 static double hashes_here(const struct view *view, const struct script *payout, int64_t since)
 {
     struct now now = view_now(view);

@@ -242,8 +242,9 @@ static double chance(double period_s, double average_s)
     return -expm1(-period_s / average_s);
 }
 
-// part: of the address in the payout window. hashrate: of its miners, for the pool.
-// ceiling: the hashrate that its part may stand for in the long run.
+// `part` is the address's fraction of the payout window, and `hashrate` is what its miners give to
+// the pool. If a block of the pool takes longer than a window, `part` is capped at the fraction
+// that the hashrate `ceiling` would earn.
 static struct view_prospect make_prospect(const struct view *view, enum coin coin, double part,
                                           double hashrate, double ceiling)
 {
@@ -279,9 +280,10 @@ static struct view_prospect make_prospect(const struct view *view, enum coin coi
 
 struct address_rates {
     struct view_credited credited;
-    double shared;  // for the pool, at all nodes
-    double solo;    // at this node
-    double foreign; // the same
+    double shared; // for the pool, at all nodes
+    double solo;   // at this node
+    // The hashrate that this node passes to fall-back pools.
+    double foreign;
     double ceiling; // as in make_prospect
 };
 

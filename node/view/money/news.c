@@ -35,7 +35,7 @@ struct news_walk {
     const struct view *view;
     enum coin coin;
     const struct view_news_reader *reader;
-    bool is_unconfirmed; // it visits those payments, and no confirmed ones
+    bool is_unconfirmed; // the walk visits only unconfirmed payments
     const char *loss;    // of the block whose payments it visits
     size_t count;        // of the visited payments
     // Whether the current output was visited, by is_guest. A guest that names the owner's auxiliary
@@ -69,7 +69,8 @@ static bool is_before_aux(const void *pair, const void *aux)
 }
 
 // A miner's last payment can be confirmed after its shares have left the window, or after the node
-// has left the pool. Only the ledger's records then have its pair. False if their read is late.
+// has left the pool. Only the ledger's records then have its pair. Returns false if the store has
+// not finished reading them.
 static bool find_miners(struct news_walk *walk, const struct script *aux)
 {
     const struct pair_list *window = &walk->window;
@@ -108,7 +109,8 @@ static bool list_pairs(struct news_walk *walk, const struct ledger_block *block)
         sort_pairs(&walk->window);
     }
     walk->paid.count = 0;
-    // The loop goes on after a late read, so that the store fetches those of all outputs at once.
+    // The loop continues after a pending read, so that the store fetches the records of all outputs
+    // at once.
     for (size_t i = 0; i < block->outputs_count; i++)
         is_whole &= find_miners(walk, &block->outputs[i].script);
     sort_pairs(&walk->paid);
@@ -184,8 +186,8 @@ static bool visit_payments(struct news_walk *walk, const struct ledger_block *bl
     return true;
 }
 
-// Visits the payments of the blocks above one height, up to the other. Returns the height at which
-// it has stopped.
+// Visits the payments of the blocks with above < height <= deep. Returns the height at which it has
+// stopped.
 static int64_t walk_payments(struct news_walk *walk, int64_t above, int64_t deep)
 {
     struct ledger_list blocks = ledger_blocks(walk->view->books->ledger, walk->coin);
@@ -215,7 +217,8 @@ static bool can_visit_all(struct news_walk *walk, int64_t above, int64_t deep)
     return has_pairs;
 }
 
-// A mark this far above the tip is no beginning (INT64_MAX), or is of another chain.
+// A mark is the height up to which the caller has received payments. A mark far above the tip is
+// either unset (INT64_MAX) or from another chain.
 static bool is_far_ahead(const struct view *view, enum coin coin, int64_t mark, int64_t deep)
 {
     int64_t levels = AHEAD_MAX_S / pool_coins_chain(view->pool, coin)->spacing;
@@ -228,7 +231,8 @@ static int64_t deep_height(const struct view *view, enum coin coin, int64_t next
     return ledger_height_below(view->books->ledger, coin, next_height, PAYMENT_LEVELS);
 }
 
-// Without a beginning, blocks that the ledger does not have yet are history, too.
+// Without a valid mark, reporting starts at the current height. Older blocks are not reported, even
+// if the ledger reads them later.
 int64_t view_each_new_payment(const struct view *view, enum coin coin, int64_t above,
                               const struct view_news_reader *reader)
 {

@@ -6,8 +6,9 @@
 
 #define RECENT_MAX 100
 
-// Describes the payments of both sources. The ledger's block decides whether one is solo and
-// mature. block NULL: the ledger has dropped a final block, or the coin is of an earlier pool.
+// Describes a payment, whether it comes from a block in memory or from the store's records. The
+// ledger's block decides whether one is solo and mature. block NULL: the ledger has dropped a final
+// block, or the coin is of an earlier pool.
 static struct view_payment describe(const struct view *view, enum coin coin,
                                     const struct script *script, const struct payment *payment,
                                     const struct ledger_block *block)
@@ -66,8 +67,9 @@ static bool is_pair_before(const void *pair, const void *aux)
     return script_compare(&((const struct aux_pair *)pair)->aux, aux) < 0;
 }
 
-// The payout script of a miner of the filter to which the output belongs; NULL if it has no more
-// than `skipped`. Only an auxiliary address can belong to several.
+// Returns the payout script of a miner that matches the filter and is paid by the output `script`.
+// The first `skipped` matches are passed over; NULL if none is left. Only an auxiliary address can
+// belong to several miners.
 static const struct script *find_miner(const struct view *view, const struct ledger_block *block,
                                        const struct view_payment_filter *filter,
                                        const struct script *script, size_t skipped)
@@ -143,7 +145,7 @@ static int compare_times(const void *a, const void *b)
     return left->height < right->height ? -1 : left->height > right->height;
 }
 
-// The functions that read return false if a read is late.
+// The read_* functions return false if the store has not finished a read (FOUND_LATER).
 static bool read_list(struct store *store, const struct view_payments *payments,
                       struct view_paid *payee)
 {
@@ -187,8 +189,9 @@ static bool read_aux_side(struct store *store, struct view_payments *payments)
     return payments_read_unpaired(store, &payments->unpaired_until_s) != FOUND_LATER;
 }
 
-// An auxiliary address that several miners share, such as that of an exchange, has no other side
-// that is worth reading.
+// Adds the payout addresses that are paired with the requested auxiliary address. Their payments
+// are read only if there is exactly one: a shared address, such as an exchange's, has unrelated
+// miners.
 static bool read_own_side(struct store *store, struct view_payments *payments)
 {
     struct payments_scripts scripts;

@@ -80,9 +80,9 @@ void view_payments_clear(struct view_payments *payments);
 struct view_payment view_recorded_payment(const struct view *view, enum coin coin,
                                           const struct script *script,
                                           const struct payment *payment);
-// Visits the payments of the same addresses and period that no daemon has confirmed, in one coin of
-// this pool, as view_each_recent_payment does. No record has them. Returns their number; visit may
-// be NULL.
+// Visits the unconfirmed payments to the addresses of `payments` in its period, for one coin of
+// this pool. Order and limit are those of view_each_recent_payment. No record has them. Returns
+// their number; visit may be NULL.
 size_t view_each_unconfirmed_payment(const struct view *view, const struct view_payments *payments,
                                      enum coin coin, view_payment_visit *visit, void *context);
 

@@ -24,7 +24,7 @@ struct alert {
 
 struct alerts {
     const struct view *view;
-    bool is_starting; // a problem was left out for that reason
+    bool is_starting; // the node is starting, so the usual problems of a start are left out
     size_t count;
     struct alert items[ALERTS_MAX];
 };
@@ -139,7 +139,8 @@ static struct alert *find_cause(struct alerts *alerts, const struct view_problem
     bool needs_clock = problem->kind == PROBLEM_NO_DAEMON || problem->kind == PROBLEM_NETWORK ||
                        problem->kind == PROBLEM_NO_LENDER;
     struct alert *pool = find(alerts, SUBJECT_FALL_BACK, COIN_OWN);
-    // The pool's alert comes and goes with the miner's attempts, so only a new node joins the two.
+    // The alert about the fall-back pool comes and goes with the miner's attempts to connect. So
+    // only a new node merges the problem of the unserved miner into that alert.
     if (problem->kind == PROBLEM_MINER_UNSERVED && pool != NULL &&
         pool->severity == SEVERITY_LOSS && !firsts_has(&alerts->view->mining->firsts, FIRST_POOL) &&
         !view_has_had_daemon(alerts->view, COIN_OWN))
@@ -211,7 +212,8 @@ static void see(void *context, const struct view_problem *found)
     if (problem.is_step ||
         (problem.kind == PROBLEM_BORROWING && problem.coin == COIN_OWN && !had_daemon))
         return;
-    // A borrower has no problem of its own for a daemon that syncs again, or has vanished.
+    // While the node borrows, no finder reports a daemon that syncs again or has vanished. The loan
+    // is then shown as a problem of that daemon.
     if (is_loan(problem.kind) && had_daemon && daemon_of(view, problem.coin) != OWN_DAEMON_READY) {
         problem.kind = PROBLEM_NO_DAEMON;
         if (!view_has_daemon(view, problem.coin))
@@ -226,7 +228,8 @@ static void see(void *context, const struct view_problem *found)
         add(alerts, &problem, title_of(view, &problem));
 }
 
-// This is no problem of the node while another daemon works, but the owner has no spare then.
+// Warns about a failed daemon while another one works. No finder reports that as a problem, but the
+// owner has no spare then.
 static void find_failed_spare(struct alerts *alerts, enum coin coin)
 {
     struct view_daemons daemons;

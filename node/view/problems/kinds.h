@@ -1,5 +1,5 @@
 // The list of the kinds of problems. The row of each kind is defined with its finder and its texts
-// in the file of its subject, view_problems_*.c.
+// in the file of its subject, in finders/.
 #ifndef SHOAL_NODE_VIEW_PROBLEMS_KINDS_H
 #define SHOAL_NODE_VIEW_PROBLEMS_KINDS_H
 

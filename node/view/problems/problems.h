@@ -26,8 +26,8 @@ struct view_problem {
     // The user at the fall-back pool, if the problem is about one; else NULL. Not for visitors, so
     // `text` includes it only in a private search.
     const char *payee;
-    // For a problem that is an incident and not a state: the time of the newest one. For one
-    // that gets worse in steps: the time of the last step. Each is notified. Else 0.
+    // The time of the newest incident, or of the last step of a problem that gets worse in steps.
+    // Each new time is notified. It is 0 for a problem that is a steady state.
     struct wall_time happened_at;
     size_t affected; // devices; each new maximum is notified. 0: not counted
 };

@@ -42,8 +42,8 @@ struct problem_search {
     struct backend_view daemons; // These are the daemons of the pool's own coin.
     struct clock_view clock;
     struct feeds_view feeds;
-    bool has_begun; // This is false while the first template is awaited; missing work is normal
-                    // then.
+    // False while the first template is awaited; missing work is normal then.
+    bool has_begun;
     struct findings findings;
     // The running finder examines this kind and coin, and writes into these buffers.
     enum problem_kind kind;
@@ -54,6 +54,8 @@ struct problem_search {
 // Returns the answer of a finder, which runs at most once for each coin in a search. One finder may
 // ask for another, but only before it writes text or advice, because they share the buffers.
 enum finding problem_find(struct problem_search *search, enum problem_kind kind, enum coin coin);
+// The result of a finder that sees no problem: FINDING_ABSENT, or FINDING_UNKNOWN if `is_unknown`
+// says that evidence is missing. FINDING_UNKNOWN keeps an already reported problem open.
 enum finding problem_absent_unless(bool is_unknown);
 // Returns true for the first `ms` milliseconds after a start or a live upgrade.
 bool problem_is_early(const struct problem_search *search, int64_t ms);
@@ -64,7 +66,7 @@ bool problem_may_lack_service(const struct problem_search *search);
 bool problem_awaits_daemons(const struct problem_search *search);
 // Reports the problem with search->text and search->advice, and returns FINDING_PRESENT.
 enum finding problem_add(struct problem_search *search, struct view_problem problem);
-// Does the same with problem.text and problem.advice.
+// As problem_add, but takes the texts from problem.text and problem.advice.
 enum finding problem_add_worded(struct problem_search *search, struct view_problem problem);
 void problem_begin_sentence(struct buffer *text, const char *words);
 void problem_end_sentence(struct buffer *text);

@@ -53,7 +53,8 @@ struct refusal_search {
     struct view_verdict *verdict;
 };
 
-// A nearby miner has an alert instead. This one may be a stranger's, or the owner's first.
+// Reports a recently refused remote miner, which may be a stranger's or the owner's first one. A
+// refused nearby miner raises an alert instead.
 static void see_refusal(void *context, const struct stratum_refused_device *device)
 {
     const struct refusal_search *search = context;

@@ -60,7 +60,7 @@ static void find_own_daemon(const struct view *view, enum coin coin,
     }
 }
 
-// The way to templates of the node's own.
+// Advises the owner how to get templates from a daemon of their own.
 static void advise(const struct view *view, struct view_borrowing *borrowing, enum coin coin)
 {
     const char *program = borrowing->product;
@@ -139,7 +139,7 @@ static void explain_bar(const struct borrow_status *status, int64_t left_ms, str
                  status->has_spoiled_block ? "spoiled a block" : "sent an invalid template", left);
 }
 
-// The way to a lender's templates.
+// Advises the owner how to get templates from a lender.
 static void advise_loan(const struct view *view, const struct borrow_status *status,
                         struct error *advice)
 {

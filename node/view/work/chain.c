@@ -44,11 +44,12 @@ int64_t view_spacing(const struct view *view, enum coin coin)
     return measured < usual ? measured : usual;
 }
 
-// The time since the last link counts too, apart from its first pause_s.
+// Returns the pool's hashrate from its newest links. The measured period includes the time since
+// the last link, less pause_s seconds.
 static double measure(const struct view *view, const struct link_view *tip, int64_t pause_s)
 {
-    // The links after this one took the time since it. The duration of link 1 is unknown, because
-    // link 0 has the time of the pool file.
+    // The period begins at the time of link `first`, so only the work of later links counts. The
+    // duration of link 1 is unknown, because link 0 has the time of the pool file.
     uint32_t first = tip->height > RATE_LINKS ? tip->height - RATE_LINKS : 1;
     struct link_view link;
     double work = 0;

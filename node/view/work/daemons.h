@@ -15,11 +15,12 @@ bool view_has_had_daemon(const struct view *view, enum coin coin);
 bool view_expects_daemon(const struct view *view, enum coin coin);
 // True if a daemon is expected, but none has sent a template since the start or the last failure.
 bool view_awaits_daemon(const struct view *view, enum coin coin);
-// The next two judge the program at the usual port, for a node without a URL.
-// True if it follows another coin, or has not shown its coin and is likely to follow another.
+// Returns true if the program at the coin's usual RPC port follows another coin, or has not shown
+// its coin and is likely to follow another. For a node without a configured daemon URL.
 bool view_daemon_is_foreign(const struct view *view, enum coin coin,
                             const struct daemon_view *daemon);
-// True if it counts as the owner's daemon, so that its failure is a problem.
+// Returns true if the program at the usual RPC port counts as the owner's daemon, so that its
+// failure is a problem.
 bool view_daemon_has_appeared(const struct view *view, enum coin coin,
                               const struct daemon_view *daemon);
 // As backend_get_view, with errors that fit what the node has seen on its machine before.

@@ -1,4 +1,5 @@
-// The problems of a coin that changes to fast blocks otherwise than the pool.
+// The problems that arise if the coin activates fast blocks at another time, or with other rules,
+// than the pool expects.
 #include "node/base/text/calendar.h"
 #include "node/view/problems/search.h"
 #include "node/view/work/daemons.h"
@@ -41,8 +42,9 @@ PROBLEM_ROW(daemon_disagrees, "Update shoal and your full node",
             .find = find_disagreement, .cost = COST_WORK, .action = READ_CHOICE,
             .is_failed_daemon = true);
 
-// This is all that a node without a daemon sees of a postponed upgrade. It may never get
-// header U then, so the clock decides. Lenders that fail for another reason look the same.
+// Returns true if fast blocks are due, but no peer lends a template. A node without a daemon has no
+// other sign of a postponed upgrade. It may never get the header that activates the upgrade (U in
+// the protocol), so the clock decides. Lenders that fail for another reason look the same.
 static bool lacks_fast_templates(const struct problem_search *search)
 {
     const struct node_core *core = search->view->core;

@@ -122,8 +122,8 @@ static void word_loss(struct problem_search *search, const struct ledger_block *
                  advice_for(block));
 }
 
-// It is an error only if the operator can act: a stranger must not make the node's checks fail.
-// Nor must a mere doubt.
+// A lost block is an error only if it was found here, so that the operator can act. Neither a
+// stranger's block nor a block that is merely doubted may make the node's checks fail.
 static enum finding find_lost(struct problem_search *search)
 {
     struct ledger_list blocks = ledger_blocks(search->view->books->ledger, search->coin);

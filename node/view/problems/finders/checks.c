@@ -1,4 +1,4 @@
-// The problems that the self-check finds (node/mining/self_check.h).
+// The problems that the self-check finds (node/mining/self_check/self_check.h).
 #include <string.h>
 #include "node/view/work/daemons.h"
 #include "node/view/problems/search.h"
@@ -45,7 +45,8 @@ PROBLEM_ROW(work_refused, "Your full node refuses the work",
             .find = find_refused_work, .cost = COST_WORK, .aux_code = "aux_work_refused",
             .is_about_block = true, .is_failed_daemon = true);
 
-// A refused block without a miner stops the work, unless another daemon has taken over.
+// If a daemon refuses the node's own test block, which has no user, the work stops. This finder
+// reports the exception: another daemon has taken over.
 static enum finding find_refusing_daemon(struct problem_search *search)
 {
     enum coin coin = search->coin;

@@ -1,6 +1,6 @@
-// The problems of an owner with devices for which the coinbase is too long. A limit of the table
-// and a failure that the node has seen are two problems, so that a device that is always refused
-// does not hide the news of one that stops working.
+// The problems of an owner with devices for which the coinbase is too long. A limit from the table
+// of device kinds and a failure that the node has seen are two problems, so that a device that is
+// always refused does not hide the news of one that stops working.
 #include <string.h>
 #include "node/view/miners/misfit.h"
 #include "node/view/problems/search.h"
@@ -30,7 +30,7 @@ static void add_misfit(void *context, const struct stratum_refused_device *devic
     misfits->has_presumed |= device->is_presumed;
 }
 
-// The address would fill half of a notification.
+// Names the device by kind and worker name. The payout address would fill half of a notification.
 static void write_device(struct buffer *text, const struct stratum_refused_device *device)
 {
     const char *worker = device->user + strcspn(device->user, "._");

@@ -18,7 +18,8 @@ static enum finding find_full_logins(struct problem_search *search, bool is_unkn
                            .may_be_stranger = view_turned_away(search->view).nearby.unserved == 0});
 }
 
-// Guests give way first, so the owner's own miners have filled the limit.
+// At the connection limit, guests are disconnected first, so the owner's own miners have filled the
+// limit.
 static enum finding find_refused(struct problem_search *search)
 {
     const struct config *config = search->view->config;

@@ -68,8 +68,8 @@ static enum finding find_repair(struct problem_search *search)
 PROBLEM_ROW(store_repaired, "The disk has damaged data", "A week has passed without damaged data",
             SUBJECT_OWN, .find = find_repair, .action = OPEN_BACKUP, .is_alert_only = true);
 
-// A clock that is wrong enough to stop the work is the likely cause of failing daemons. Any other
-// follows them.
+// A clock that is wrong enough to stop the work is the likely cause of failing daemons. A smaller
+// clock error is reported after the problem of the daemons.
 static enum finding find_clock(struct problem_search *search)
 {
     const struct clock_view *clock = &search->clock;
@@ -138,7 +138,8 @@ PROBLEM_ROW(certificate_files, "The V2 keys are unusable",
             "The files for Stratum V2 are usable again", SUBJECT_OWN, .find = find_v2_files,
             .action = OPEN_CONTROL);
 
-// The file may hold an earlier key: moved, it would overwrite the one that has signed.
+// The advice is to delete the file, not to move it offline. It may hold an earlier key, and would
+// then overwrite the key that has signed the certificate.
 static enum finding find_authority_key(struct problem_search *search)
 {
     if (!certificate_of(search).has_authority_file)

@@ -27,7 +27,7 @@ static enum finding find_lost_proxy(struct problem_search *search)
         return FINDING_ABSENT;
     for (enum problem_kind kind = search->kind + 1; kind <= PROBLEM_INVALID_SHARES; kind++) {
         for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
-            problem_find(search, kind, coin); // these are worse, since the node is still hidden
+            problem_find(search, kind, coin); // report these first: the IP address is still hidden
     }
     write_text(&search->text, "The proxy is missing in the settings.");
     write_text(&search->advice,

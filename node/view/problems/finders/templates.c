@@ -3,8 +3,10 @@
 #include "node/view/work/daemons.h"
 #include "node/view/problems/search.h"
 
-// Slow blocks may be dated two hours ahead. Jobs also have a right time if the clock of the
-// template's source is right. A time that follows from the parent's cannot rule out late blocks.
+// Returns true if the old tips put found blocks at risk. That applies only to fast blocks, because
+// slow blocks may be dated two hours ahead. A template whose time is well behind this machine's
+// clock shows that only this clock is wrong, and jobs then have a right time. A template whose time
+// is derived from its parent cannot show that.
 static bool are_blocks_at_risk(const struct view *view, const struct block_template *newest)
 {
     const struct header_node *best = header_chain_best(sharechain_headers(view->core->sharechain));
@@ -52,7 +54,8 @@ static enum finding find_old_tips(struct problem_search *search)
 PROBLEM_ROW(old_tips, "New blocks look old", "New blocks have a current time again", SUBJECT_OWN,
             .find = find_old_tips, .cost = COST_DIRECT, .is_alert_only = true);
 
-// The setting shortens the first sync, and does no harm until the daemon makes templates.
+// The daemon's `blocksonly` setting shortens the first sync, and does no harm until the daemon
+// makes templates.
 static enum finding find_blocks_only(struct problem_search *search)
 {
     struct view_daemons seen;
