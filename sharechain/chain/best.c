@@ -5,7 +5,8 @@
 #include "sharechain/state.h"
 
 #define BEST_CAPACITY_FIRST 1024
-#define DAEMON_BEHIND_MAX   144 // levels behind the best header; then it is gone or syncing
+// A daemon that is more levels than this behind the best header is down or still syncing.
+#define DAEMON_BEHIND_MAX 144
 
 void sharechain_set_daemon_tip(struct sharechain *chain, const struct header_node *tip)
 {
@@ -39,6 +40,8 @@ static struct u256 work_of(uint32_t bits)
     return target_work(&target);
 }
 
+// Sets *work to the recent work of the chain that ends in `link`, as of this level. Returns false
+// if the recent links reach back to the root, so that *work may be too low.
 static bool recent_work(const struct sharechain *chain, struct link *link, struct level level,
                         struct u256 *work)
 {
@@ -104,7 +107,8 @@ bool link_would_be_best(const struct sharechain *chain, struct link *anchor, uin
     return order > 0 || (order == 0 && has_smaller_id(id, link_id(chain, chain->best)));
 }
 
-// Writes the links from `best` down to `kept`, which stays, into the ring.
+// Makes `best` the tip, and writes it and its ancestors into the ring buffer best_chain. It stops
+// before `kept`, an ancestor that the ring has already; NULL writes all of them.
 static void best_set(struct sharechain *chain, struct link *best, const struct link *kept)
 {
     size_t count = (size_t)(best->height - chain->root->height) + 1;

@@ -23,7 +23,8 @@ struct block_shares {
     struct block_share_id *items;
     size_t count, capacity;
     uint64_t dropped; // items removed from the front of the list so far
-    // WHOLE_BLOCK_SHARES for each coin, so that auxiliary blocks displace no others; or NULL.
+    // Complete copies of the newest of these shares, or NULL before the first. Each coin has its
+    // own WHOLE_BLOCK_SHARES slots, so that auxiliary blocks cannot displace those of the own coin.
     struct whole_share *newest;
     struct ring newest_rings[COINS_COUNT];
 };

@@ -36,7 +36,8 @@ static void describe_window(const struct sharechain *chain, struct link *epoch,
     result->last_time = epoch->time;
 }
 
-// The links of the window hold their scripts, so the indices last until the chain is replaced.
+// Adds the credits of the next links to the tally. The links hold references to their scripts, so
+// script indices stay valid between steps unless the chain is replaced.
 static void add_links(struct breakdown_tally *tally, const struct sharechain *chain,
                       struct link *epoch, uint32_t links_count, size_t credits_max)
 {

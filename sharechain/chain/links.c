@@ -94,8 +94,8 @@ void link_set_skip(const struct sharechain *chain, struct link *link)
     if (height < chain->root->height)
         height = chain->root->height;
     link->skip = link_ancestor(link->parent, height);
-    // Combines the minima of the parent's stretches into the minimum from link to skip, without
-    // skip.
+    // Find the lowest tip level from this link down to its skip target, excluding the target. The
+    // ancestors' skip_tip_min values cover whole ranges of that path.
     struct level lowest = link_tip_level(link);
     struct link *at = link->parent;
     while (at != link->skip) {
@@ -117,8 +117,8 @@ struct u256 sharechain_window_wanted(const struct sharechain *chain, const struc
     bool is_good = target_expand(header_chain_plain_bits(chain->headers, tip), &target);
     assert(is_good); // bits of a good header
     struct u256 work = target_work(&target);
-    // The window counts the work of levels. k is that of the header with these bits, which can
-    // still be slow when the tip is fast.
+    // The window counts the work of levels. k, the blocks per level, is taken at the header that
+    // supplies the bits. That header can still be slow when the tip is fast.
     uint64_t k = pace_blocks_per_level(tip->pace, tip->height - tip->height % WINDOW_BITS_PERIOD);
     bool overflowed = false;
     struct u256 wanted = u256_multiply_u64(&work, k * chain->pool->window_multiple, &overflowed);

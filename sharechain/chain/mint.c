@@ -43,9 +43,10 @@ static bool is_best_ahead(const struct sharechain *chain, const struct header_no
     return !is_anchor(chain->best, prev, clock) && is_anchor(chain->best, prev, clock + 1);
 }
 
-// An older anchor loses nothing, because grains on it are credited too. For one second, the best
-// link's parent will do. If the daemon lacks a block or the clock was set back, a side branch must
-// be able to grow, so all links count.
+// Chooses the link that new shares build on. An older anchor loses nothing, because grains on it
+// are credited too. If the best link becomes usable within a second, its nearest usable ancestor is
+// taken. If the daemon lacks a block or the clock was set back, a side branch must be able to grow,
+// so all links are candidates.
 static struct link *mint_anchor(struct sharechain *chain, const struct header_node *prev,
                                 int64_t clock)
 {
@@ -379,8 +380,8 @@ static bool restore_plans(struct sharechain *chain, struct mint *mint)
 {
     struct link *link = find_link(chain, &mint->info.anchor);
     const struct header_node *prev = header_chain_find(chain->headers, &mint->prev);
-    // A release without fast blocks saves no pace. Its jobs from U on yield no valid share or
-    // block.
+    // A release without fast blocks saves no pace. Once fast blocks have begun, its jobs yield no
+    // valid share or block.
     if (prev != NULL && prev->pace.fast_above != mint->pace.fast_above)
         return false;
     return mint->is_detached ||

@@ -47,7 +47,7 @@ enum found sharechain_common_height(struct sharechain *chain, const struct locat
             *height = link->height;
             found = FOUND_YES;
         }
-        // The search goes on after a late read, so that one attempt asks the disk for all ids.
+        // The search continues after a pending read, so that one attempt asks the disk for all ids.
         is_late = is_late || found == FOUND_LATER;
         if (found == FOUND_YES)
             return is_late ? FOUND_LATER : FOUND_YES;
@@ -104,7 +104,8 @@ bool sharechain_walk_from(const struct sharechain *chain, const struct hash256 *
     return true;
 }
 
-// By height; a link can credit the grains of its own height.
+// Sorts by height. Within a height, grains come first, because a link of that height may credit
+// them.
 static int compare_loose(const void *a, const void *b)
 {
     const struct entry *left = *(struct entry *const *)a;

@@ -141,9 +141,11 @@ bool sharechain_share(const struct sharechain *chain, const struct hash256 *id,
     return entry != NULL;
 }
 
-// A pool far below its easiest target finds so few links that many grains are late, although no
-// miner leaves them out. The first link after a grain can come from an older job. At a harder
-// target, a large miner could cause the lack on purpose, by bursts and pauses.
+// Returns true if the grain was credited late only because links were rare. A pool with far too
+// little hashrate for its easiest target finds so few links that many grains are late, although no
+// miner leaves them out. Two links are allowed, because the first link after a grain can come from
+// an older job. This applies only near the easiest target: at a harder one, a large miner could
+// make links rare on purpose, by bursts and pauses.
 static bool has_lacked_links(const struct pool *pool, const struct entry *grain,
                              const struct link *crediting)
 {
@@ -460,7 +462,8 @@ static enum found read_share(const struct sharechain *chain, const struct hash25
     return FOUND_YES;
 }
 
-// Reading goes on after a late grain, so that one attempt asks the disk for all of them.
+// The loop continues if the read of a grain is pending, so that one attempt asks the disk for all
+// of them.
 static enum found visit_grains(const struct sharechain *chain, const struct body *body,
                                sharechain_credited_visitor *visit, void *context)
 {

@@ -13,8 +13,8 @@ struct descent {
     size_t reads;
 };
 
-// Moves to the parent, and appends the header that was left to `passed` (may be NULL). FOUND_NO:
-// it is damaged, or the walk has used up its reads.
+// Moves to the parent, and appends the header that was left to `passed` (may be NULL). Returns
+// FOUND_NO if that header's record is damaged, or the walk has used up its reads.
 static enum found step_down(struct descent *walk, struct buffer *passed)
 {
     struct header_node stored;
@@ -39,7 +39,8 @@ static bool is_best(const struct descent *walk)
            header_index_is_best(walk->chain->index, &walk->at);
 }
 
-// A mark that an interrupted walk has left says nothing about the header's ancestors.
+// Returns true if the walk has reached a header that is marked as best together with all its
+// ancestors. A mark that an interrupted walk has left does not guarantee that.
 static bool is_at_fork(const struct descent *walk)
 {
     const struct header_chain *chain = walk->chain;
@@ -47,7 +48,8 @@ static bool is_at_fork(const struct descent *walk)
            (walk->at.height > chain->unmarked.height || walk->at.height <= chain->mixed_above);
 }
 
-// If it does not reach the fork, the rest is left in `unmarked`.
+// Marks `from` and its ancestors as the best chain in the index, down to the fork. If the walk
+// stops early, chain->unmarked records where it has to continue.
 static void mark_down(struct header_chain *chain, struct header_ref from)
 {
     struct descent walk = {chain, from, 0};
@@ -82,7 +84,7 @@ void header_branch_switch(struct header_chain *chain, int64_t old_height)
     mark_down(chain, header_ref_of(chain->best));
 }
 
-// Walks from tip down to this height, or until the index knows the rest of the way.
+// Walks from tip down to this height, or until it joins the best chain, which the index covers.
 static enum found descend(const struct header_node *tip, int64_t height, struct descent *walk)
 {
     if (height > tip->height || height < walk->chain->anchor->height)
@@ -219,7 +221,8 @@ static enum found append_branch(const struct header_chain *chain, const struct c
     if (count == 0 || !buffer_reserve(out, count * HEADER_SIZE))
         return FOUND_NO;
     int64_t last = first + (int64_t)count - 1;
-    // A peer would take a short answer for a lie, so it also waits for a damaged header's repair.
+    // A peer would treat a short answer as misbehaviour. So the answer is postponed while a header
+    // is being read, and also until a damaged one is repaired.
     if (first <= branch->fork &&
         !append_best(chain, first, last < branch->fork ? last : branch->fork, out))
         return FOUND_LATER;

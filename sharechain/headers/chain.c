@@ -56,8 +56,9 @@ static uint32_t median_time_of(const struct pool *pool, const struct header_node
     return is_median_unknown(pool, node) ? 0 : times[last_times(node, times) / 2];
 }
 
-// An estimate from above of a median that includes unknown headers. With six known ones it is a
-// bound. With fewer, it holds unless most of the unknown ones are later than all known ones.
+// Returns an upper estimate of the median time if some of its 11 headers are before the anchor, and
+// thus unknown. With six or more known headers, it is a strict bound. With fewer, it holds unless
+// most of the unknown headers are later than all known ones.
 static uint32_t median_time_bound(const struct header_node *node)
 {
     uint32_t times[MEDIAN_SPAN];

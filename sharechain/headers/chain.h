@@ -68,8 +68,9 @@ struct header_chain *header_chain_new(const struct env *env, const struct pool *
 void header_chain_free(struct header_chain *chain);
 // Writes good headers to this store from now on. It is borrowed; NULL: all stay in memory.
 void header_chain_use_store(struct header_chain *chain, struct store *store);
-// header_chain_load restores all stored headers; call it once, before anything else. The second
-// function adds those that another process has stored since. False if the store cannot be read.
+// header_chain_load restores all stored headers; call it once, before anything else.
+// header_chain_load_newer adds those that another process has stored since. False if the store
+// cannot be read.
 bool header_chain_load(struct header_chain *chain);
 bool header_chain_load_newer(struct header_chain *chain);
 // True once a stored header was missing or wrong, even if it has arrived again since.

@@ -15,7 +15,7 @@
 struct index_page {
     uint64_t *entries; // ascending
     size_t count, capacity;
-    size_t heights; // that have an entry; below count if the page has a fork
+    size_t heights; // heights with an entry; below count if the page has a fork
     bool has_changed;
 };
 
@@ -64,7 +64,7 @@ static uint64_t entry_of(const struct header_index *index, const struct header_r
 }
 
 // The position of the first entry that is not below this one. Fingerprints are evenly spread, so
-// the search begins a few entries from its end.
+// interpolation gives a start that is only a few entries away from the result.
 static size_t position_of(const struct index_page *page, uint64_t entry)
 {
     size_t at = (size_t)((entry >> 32) * page->count >> 32);

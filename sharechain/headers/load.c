@@ -2,16 +2,17 @@
 // above them, which are checked again except for their proof of work. A store without these pages
 // is read whole, once.
 //
-// Pages that end in an outdated record are left out, so all headers that an earlier release has
-// stored from U on are checked again. Good ones get new records, lowest first, so a start after a
-// crash continues the work. The others stay in the store, outside the index.
+// U is the height at which fast blocks begin. A record from U on is outdated if a release without
+// fast blocks has stored it. Index pages that end in an outdated record are ignored, so all such
+// headers are checked again. Good headers get new records, lowest first, so a start after a crash
+// continues the work. Invalid ones stay in the store, outside the index.
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
 #include "sharechain/headers/state.h"
 
-// Headers of lower blocks do not arrive any more, except after a reorganisation of the coin that is
-// deeper than any in the last decade.
+// header_chain_load_newer starts this many blocks below the best header. A lower header could be
+// new only after a reorganisation of the coin that is deeper than any in the last decade.
 #define HEADERS_AGAIN 144
 #define BATCH_MAX     4096
 
@@ -63,7 +64,8 @@ static bool add_batch(struct header_chain *chain, struct stored_headers *batch)
         const uint8_t *bytes = batch->records[i].bytes;
         struct hash256 prev = header_prev_of(bytes);
         enum header_form form = batch->records[i].form;
-        // Its verdict tells the load of the shares that this header is not lost.
+        // An outdated header with an invalid parent is added, so that it becomes invalid, too. When
+        // the shares are loaded, that verdict distinguishes it from a header lost to damage.
         bool is_refused = form == HEADER_FORM_OUTDATED && hash_set_has(&chain->invalid, &prev);
         if (!is_refused && !header_chain_has(chain, &prev))
             continue;

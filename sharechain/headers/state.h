@@ -1,8 +1,7 @@
 // The state of a header chain, shared by its files. No other file includes this one.
 //
-// chain.c checks headers. memory.c decides which are in memory. store.c writes
-// and reads records, and load.c restores the chain from them. branch.c follows
-// branches through memory and store.
+// chain.c checks headers. memory.c decides which are in memory. store.c writes and reads records,
+// and load.c restores the chain from them. branch.c follows branches through memory and store.
 #ifndef SHOAL_SHARECHAIN_HEADERS_STATE_H
 #define SHOAL_SHARECHAIN_HEADERS_STATE_H
 

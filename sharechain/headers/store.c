@@ -1,11 +1,12 @@
 // The records of coin headers and of their index.
 //
 // RECORD_HEADER: be32 height || id -> header || u32 median_time, period_bits, period_time,
-// usual_bits || chainwork, little-endian without its highest zero bytes. A record so restores its
+// usual_bits || chainwork, little-endian without its highest zero bytes. A record thus restores its
 // node without any ancestor. Older releases wrote only the header; load.c completes those.
 //
-// From U on, the value is u32 U || the same || a zero byte, with which no chainwork ends. U stands
-// first so that a release without fast blocks refuses the record instead of misreading it.
+// From height U on, where fast blocks begin, the value is u32 U || the fields above || a zero byte.
+// That byte identifies the format, because the chainwork never ends in a zero byte. U stands first
+// so that a release without fast blocks refuses the record instead of misreading it.
 //
 // RECORD_HEADER_INDEX: be32 number -> a page of the index.
 #include <string.h>
@@ -140,7 +141,7 @@ static bool visit_best(void *context, struct bytes_view key, struct bytes_view v
     read_bytes(&reader, ref.id.bytes, sizeof(ref.id.bytes));
     if (!header_index_is_best(walk->chain->index, &ref) || !decode(walk->chain, &ref, value, &node))
         return true;
-    if (ref.height > walk->next) { // a gap, whose last header this one names
+    if (ref.height > walk->next) { // a gap: the parent of this header is missing
         note_lost(walk->chain, &(struct header_ref){ref.height - 1, header_prev_of(node.bytes)});
         return false;
     }

@@ -100,6 +100,8 @@ bool beside_awaits_skeletons(const struct chain_home *home)
     return home->other != NULL && home->handed_to < home->common_height;
 }
 
+// If the other chain continues the own one, it needs the skeletons of their common links. Each call
+// stores the next batch of them by height (old.c).
 void beside_hand_over(struct sharechain *chain)
 {
     struct chain_home *home = chain->home;
@@ -139,7 +141,7 @@ uint32_t sharechain_other_depth(const struct sharechain *chain)
     return chain->best->height - chain->root->height;
 }
 
-// The callers' pointer stays valid, so the contents change places.
+// Swaps the contents of the two structs, so that the callers' pointer to the own chain stays valid.
 static void exchange(struct sharechain *own, struct sharechain *other)
 {
     struct sharechain before = *own;
@@ -172,7 +174,7 @@ bool sharechain_replace(struct sharechain *chain)
     if (!may_exchange(home))
         return false;
     uint32_t depth = sharechain_other_depth(chain);
-    // The skeletons of both are looked at again: a sweep keeps those of the own chain.
+    // Queue the skeletons of both chains for old_sweep, which keeps those of the new own chain.
     old_release(chain);
     old_release(former);
     exchange(chain, former);

@@ -4,8 +4,8 @@
 // were checked before they were written, and scrypt for a hundred thousand headers takes seconds.
 // Everything else is checked again, but only some coinbases of fast blocks (share_check.c). If a
 // record is lost, the chain ends before it: the records that depend on it are removed, and sync
-// fetches them again. Shares that a release without fast blocks has accepted from U on are removed
-// in the same way, but are no damage.
+// fetches them again. Shares that a release without fast blocks has accepted from height U on,
+// where fast blocks begin, are called outdated. They are removed, too, but do not count as damage.
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -57,7 +57,8 @@ static bool load_body(void *context, struct bytes_view key, struct bytes_view va
     return true;
 }
 
-// Also for a lost record: its number must not be used again before tidy.c has removed it.
+// Advances last_record. Lost records count, too: their numbers must not be reused before tidy.c has
+// removed them.
 static void note_number(struct chain_load *load, uint64_t record)
 {
     if (record >> GENERATION_SHIFT == load->generation && record > load->chain->last_record)
@@ -81,7 +82,8 @@ static void pass_bodies(struct chain_load *load, uint64_t share)
     }
 }
 
-// For an invalid share. A stored header is invalid only if it has the earlier rules, too.
+// Returns true if this invalid share follows the rules from before fast blocks. A stored coin
+// header can be invalid only for that reason, so a share on such a header counts, too.
 static bool has_earlier_rules(const struct sharechain *chain, const struct share *share)
 {
     struct header header;
@@ -113,8 +115,9 @@ static bool includes_outdated(const struct chain_load *load, const struct hash25
     return false;
 }
 
-// The records alone decide, and tidy.c removes the newest first. So a start after a crash comes to
-// the same result.
+// Returns true if the share follows the earlier rules, or depends on a share that does. Only the
+// stored records decide that, and tidy.c removes the newest first. So a start after a crash comes
+// to the same result.
 static bool is_outdated(const struct chain_load *load, const struct share *share,
                         enum verdict verdict)
 {
@@ -237,8 +240,8 @@ enum found stored_pool_read(struct store *store, struct hash256 *id)
     return found == FOUND_YES && buffer.size != sizeof(id->bytes) ? FOUND_NO : found;
 }
 
-// The spare is in another table. A store that lost its pool with a damaged page would pass for a
-// new one, and a pool of another coin would take its payments for its own.
+// Saves the id twice, in different tables. A store that lost its pool with a damaged page would
+// pass for a new one, and a pool of another coin would take its payments for its own.
 uint64_t stored_pool_save(struct store *store, const struct hash256 *id)
 {
     const struct bytes_view value = {id->bytes, sizeof(id->bytes)};
@@ -361,8 +364,8 @@ static void forget_verdicts(struct sharechain *chain)
     hash_set_empty(&chain->bad_ids);
 }
 
-// The other process may have discarded its other chain, and begun a new one. Returns false if the
-// store cannot be read.
+// During a live upgrade, the old process may have discarded its other chain, and begun a new one.
+// Returns false if the store cannot be read.
 static bool follow_other(struct sharechain *chain)
 {
     struct chain_home *home = chain->home;

@@ -260,7 +260,7 @@ static enum found is_indexed(const struct chain_home *home, uint32_t height,
     return found == FOUND_NO && home->other != NULL ? old_is_at(home->other, height, id) : found;
 }
 
-// Returns false if more skeletons remain, or a read was late.
+// Returns false if more skeletons remain, or the store has not finished a read.
 static bool sweep_some(struct sharechain *chain, struct sweep *sweep)
 {
     struct chain_home *home = chain->home;
@@ -292,7 +292,8 @@ void old_sweep(struct sharechain *chain)
 {
     struct chain_home *home = chain->home;
     struct sweep sweep = {.serial = home->ended_serials[0], .kept_from = UINT64_MAX};
-    // The serial number ends again when the other chain is discarded or replaces the own one.
+    // Skip a serial number that the other chain still uses. It is queued for a sweep again when the
+    // other chain is discarded or replaces the own one.
     bool is_open = home->other != NULL && uses_serial(home->other, sweep.serial);
     if (uses_serial(chain, sweep.serial))
         sweep.kept_from = chain->pool->version >= 3 ? chain->root->height : 0;

@@ -45,8 +45,8 @@ void persist_share(struct sharechain *chain, const struct copy *copy, struct ent
     persist_put(chain, RECORD_SHARE, entry, value, 32 + copy->size);
 }
 
-// Removes the share last. After a crash in between, the next start finds the share and removes the
-// rest. Record numbers are reused, so nothing of an old record may remain without its share.
+// Removes the share last. After a crash in between, the next start finds the share and repeats the
+// removal. Record numbers are reused, so nothing of an old record may remain without its share.
 void persist_drop_record(struct sharechain *chain, uint64_t record, bool is_link)
 {
     uint8_t key[RECORD_KEY_SIZE];

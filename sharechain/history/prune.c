@@ -8,8 +8,8 @@
 #include "sharechain/state.h"
 
 #define PRUNE_LINKS_MIN 64 // fewer are not worth rebuilding the caches
-// Extra links for new nodes. They estimate windows by work, which differs from credits; for a short
-// window they may request up to this many links more.
+// Extra links that are kept for new nodes. Such nodes estimate windows by work, which differs from
+// credits; for a short window they may request up to this many links more.
 #define LUCK_LINKS   96
 #define KEPT_MARGINS 4  // time for a new node to fetch what it has proven
 #define KEPT_WINDOWS 10 // versions 1 and 2
@@ -146,7 +146,8 @@ static struct link *link_drop(struct sharechain *chain, struct link *first, cons
     return first;
 }
 
-// Also repairs skip pointers that lead below the root. Parents come before their children.
+// Removes the dead links from chain->links, and repairs skip pointers that lead below the root.
+// Parents come before their children.
 static void links_compact(struct sharechain *chain)
 {
     size_t kept = 0;
@@ -202,7 +203,7 @@ static void caches_follow_root(struct sharechain *chain)
 }
 
 // Stores the skeletons that stay, up to that of the new root. Must happen before anything is
-// removed. Changes nothing if one is missing or late.
+// removed. Changes nothing if one is missing, or is still being read from the disk.
 static enum found skeletons_put(struct sharechain *chain, uint32_t height)
 {
     uint32_t first = chain->pool->version >= 3 ? height : chain->root->height + 1;

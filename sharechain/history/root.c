@@ -1,6 +1,7 @@
 // Saves and restores the root, the oldest complete link. After a restart it is rebuilt from its
 // skeleton. The same record names the generation of the chain's records, so that one put replaces a
-// chain. The other chain (beside.c) has a second record, which ends in the same way.
+// chain. The other chain (beside.c) has a second record, which has some fields of its own, followed
+// by its root in the same format.
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
@@ -199,8 +200,9 @@ void root_save_other(struct sharechain *own)
                                (struct bytes_view){bytes, buffer.size});
 }
 
-// An earlier release that has run meanwhile removes the chain but not its record. It removes the
-// skeletons from the lowest one up, and may use their serial number again.
+// Checks that the skeletons of the saved other chain still exist. If an earlier release has run
+// meanwhile, it has removed that chain but not RECORD_OTHER_CHAIN. Such a release removes the
+// skeletons from the lowest one up, and may reuse their serial number.
 static enum found has_its_skeletons(const struct sharechain *other, const struct hash256 *root)
 {
     struct hash256 id;

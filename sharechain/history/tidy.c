@@ -1,5 +1,6 @@
 // Work that grows with the size of a chain, done in steps of a few milliseconds. The node calls
-// sharechain_tidy until sharechain_is_tidy. Each call does what is due of this, in this order:
+// sharechain_tidy until sharechain_is_tidy. Each call performs those of these tasks that are due,
+// from top to bottom:
 //
 //   work                        due after
 //   choose the best link again  a new level: version 3 counts only the work of recent levels

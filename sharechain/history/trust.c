@@ -57,7 +57,7 @@ enum verdict trust_check_link(const struct sharechain *chain, const struct copy 
     return hash_equal(&hash, &proven) ? VERDICT_VALID : VERDICT_INVALID;
 }
 
-// True if the grains that a link on this one may credit have whole windows.
+// True if the grains that a child of the link at this height may credit have whole windows.
 static bool is_checkable(const struct sharechain *chain, uint32_t height)
 {
     if (height < (uint64_t)chain->trust.whole_from + chain->pool->horizon)

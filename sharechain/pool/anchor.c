@@ -1,7 +1,8 @@
 #include "sharechain/pool/anchor.h"
 #include <time.h>
 
-// The pool lacks the median times of the first headers after its anchor, so these must be slow.
+// The anchor must be this much older than the activation of fast blocks. The activation depends on
+// the median time, which the pool cannot compute for the first headers after its anchor.
 #define MARGIN_S 86400
 
 bool pool_anchor_is_late(const struct pool *pool)
