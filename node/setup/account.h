@@ -1,4 +1,4 @@
-// The operator's account, created while no node runs. Blocks.
+// The operator's account, created while no node runs. These functions block.
 #ifndef SHOAL_NODE_SETUP_ACCOUNT_H
 #define SHOAL_NODE_SETUP_ACCOUNT_H
 

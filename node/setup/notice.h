@@ -9,7 +9,8 @@
 
 struct setup_notice;
 
-// Creates the data directory if it is missing. NULL on failure; the log has the same facts.
+// Creates the data directory if it is missing. NULL on failure; the operator then still finds the
+// URL and the code in the log.
 struct setup_notice *setup_notice_open(const char *data, const char *url, const char *code);
 void setup_notice_close(struct setup_notice *notice); // accepts NULL
 

@@ -4,8 +4,9 @@
 #include "node/base/encoding/hex.h"
 #include "node/base/memory.h"
 
-// The rows of a card are together. `flat` is the member of the flat object, and `parameter` names
-// its problems.
+// Maps the flat form of a request (request.h) to cards. The rows of one card must be adjacent.
+// `flat` is the member's name in the flat object, and `parameter` is the name under which its
+// problems are reported.
 static const struct flat_member {
     const char *card, *member, *flat, *parameter;
 } members[] = {
@@ -38,8 +39,8 @@ static bool has(struct json_value body, const char *name)
     return json_is_present(json_get(body, name));
 }
 
-// An invitation and the public pool come with their own ways to the other nodes, and only a pool
-// file comes with a secret.
+// Returns false for a member that does not apply to the chosen pool. An invitation and the public
+// pool need no further members, not even seeds. A secret applies only to a pool file.
 static bool is_used(struct json_value body, const struct flat_member *row)
 {
     if (strcmp(row->card, "pool") != 0 || strcmp(row->member, "invitation") == 0)

@@ -9,7 +9,8 @@
 
 // Writes the object for settings_change_new. It has passwords, so the caller wipes it.
 void setup_request_write_cards(struct json_value body, struct buffer *out);
-// The same for the member `invitation` alone, also if the body lacks it.
+// Writes an object whose pool card has only the member `invitation`, which is "" if the body lacks
+// it.
 void setup_request_write_invitation(struct json_value body, struct buffer *out);
 // The member `parameter` of a problem with this request: a field of the flat object, a card, or "".
 const char *setup_request_parameter(struct json_value body, const struct settings_problem *problem);

@@ -106,7 +106,8 @@ static void answer_task(struct setup *setup, enum setup_task_kind kind,
         setup_task_refuse("The request is not valid JSON.", reply);
         return;
     }
-    // Not on the lane: the page asks while the operator types, perhaps during a test of the daemon.
+    // These quick tasks bypass the lane, because the page requests them while the operator types,
+    // perhaps during a test of the daemon.
     if (kind == SETUP_INVITATION || kind == SETUP_HASHRATE) {
         setup_task_run(task);
         (void)setup_task_answer(task, reply);
@@ -290,8 +291,8 @@ static struct http_server *open_server(struct setup *setup, const char *address,
     return http_server_open(setup->loop, &options, error);
 }
 
-// The default port, and one that a browser has set, give way to another program. The owner could
-// not change them without the page.
+// Chooses the address of the page. If another program uses the default port, or a port that was set
+// in the browser, a free port is used instead: the owner could not change it without the page.
 static void choose_address(struct setup *setup)
 {
     struct config *served = setup->served;
@@ -368,7 +369,8 @@ static bool open_all(struct setup *setup)
     return true;
 }
 
-// A configured pool file would override that of the page.
+// An invalid pool in the configuration stops the start. The page could not fix it, because the
+// configuration overrides the page's choice.
 static bool check_pool(struct setup *setup)
 {
     struct pool pool;

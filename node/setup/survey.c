@@ -79,8 +79,8 @@ static const struct chain_params *find_by_port(const struct chain_params *chain,
     return NULL;
 }
 
-// NULL if it is unknown. The port names the chain of a daemon that has not answered, unless the
-// daemons of two chains use it.
+// Returns the daemon's chain, or NULL if it is unknown. If the daemon has not answered, the chain
+// is inferred from its port, unless two chains use that port.
 static const struct chain_params *known_chain(const struct trial_daemon *found)
 {
     const struct chain_params *chain = found->chain;

@@ -1,5 +1,5 @@
 // The facts that the page of the first start begins with: the configuration so far, the daemons on
-// this machine, and free ports. Blocks.
+// this machine, and free ports. Collecting them blocks the calling thread.
 //
 // Daemons are looked for on this machine's loopback address and at the configured URLs only; no
 // network is scanned.

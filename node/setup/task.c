@@ -10,12 +10,15 @@
 #include "node/setup/request.h"
 #include "node/setup/survey.h"
 
-#define TOKENS_MAX           96 // fewer than a change reads, so the cards of a valid body are valid
+// This is below the JSON token limit of settings_change_new, so the cards of a parsed body always
+// parse.
+#define TOKENS_MAX           96
 #define TASK_ANSWER_SIZE_MAX 65536
 #define ESCAPE_SIZE          6 // of a character in JSON, at most
 
-// The proxy decides how the others are tested, the daemon the coin, and the pool the second coin.
-// Whether the node may borrow depends on all of these, and on the fall-back pools.
+// The order of the cards matters. The proxy decides how the other cards are tested, the daemon
+// decides the coin, and the pool decides the second coin. Whether the node may borrow depends on
+// all of these, and on the fall-back pools.
 static const struct settings_card *const all_cards[] = {
     &settings_proxy,     &settings_daemon,    &settings_pool,  &settings_aux_daemon,
     &settings_fall_back, &settings_templates, &settings_ports, &setup_account_card};

@@ -7,7 +7,8 @@
 #define VERSION         1
 #define ENTRIES_MAX     65536
 #define RECORD_SIZE_MAX (4u << 20)
-// As gone_at: the week of a removed receiver begins when the clock is confirmed.
+// The value of gone_at for a receiver that was removed while the clock was unconfirmed. Its
+// messages are kept for a week from the time at which the clock is confirmed.
 #define UNDATED_MS 1
 
 struct roster_entry {
@@ -110,7 +111,8 @@ static void enter(struct roster *roster, const struct roster_member *member)
         append(roster, (struct roster_entry){.id = member->queue->id,
                                              .missed = outbox_last_number(roster->outbox)});
     }
-    // Also for a known receiver: an earlier release may have taken its URL for another kind.
+    // The group of a known receiver is updated, too: an earlier release may have taken its URL for
+    // another kind.
     struct roster_entry *entry = &roster->entries[i];
     roster->has_changed |= !is_same(entry->group, member->group);
     entry->group = member->group;
@@ -127,7 +129,7 @@ static void pass_on(struct roster *roster, const struct roster_entry *gone, bool
             (needs_same_place && !is_same(heir->place, gone->place)))
             continue;
         outbox_pass(roster->outbox, gone->id, heir->missed, heir->queue);
-        // It must not get the same messages from a second receiver.
+        // The heir must not get the same messages from a second receiver.
         heir->missed = gone->missed < oldest ? gone->missed : oldest - 1;
         roster->has_changed = true;
         return;

@@ -1,5 +1,5 @@
 // Sends a formatted message to one receiver, without blocking the loop: HTTP by libcurl's
-// asynchronous client, a mail or a program on a thread of its own. It repeats nothing.
+// asynchronous client, a mail or a program on a thread of its own. It never retries.
 //
 //   idle -> busy  sender_start returns true.
 //   busy -> idle  The receiver answers, or the time is over: 20 s for HTTP, 30 s for a program and
