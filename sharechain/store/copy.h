@@ -1,13 +1,14 @@
 // Copies a store while it stays in use, for backups (node/api/actions/backup.c).
 //
-// A copy is read in parts. Each has the next entries of the tables, then puts and removals that
-// were committed meanwhile. Applied in order to an empty store, they give the state of the last
-// commit before the last part. A copy cannot simply read one snapshot to its end, because commits
-// would have to wait for all of it (lmdb_view.h). Its reads are short instead.
+// A copy is read in parts. Each part has the next entries of the tables, followed by the puts and
+// removals that were committed meanwhile. Applied in order to an empty store, the parts give the
+// state of the last commit before the last part. A copy cannot simply read one snapshot to its end,
+// because commits would have to wait for all of it (lmdb_view.h). Its reads are short instead.
 //
-// Puts that precede the copy but are still uncommitted at its end, as on a full disk, are copied
-// from memory. So a copy has exactly the puts up to some number, including all that precede it.
-// A copy that lacks damaged records or pages ends with the mark of that loss (STORE_DAMAGE_KEY).
+// A put from before the copy began may still be uncommitted when the copy ends, for example on a
+// full disk. Such puts are copied from memory. So a copy has exactly the puts up to some sequence
+// number, which covers all puts from before it began. A copy that lacks damaged records or pages
+// ends with the mark of that loss (STORE_DAMAGE_KEY).
 #ifndef SHOAL_SHARECHAIN_STORE_COPY_H
 #define SHOAL_SHARECHAIN_STORE_COPY_H
 
@@ -30,7 +31,7 @@ struct store_copy_loss {
     char text[STORE_LOST_SIZE];
 };
 
-// The copy includes all puts so far, also if the store is held or its disk does not accept them.
+// The copy includes all puts so far, even if the store is held or its disk does not accept them.
 // Returns NULL if another copy is in progress or the store is in memory. If the store is closed
 // before the copy ends, no more parts can be read.
 struct store_copy *store_copy_begin(struct store *store);

@@ -1,4 +1,6 @@
-// The store in LMDB. store.h describes what its callers see; this file is the event loop's side.
+// The store in LMDB. store.h describes what its callers see; this file is the event loop's side. A
+// read is *late* if it would have to wait for the disk: it returns FOUND_LATER, and the caller
+// repeats it once the reader thread has fetched the data.
 //
 // Three threads work on a store, and a backup adds a fourth:
 //
@@ -11,10 +13,10 @@
 //   a backup       reads ranges, a log of the commits made meanwhile, and the puts that the disk
 //                  has not accepted (lmdb_copy.c).
 //
-// They meet in the writer's list of puts, the reader's queue of requests, and the view of the last
-// commit (lmdb_view.c). All reads of the file go through lmdb_format.c, which checks each page, and
-// lmdb_checksum.c, which checks each record. lmdb_damage.c applies both to the whole file.
-// lmdb_snapshot.c finds the last commit.
+// The threads share the writer's list of puts, the reader's queue of requests, and the view of the
+// last commit (lmdb_view.c). All reads of the file go through lmdb_format.c, which checks each
+// page, and lmdb_checksum.c, which checks each record. lmdb_damage.c applies both to the whole
+// file. lmdb_snapshot.c finds the last commit.
 //
 // The way of a write: lmdb_add enters the put in the index and appends it to the writer's list. The
 // writer thread commits it and publishes the commit in the view. A later call on the event loop
@@ -45,12 +47,12 @@
 #define RETRY_MS        1000
 #define CLOSE_SETTLE_MS 5000
 #define CLOSE_THREAD_MS 30000 // how long the stop waits for a thread on a slow disk
-#define CLOSE_HANG_MS   500   // and on a disk that is known to hang
+#define CLOSE_HANG_MS   500   // that wait if the disk is already known to hang
 // Entries retired per call once they are on disk: more than one call adds, so that the list
 // shrinks, and few enough that no call is slow after a long disk stall.
 #define PRUNED_PER_CALL 16
-// The latest puts stay in memory after they are on disk. Miners and new blocks need no others, so
-// they never wait for a read. Single large ones do not stay.
+// The latest puts stay in memory after they are on disk. Miners and new blocks need only these
+// recent records, so they never wait for a read. A put larger than RECENT_BYTES_ONE does not stay.
 #define RECENT_BYTES     (4u << 20)
 #define RECENT_BYTES_ONE (64u << 10)
 #define ENTRY_OVERHEAD   128 // memory of an entry besides key and value
@@ -188,7 +190,8 @@ static bool merge_step(struct merge *merge)
     const struct store_range *range = merge->range;
     const struct store_entry *put = next_put(merge);
     struct lmdb_item item = merge->file.item;
-    // A late part of the file may have keys before the next put, so the walk cannot go on.
+    // The walk must stop at a part of the file that is not fetched yet, because that part may have
+    // keys before the next put.
     if (merge->in_file == FOUND_LATER || (put == NULL && merge->in_file == FOUND_NO))
         return false;
     int order = put == NULL ? 1 : -1; // negative: the put is first

@@ -81,8 +81,9 @@ static bool is_slight(uint64_t difference)
     return difference <= 0xff;
 }
 
-// Runs a lane backwards from the end that it has, and from the end that the checksum requires. At
-// each word, the two differ by the change of that word that would make the checksum right.
+// Undoes the mixing of one lane word by word, starting from two final states: the actual one
+// (`end`) and the one that the checksum requires. After each word, the difference between the two
+// states is the change of that word that would make the checksum right.
 static bool has_slight_change(struct bytes_view bytes, size_t lane, uint64_t end, uint64_t required)
 {
     for (size_t block = (bytes.size + BLOCK_SIZE - 1) / BLOCK_SIZE; block-- > 0;) {

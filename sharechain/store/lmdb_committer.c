@@ -79,7 +79,7 @@ struct pass {
     uint8_t key[STORE_KEY_SIZE_MAX];
     size_t key_size;
     struct lmdb_loss loss; // the damaged records so far
-    uint8_t marked;        // the tables of its latest mark
+    uint8_t marked;        // bit set of the tables in the last damage mark that the pass wrote
 };
 
 // The latest notice of each kind that was not passed on yet.
@@ -119,7 +119,7 @@ struct lmdb_committer {
     struct notices notices;
 };
 
-// A file system that reports no size gets the benefit of the doubt: a write shows the truth.
+// A file system that reports no size is assumed to have room. If it has none, the write fails.
 static bool has_room(const struct lmdb_committer *committer, uint64_t bytes)
 {
     struct statvfs system;
@@ -265,7 +265,8 @@ static void pause_chores(struct lmdb_committer *committer)
     committer->paused_until_us = thread_clock_us() + PAUSE_US;
 }
 
-// A chore adds checksums, but otherwise only marks, which earlier releases ignore.
+// Returns the schema that a chore writes. Adding checksums raises schema 1 to 2. A later schema
+// stays as it is, because a chore adds only damage marks, which earlier releases ignore.
 static uint32_t schema_of_chore(const struct lmdb_committer *committer)
 {
     const struct lmdb_snapshot *snapshot = &committer->snapshot;
@@ -406,8 +407,9 @@ static int finish_rescue(struct lmdb_committer *committer, struct lmdb_loss *los
     return 0;
 }
 
-// A rescue or a check reads the whole file, which strains the disk. Commits wait for the next one,
-// so the pause is long only if the failure is likely to last.
+// A rescue or a check reads the whole file, which strains the disk. So a pause follows a failed
+// attempt. Commits wait for the next attempt, so the pause is long only if the failure is likely to
+// last.
 static uint64_t end_of_pause(const struct lmdb_committer *committer)
 {
     bool is_lasting = committer->unreadable.count == LMDB_UNREADABLE_MAX;
@@ -517,7 +519,7 @@ static bool is_rescue_blocked(const struct lmdb_committer *committer)
            (snapshot->error == 0 && !has_room(committer, lmdb_snapshot_used_bytes(snapshot)));
 }
 
-// A read error may have passed, and an intact file needs no rescue.
+// Checks the whole file again. A read error may have been temporary, and then no rescue is needed.
 static void check_again(struct lmdb_committer *committer)
 {
     if (thread_clock_us() < committer->next_check_us)
@@ -759,8 +761,8 @@ static bool open_data(struct lmdb_committer *committer, bool is_shared, struct e
     return true;
 }
 
-// Damaged pages that cannot be repaired refuse the start. Damaged records do not, because reads
-// leave them out: those of a shared file or on a full disk are removed later.
+// Opening the store fails if damaged pages cannot be repaired. Damaged records are tolerated,
+// because reads leave them out. If the file is shared or the disk is full, they are removed later.
 static bool repair(struct lmdb_committer *committer, bool is_shared, struct error *error)
 {
     const char *path = committer->data_path;
@@ -859,7 +861,8 @@ bool lmdb_committer_is_nearly_full(const struct lmdb_committer *committer)
     return committer->is_nearly_full;
 }
 
-// Damage passes these three places in this order, and reaches each before it leaves the last one.
+// A report of damage moves from the view to has_damage, and from there to a notice. It is set in
+// the next place before it is cleared in the previous one, so checking in that order misses none.
 bool lmdb_committer_has_damage(struct lmdb_committer *committer)
 {
     if (lmdb_view_has_new_damage(committer->view) || committer->has_damage)

@@ -13,8 +13,8 @@
 #define LOG_BYTES_MAX (64u << 20)
 // A part ends after about this many bytes.
 #define PART_BYTES (1u << 20)
-// Commits wait for the range that is being read, so it has a few pages only. They may also wait for
-// those that follow in the same part.
+// Commits must wait while a range is read, so a range covers only a few pages. Commits may also
+// have to wait for the following ranges of the same part, whose time PART_US limits.
 #define RANGE_BYTES 32768u
 #define PART_US     20000
 // The first parts are empty while the disk writes earlier puts, for half a minute at most. Those
@@ -23,9 +23,9 @@
 
 // The ranges of one table so far.
 struct table_tally {
-    uint64_t sequence, table_count; // as in the first one
+    uint64_t sequence, table_count; // as the table's first range reported them
     uint64_t visited, damaged, skipped;
-    bool has_changed; // they are of different commits
+    bool has_changed; // the ranges were read from different commits
 };
 
 struct store_copy {
@@ -165,8 +165,9 @@ static void add_mark(const struct store_copy *copy, struct buffer *out)
 }
 
 // The log is taken after the reads, so it has every commit that they may have seen. The copy is
-// complete when all tables are read and a log that was taken after that, with the last waiting put,
-// is used up. Waiting puts come after the tables, whose older values would overwrite them.
+// complete when all tables are read, the log has been taken once more, and that log and all waiting
+// puts have been written out. Waiting puts come after the tables, whose older values would
+// overwrite them.
 enum store_copy_part store_copy_next(struct store_copy *copy, struct buffer *out)
 {
     if (copy->waits_left > 0 && !lmdb_view_restart_log(copy->view, copy->awaited) &&

@@ -103,8 +103,9 @@ static void scan_tree(struct file_scan *scan, unsigned tree)
         scan->is_table_broken[tree] = true;
 }
 
-// LMDB takes new pages from the free ones and from behind the last one. It would overwrite a page
-// in use that lies there, and never reuse one that is in no list.
+// True if exactly the pages up to last_page are marked. LMDB allocates pages from its free list and
+// from beyond last_page. It would overwrite a used page beyond last_page, and would never reuse a
+// page that is neither in a tree nor free.
 static bool is_each_page_accounted(const struct file_scan *scan)
 {
     for (uint64_t number = LMDB_META_PAGES; number < scan->snapshot->pages.count; number++) {
@@ -165,9 +166,9 @@ static int scan_file(struct file_scan *scan)
 }
 
 // Decides whether a file in which no seal was found at its key once had one. Only an intact
-// STORE_META proves that it had none. Otherwise the majority of the records decides. Those of a
-// broken table may belong to another one, so their wrong checksums count only if the file has no
-// right one.
+// STORE_META proves that it had none. Otherwise the majority of the records decides. Records found
+// in a broken table may belong to another table, so their wrong checksums count only if the file
+// has no correct checksum at all.
 static bool has_lost_seal(const struct file_scan *scan)
 {
     if (scan->has_seal || !scan->is_table_broken[STORE_META])

@@ -28,7 +28,7 @@ struct lmdb_loss {
 // nothing shows that the damaged file was a store.
 int lmdb_damage_rescue(const struct lmdb_snapshot *snapshot, struct lmdb_env *new_file,
                        struct lmdb_loss *loss);
-// As store_notice.lost_tables.
+// Returns the tables that may have lost records, as a bit set (1 << table).
 uint8_t lmdb_damage_tables(const struct lmdb_loss *loss);
 // Sets the members of the notice that describe the loss.
 void lmdb_damage_describe(const struct lmdb_loss *loss, struct store_notice *notice);

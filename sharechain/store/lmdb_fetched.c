@@ -88,9 +88,10 @@ static struct fetched_range *find(const struct lmdb_fetched *fetched, enum store
     return item;
 }
 
-// Replaces the ranges within the new one, and shortens it by those that reach beyond it. Every key
-// that was kept stays so, and callers that compete cannot undo each other's progress. Returns false
-// if nothing is left of the new range.
+// Removes overlaps with a new range. Old ranges that lie entirely within it are dropped. Where an
+// old range overlaps it only partly, the new range is shortened. So every cached key stays cached,
+// and competing callers cannot undo each other's progress. Returns false if nothing is left of the
+// new range.
 static bool make_room(struct lmdb_fetched *fetched, struct lmdb_range *range)
 {
     while (sorted_map_compare(range->first, range->first_size, range->end, range->end_size) < 0) {

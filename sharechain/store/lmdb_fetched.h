@@ -1,6 +1,6 @@
 // Keeps the ranges that the reader thread has fetched, until their callers have repeated the reads.
 // The kernel's cache cannot serve for this, because some file systems refuse every read that must
-// not wait. One document may need hundreds of ranges at once.
+// not wait. One answer of the API may need hundreds of ranges at once.
 //
 // Invariants: the ranges do not overlap, and a range is out of date only for keys whose newer puts
 // are still in memory, where reads look first. Only the event loop's thread calls these functions.

@@ -97,8 +97,9 @@ static int compare_keys(enum content content, struct lmdb_key a, struct lmdb_key
     return (x > y) - (x < y);
 }
 
-// A short result proves no damage: the rest may not be cached, and Linux 5.9 and 5.10 may return 0
-// before the end of a file. File systems without the flag refuse every such read.
+// Reads only from the kernel's cache. A short read does not mean damage: the remaining bytes may
+// not be cached, and Linux 5.9 and 5.10 may return 0 before the end of a file. File systems without
+// RWF_NOWAIT refuse every such read.
 static int read_at_once(const struct lmdb_pages *pages, uint64_t offset, void *out, size_t size)
 {
     const struct iovec part = {out, size};
@@ -341,8 +342,9 @@ static int load_page(const struct lmdb_pages *pages, const struct page_ref *ref,
 }
 
 // Finds the next bytes that may be a node, from slot *index on. The free space in the middle of a
-// page can contain slots and nodes that were removed, which must not return. The header states both
-// ends of that space, and either one excludes them, so one of the two may be damaged.
+// page can contain slots and nodes that were removed, which must not return. The page header states
+// both ends of that space. Either end suffices to recognise the nodes in use, so the search
+// tolerates damage to one of them.
 static bool guess_node(const struct lmdb_pages *pages, const uint8_t *page, size_t *index,
                        struct page_node *node)
 {
@@ -597,9 +599,9 @@ static int descend(const struct lmdb_pages *pages, uint8_t *page, struct page_re
     return result;
 }
 
-// Checks the pages that LMDB reads to put or remove this key (none: the highest): those from the
-// root to the leaf, and their neighbours. The span remembers the leaf, so that further keys in it
-// need no check.
+// Checks the pages that LMDB reads to put or remove this key (an empty key means the highest one):
+// those from the root to the leaf, and their neighbours. The span remembers the leaf, so that
+// further keys in it need no check.
 static int check_path(const struct lmdb_snapshot *snapshot, unsigned tree, struct lmdb_key key,
                       struct leaf_span *span)
 {

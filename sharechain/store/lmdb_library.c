@@ -100,7 +100,7 @@ static int finish(MDB_txn *txn, int result)
     return result;
 }
 
-// The schema is that of a new file, or 0 for one that exists.
+// For a new file, pass the schema to write. For an existing file, pass 0.
 static int open_tables(struct lmdb_env *env, uint32_t schema)
 {
     bool is_new = schema != 0;
@@ -174,9 +174,9 @@ static int map_anew(struct lmdb_env *env, uint64_t map_size)
     return mdb_env_set_mapsize(env->env, (size_t)map_size);
 }
 
-// Touched pages of the map count towards the resident size of this process, so monitoring would
-// see the whole file. Each commit therefore begins with a new map, which costs far less than its
-// flush. No count could tell when one is due: a single page fault can map up to 2 MB.
+// Touched pages of the map count towards the resident size of this process, so monitoring would see
+// the whole file. Each commit therefore begins with a new map, which costs far less than its flush.
+// Counting writes could not tell when a new map is needed: a single page fault can map up to 2 MB.
 int lmdb_library_write(struct lmdb_env *env, const struct store_entry *first,
                        const struct store_entry *last)
 {

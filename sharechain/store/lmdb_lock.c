@@ -52,14 +52,16 @@ static bool describe_holder(const struct lmdb_lock *lock, struct error *error)
                      lock->path, holder[0] != '\0' ? ", process " : "", holder);
 }
 
-// A failure is ignored, because the lock must also work on a disk that is too full for the number.
+// A failure is ignored, because the lock must also work on a disk that is too full for the process
+// id.
 void lmdb_lock_sign(const struct lmdb_lock *lock)
 {
     if (ftruncate(lock->fd, 0) == 0 && lseek(lock->fd, 0, SEEK_SET) == 0)
         dprintf(lock->fd, "%ld\n", (long)getpid());
 }
 
-// The other process may have used another directory, whose lock does not protect this one.
+// Checks that an inherited lock belongs to this directory. The process that passed it on may have
+// used another directory.
 static bool check_shared(const struct lmdb_lock *lock, struct error *error)
 {
     struct stat shared, file;

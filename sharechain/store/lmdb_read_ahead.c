@@ -8,7 +8,8 @@
 // A disk may try an unreadable sector for half a minute.
 #define ERRORS_MAX 3
 
-// Further pages would only displace the first ones from the cache.
+// Returns the file's size, but at most three quarters of the machine's memory. Reading more would
+// only displace the first pages from the kernel's cache.
 static off_t useful_bytes(int fd)
 {
     off_t size = lseek(fd, 0, SEEK_END);
@@ -16,7 +17,7 @@ static off_t useful_bytes(int fd)
     return cache > 0 && cache < size ? cache : size;
 }
 
-// A short read has ended before an unreadable page, or is the last one.
+// A short read means an unreadable page or the end of the file.
 void lmdb_read_ahead(int fd)
 {
     void *piece = memory_new(PIECE_BYTES, 1);

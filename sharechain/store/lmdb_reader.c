@@ -7,8 +7,8 @@
 #include "sharechain/store/lmdb_thread.h"
 #include "sharechain/store/sorted_map.h"
 
-// A read that finds the queue full is late without a request. Its caller repeats it after the next
-// wake-up.
+// A read that finds the queue full returns FOUND_LATER without queueing a request. Its caller
+// repeats the read after the next wake-up.
 #define REQUESTS_MAX 256u
 // Each wake-up makes the callers repeat their reads, so answers in quick succession share one.
 #define WAKE_GAP_US 10000
@@ -29,7 +29,7 @@ struct lmdb_reader {
     // A ring. The three counts only grow: collected <= answered <= requested.
     struct request *requests[REQUESTS_MAX];
     uint64_t collected;
-    struct lmdb_thread thread; // its mutex protects the rest, and is never held during a read
+    struct lmdb_thread thread; // its mutex protects the members below; never held during a read
     uint64_t answered, requested;
     uint64_t waiting_since_us; // when the thread could begin the oldest open request
     uint64_t failing_until_us; // the reader is silent until then, because a read has failed
@@ -175,8 +175,8 @@ enum store_reading lmdb_reader_state(struct lmdb_reader *reader)
     return is_waiting ? STORE_WAITING : STORE_IDLE;
 }
 
-// Records of numbered tables have neighbours that are wanted next. The thread fetches them too, or
-// each of them would cost a turn of the loop. The counts are powers of two.
+// In tables whose keys are numbers, callers tend to read the neighbouring records next. The thread
+// fetches these too, or each of them would cost a turn of the loop. The counts are powers of two.
 static void add_neighbours(struct lmdb_range *range)
 {
     static const uint8_t counts[STORE_TABLES_COUNT] = {
@@ -190,7 +190,8 @@ static void add_neighbours(struct lmdb_range *range)
     range->bytes_max = 0;
 }
 
-// Returns false if the part is late.
+// Returns false if the part cannot be read now. After the start, it is then requested from the
+// reader thread.
 static bool read_part(struct lmdb_cursor *cursor)
 {
     struct lmdb_reader *reader = cursor->reader;
@@ -225,7 +226,7 @@ static bool begin_part(struct lmdb_cursor *cursor)
     return true;
 }
 
-// Moves the beginning of the rest behind the present part. Returns false if nothing follows.
+// Advances cursor->remainder past the current part. Returns false if nothing follows.
 static bool end_part(struct lmdb_cursor *cursor)
 {
     struct lmdb_range *remainder = &cursor->remainder;

@@ -4,7 +4,7 @@
 //   intact           Both meta pages are valid and of consecutive commits; the newer one counts.
 //   is_damaged       A meta page, the list of tables, the schema or the seal is wrong or missing.
 //                    The snapshot is of the newest commit whose tables can be found.
-//   may_lack_commit  The same, and a later commit may have existed.
+//   may_lack_commit  Like is_damaged, and a later commit may have existed.
 //   error            The disk has failed, and nothing is known.
 //
 // Invariants:
@@ -28,7 +28,7 @@
 #define META_SIZE      152
 #define IS_META        8
 #define MAGIC          0xbeefc0deu
-// In other formats.
+// The offset of the magic number in files of 32-bit programs and of LMDB 1.0.
 #define META_MAGIC_OF_32_BITS 12
 #define META_MAGIC_OF_1_0     24
 // The description of a tree (MDB_db).
@@ -80,9 +80,9 @@ static int read_meta(const struct lmdb_pages *pages, uint64_t offset, uint8_t me
     return result == LMDB_DAMAGED ? 0 : result;
 }
 
-// Reads both meta pages, and sets the size of a page. The offset at which the second one is found
-// shows that size even if the first one is damaged. Only without it does the size stated in the
-// first one count.
+// Reads both meta pages, and sets the size of a page. The offset of the second meta page reveals
+// the page size, even if the first page is damaged. The size stated in the first page is used only
+// if the second page is not found.
 static int read_metas(struct lmdb_pages *pages, uint8_t metas[LMDB_META_PAGES][META_SIZE])
 {
     int result = read_meta(pages, 0, metas[0]);

@@ -39,7 +39,7 @@ struct lmdb_view {
     // The event loop takes these two mutexes, so no thread holds them while it waits for the disk.
     pthread_mutex_t loop_mutex; // protects for_loop
     struct published for_loop;
-    pthread_mutex_t log_mutex; // protects the rest
+    pthread_mutex_t log_mutex; // protects the members below
     enum log_state log_state;
     struct buffer log;
     uint64_t committed; // the sequence number of the last published put
@@ -114,8 +114,9 @@ static const struct store_entry *waiting_after(const struct lmdb_view *view,
     return entry->sequence < view->waiting_until ? entry->next : NULL;
 }
 
-// The waiting puts continue behind this commit, even if the copy was further: in the copy, the
-// commit overwrites the newer values that it had from them.
+// Appends a commit to the log of a copy. The copy then takes the waiting puts after this commit
+// again, even if it already has some of them: replaying the commit may overwrite their newer
+// values.
 static void log_entries(struct lmdb_view *view, const struct store_entry *first,
                         const struct store_entry *last)
 {

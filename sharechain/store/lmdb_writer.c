@@ -10,8 +10,9 @@
 // its sync, the pages that LMDB copies, and the wake-up of both threads. A flush on an idle disk
 // begins at once.
 #define GATHER_MS 5
-// This many puts do not wait for the delay. A node that catches up with its pool pauses while much
-// more waits for the disk, so its puts must not wait for the timer.
+// Once this many bytes or puts wait, they are committed without the delay. A node that catches up
+// with its pool pauses when its backlog for the disk is much larger than this, so its puts must not
+// wait for the timer.
 #define FLUSH_BYTES   (2u << 20)
 #define FLUSH_ENTRIES 8192u
 // Maximum size of a batch. The first put of a burst need not wait for the last, and a full disk

@@ -1,5 +1,5 @@
-// Reads and writes records by their kind. A kind is a table of the store and the first bytes of its
-// keys; record.c lists all of them. Keys here are what follows these bytes, and may be empty.
+// Reads and writes records by their kind. Each kind has a table of the store and a key prefix,
+// which record.c lists. The keys in this interface leave out that prefix, and may be empty.
 #ifndef SHOAL_SHARECHAIN_STORE_RECORD_H
 #define SHOAL_SHARECHAIN_STORE_RECORD_H
 

@@ -62,7 +62,7 @@ uint64_t store_remove(struct store *store, enum store_table table, const void *k
     return store->kind->add(store, entry);
 }
 
-// During the start no event loop repeats a late read, so the store does it.
+// During the start no event loop repeats a read that gave FOUND_LATER, so the store does it.
 static bool is_repeated(const struct store *store, unsigned attempts)
 {
     return !store->has_started && attempts < START_ATTEMPTS;

@@ -13,8 +13,9 @@
 // store_end_start no read waits. A record that is neither among the latest puts nor in the kernel's
 // cache is then *late*: a thread fetches it and wakes the event loop, and the caller reads again.
 //
-// Only a stop gives up a put or a read; other time limits change only what the store reports. Puts
-// stay in memory until they are durable, without a limit. At 256 MB the node stops miners' work.
+// A put or a read is abandoned only when the node stops; other time limits change only what the
+// store reports. Puts stay in memory until they are durable, without a limit. At 256 MB the node
+// stops miners' work.
 //
 //   slow disk     Puts gather in memory and share larger commits. Reads are late for longer. A
 //                 miner's answer waits for the commit of its share for one second at most. Catching
@@ -109,7 +110,7 @@ struct store_notice {
     enum store_notice_kind kind;
     uint64_t file_bytes;        // the size of the file afterwards
     char lost[STORE_LOST_SIZE]; // what a repair has lost, such as "shares: 3, found blocks: 1"
-    uint8_t lost_tables;        // as in the key of STORE_DAMAGE_KEY
+    uint8_t lost_tables;        // bit set (1 << table) of tables that may have lost records
     char kept[32]; // the name of the old file in the store's directory; empty: it is not kept
 };
 
