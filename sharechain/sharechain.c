@@ -40,7 +40,7 @@ static void genesis_init(struct sharechain *chain)
     best_reset(chain);
 }
 
-// Env, pool, store, home and headers are set.
+// The caller must have set env, pool, store, home and headers.
 static void chain_init(struct sharechain *chain)
 {
     const struct env *env = chain->env;
@@ -154,8 +154,9 @@ static void entry_remove(struct sharechain *chain, struct entry *entry)
     entry_free(chain, entry);
 }
 
-// The order of the links is about that of the records, so a commit frees whole pages. In another
-// order it would copy one page for each record, which a nearly full disk has no room for.
+// Shares are removed link by link, which roughly follows the order of their records, so a commit
+// frees whole pages. In another order, a commit would copy one page for each record, and a nearly
+// full disk has no room for that.
 bool chain_dismantle(struct sharechain *chain, size_t count_max)
 {
     size_t left = count_max, cursor = 0;
@@ -375,8 +376,9 @@ void sharechain_add_body(struct sharechain *chain, const uint8_t *bytes, size_t 
     sharechain_settle(chain);
 }
 
-// True if the entry has the bytes with this hash. Its own hash is computed when another copy
-// arrives. 64 bits of it suffice: an altered copy with the same ones is neither stored nor relayed.
+// True if `object` is the hash of the entry's stored bytes. The stored bytes are hashed only when a
+// second copy arrives. Comparing 64 bits suffices, because an altered copy that matches them is
+// neither stored nor relayed.
 static bool is_object_of(const struct sharechain *chain, struct entry *entry,
                          const struct hash256 *object)
 {
@@ -432,7 +434,8 @@ static enum verdict copy_add(struct sharechain *chain, struct copy *copy, const 
     else
         pow_hash(chain->pow_memory, copy->share->header, &copy->pow);
     enum verdict verdict = copy_check(chain, copy);
-    // The store has every share behind those that it needs, so a stored one would wait for ever.
+    // A share from the store never waits for a missing object. It was stored after all shares that
+    // it needs, so it would wait for ever.
     if (verdict != VERDICT_LATER && (verdict != VERDICT_UNKNOWN || chain->is_loading))
         return verdict;
     copy_hash(copy);

@@ -32,7 +32,8 @@
 
 struct sharechain;
 
-// The source for this node and its disk: never evicted or charged. The caller numbers the others.
+// A *source* is the number of an object's sender. This one stands for the node itself and its disk,
+// whose objects are never evicted or charged. The caller numbers the peers.
 #define SHARECHAIN_OWN 0
 
 struct new_tip {
@@ -77,8 +78,8 @@ enum verdict sharechain_add_hashed_header(struct sharechain *chain,
 // more than a few scrypt headers, only the last is hashed.
 enum verdict sharechain_add_daemon_headers(struct sharechain *chain, const uint8_t *headers,
                                            size_t count);
-// True if a share with work waits for this header: one of a proven chain, or one that misses the
-// grain target of the best link by at most `slack` binary digits.
+// True if a share that is worth the effort waits for this header. Such a share belongs to a proven
+// chain, or misses the grain target of the best link by at most a factor of 2^slack.
 bool sharechain_has_work_on(const struct sharechain *chain, const struct hash256 *header,
                             unsigned slack);
 
@@ -257,9 +258,9 @@ MUST_USE enum found sharechain_share_outputs(struct sharechain *chain, const str
                                              enum coin coin, struct coinbase_output *outputs,
                                              size_t *outputs_count);
 
-// Appends the whole auxiliary block that a share proves, for its daemon. txs: those behind the
-// coinbase, to which the share's aux_work must commit. FOUND_NO if the share is not present,
-// its window is out of reach, or the pool has no auxiliary chain.
+// Appends the whole auxiliary block that a share proves, for its daemon. `txs` are the transactions
+// after the coinbase; the share's aux_work must commit to them. FOUND_NO if the share is not
+// present, its window is out of reach, or the pool has no auxiliary chain.
 struct aux_txs {
     const uint8_t *bytes;
     size_t size, count;
@@ -292,8 +293,8 @@ struct script_weights {
     struct u256 window, credited_after, loose;
     size_t loose_count;
 };
-// Returns false and all zeros if the script has no weight or `epoch` is not a link. pool_id is link
-// 0.
+// Returns false and all zeros if the script has no weight or `epoch` is not a link. The id of link
+// 0 is pool_id.
 bool sharechain_script_weights(struct sharechain *chain, const struct script *script,
                                const struct hash256 *epoch, struct script_weights *weights);
 
@@ -327,8 +328,8 @@ uint64_t sharechain_sequence(const struct sharechain *chain); // sharechain_coun
 uint32_t sharechain_tip_height(const struct sharechain *chain);
 
 // Locators for links and headers: ids of the best chain, the newest ten in a row, then at growing
-// distances. The last is that of link 0 or the anchor header. At most ids_max ids (at least 3). No
-// other link is below the height `lowest`, nor below the root.
+// distances. The last is that of link 0 or the anchor header. At most ids_max ids (at least 3).
+// Apart from link 0, a locator names no link below the height `lowest` or below the root.
 size_t sharechain_link_locator(const struct sharechain *chain, uint32_t lowest, struct hash256 *ids,
                                size_t ids_max);
 size_t sharechain_header_locator(const struct sharechain *chain, struct hash256 *ids,
@@ -534,9 +535,9 @@ struct mint {
 enum mint_result sharechain_mint(struct sharechain *chain, const struct mint_spec *spec,
                                  struct mint **result);
 struct mint *mint_hold(struct mint *mint);
-// Writes a mint as a named record, and makes it again with a share-chain that has the
-// same links. sharechain_mint_restore returns NULL if it lacks the anchor, or if the mint follows
-// other rules than its prev requires.
+// mint_save writes a mint as a named record. sharechain_mint_restore rebuilds it on a share-chain
+// with the same links. It returns NULL if that chain lacks the anchor, or if the mint follows other
+// rules than its prev requires.
 void mint_save(const struct mint *mint, struct codec *codec);
 struct mint *sharechain_mint_restore(struct sharechain *chain, struct codec *codec);
 void mint_release(struct mint *mint);

@@ -58,7 +58,7 @@ struct link {
     struct inclusion inclusions[]; // one for each grain
 };
 
-// A valid share. Its 104 bytes take 112 bytes on the heap.
+// A valid share. The struct has 104 bytes, or 112 with the allocator's overhead.
 struct entry {
     struct hash256 id;           // must be first: see map_new_of_keyed
     uint64_t object;             // beginning of the hash of its bytes, once has_object
@@ -245,8 +245,9 @@ struct chain_home {
     struct level daemon_level;
     uint32_t generation_last;
     uint32_t serial_last;
-    // Versions 1 and 2: the other chain continues at this own link, and takes over the skeletons up
-    // to it. Those above `handed_to` are not among the old links yet.
+    // Versions 1 and 2: the other chain branches off the own chain at the link `common`, and
+    // inherits the skeletons up to that link. The skeletons above the height `handed_to` have not
+    // been moved to the old links yet.
     struct hash256 common;
     uint32_t common_height, handed_to;
     struct wall_time other_used; // see sharechain_other_used
@@ -285,8 +286,8 @@ struct sharechain {
     // older links, versions 1 and 2 have the skeletons in the store.
     struct link *root;
     struct link *below; // stands in for the root's anchor; its time is 0 if that is not known
-    // The lowest prev of shares on link 0, and of shares whose prev is lower than their anchor's
-    // tip.
+    // Two coin heights. first_header is the lowest prev of the shares on link 0. fallen_header is
+    // the lowest prev of the shares whose prev is lower than their anchor's tip.
     int64_t first_header, fallen_header;
     struct trust trust;
     struct old_segment old_segments[OLD_SEGMENTS_MAX];
@@ -355,7 +356,8 @@ static inline struct link *best_at(const struct sharechain *chain, uint32_t heig
 }
 // Makes the root the best link.
 void best_reset(struct sharechain *chain);
-// Switches to the best of the links from index `first` on, if it is better than the best link.
+// Looks at chain->links from index `first` on, and switches to the best of them if it beats the
+// current best link.
 void best_update(struct sharechain *chain, size_t first);
 bool link_is_better(const struct sharechain *chain, struct link *a, struct link *b);
 // True if a link with this anchor, these link_bits and this id would become the best link.

@@ -1,5 +1,5 @@
-// The heights that a locator names, for links and for coin headers alike. A peer finds in them a
-// common ancestor that is at most twice as deep as the fork. The callers supply the ids.
+// Chooses the heights for a locator, of links or of coin headers. From a locator, a peer finds a
+// common ancestor that is at most twice as deep as the fork. The callers look up the ids.
 #ifndef SHOAL_SHARECHAIN_RULES_LOCATOR_H
 #define SHOAL_SHARECHAIN_RULES_LOCATOR_H
 

@@ -1,3 +1,6 @@
+// The steps and the single letters in these comments are those of protocol section 8, Split. An
+// *exact* script has enough weight to be paid by every block. The remaining scripts take part in a
+// draw for the outputs that are left.
 #include "sharechain/rules/payout.h"
 #include <assert.h>
 #include <stdlib.h>
@@ -5,8 +8,8 @@
 #include "node/base/memory.h"
 #include "node/coin/pow/sha256.h"
 
-// One output. `end` is the upper bound of its range within the total. Amounts are differences of
-// rounded sums, so they always add up to the coinbase value.
+// One output. `cumulative` is the sum of the weights up to and including this row. Amounts are
+// differences of rounded sums, so they always add up to the coinbase value.
 struct plan_row {
     struct script script;
     u128 cumulative;
@@ -119,7 +122,8 @@ static void append(struct payout_plan *plan, const struct script *script, u128 w
     plan->rows[plan->count++] = (struct plan_row){.script = *script, .cumulative = before + weight};
 }
 
-// Moves the exact scripts from the heap to the plan, with their own weights at first.
+// Moves the exact scripts from the heap to the plan. They keep their own weights, which fill_plan
+// may scale afterwards.
 static void append_exact(struct split *split)
 {
     for (size_t at = split->remainder_count / 2; at > 0; at--)

@@ -1,5 +1,5 @@
-// Link bits, grain targets and weights: protocol section 4. A coin's ASERT (section 1) has the same
-// arithmetic.
+// Computes link bits and grain targets (protocol section 4). A coin's ASERT difficulty rule
+// (section 1) is here too, because it uses the same arithmetic.
 #ifndef SHOAL_SHARECHAIN_RULES_RETARGET_H
 #define SHOAL_SHARECHAIN_RULES_RETARGET_H
 
@@ -11,8 +11,8 @@
 // A share whose prev is further than this above its anchor's tip is detached (section 5).
 #define DETACHED_LEVELS 5
 
-// The link_bits of a share before easing. Its anchor has these bits and this time; anchor_time is
-// the time of the anchor's own anchor.
+// Returns the link_bits of a share, before retarget_ease is applied. `bits` and `time` belong to
+// the share's anchor, and `anchor_time` to the link before that anchor.
 uint32_t retarget_link_bits(const struct pool *pool, uint32_t bits, uint32_t time,
                             uint32_t anchor_time);
 // The bits of the child of a header with this pace, height and time, on a chain with BITS_ASERT.

@@ -61,7 +61,8 @@ static bool needs_no_segwit(const struct script *script)
     return kind == SCRIPT_P2PKH || kind == SCRIPT_P2SH;
 }
 
-// On a chain without segwit, coins sent to the other kinds could never be spent.
+// A chain without segwit allows only P2PKH and P2SH, because coins sent to other kinds of script
+// could never be spent there.
 static bool read_payout_script(const struct pool *pool, struct reader *reader,
                                struct script *script)
 {

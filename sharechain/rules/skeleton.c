@@ -141,7 +141,8 @@ void skeleton_walk_init_anywhere(struct skeleton_walk *walk, const struct pool *
 // The rules of section 5 on anchor, height and time.
 static bool info_follows(const struct skeleton_walk *walk, const struct share_info *info)
 {
-    // Of a first link without its anchor: every link is at least a second after the one before.
+    // A walk that begins in the middle of a chain lacks the anchor of its first link. Only the
+    // height can be checked then: every link is at least a second after the one before.
     if (walk->height == 0 && walk->unchecked_bits > 0 && info->link_height >= 2)
         return (int64_t)info->link_height <= (int64_t)info->time - walk->pool->genesis_time;
     return hash_equal(&info->anchor, &walk->id) &&
@@ -163,7 +164,7 @@ static bool bits_follow(const struct skeleton_walk *walk, const struct share_inf
            retarget_ease(pool, bits, header_level(prev), header_level(walk->tip));
 }
 
-// The rules of sections 5 and 6 on the block header. prev is good.
+// The rules of sections 5 and 6 on the block header. `prev` must be a valid header.
 static bool header_follows(const struct skeleton_walk *walk, const struct skeleton *skeleton,
                            const struct header *header, const struct header_node *prev)
 {

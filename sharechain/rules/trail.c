@@ -14,14 +14,16 @@ struct level history_cut(const struct pool *pool, struct level coin_level)
     return level_add(coin_level, -(int64_t)pool->window_blocks);
 }
 
-// L - k, which stops at link 0. -1 if that link, or L, is not present.
+// Returns the height `links` below `height`, but at least 0 (L - k in protocol section 9). Returns
+// -1 if the history lacks that link, or if `height` is already -1.
 static int64_t links_back(const struct link_history *history, int64_t height, int64_t links)
 {
     int64_t back = height > links ? height - links : 0;
     return height < 0 || back < history->lowest ? -1 : back;
 }
 
-// below(L, level(tip(L)) - levels), which stops at link 0. -1 as above.
+// Goes back from link L at `height` to the last link whose tip is at least `levels` lower, or to
+// link 0. Section 9 calls this below(L, level(tip(L)) - levels). Returns -1 like links_back.
 static int64_t levels_back(const struct link_history *history, int64_t height, int64_t levels)
 {
     if (height < 0)

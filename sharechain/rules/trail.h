@@ -23,10 +23,12 @@ struct link_history {
     const void *context;
     int64_t lowest; // the oldest link present
     struct level (*tip_level)(const void *context, int64_t height);
-    // below(L, h) of section 9; `lowest` if no link is that low.
+    // Returns the height of the last link, up to `height`, whose tip is at or below `tip_level`;
+    // `lowest` if no link is that low. This is below(L, h) of section 9.
     int64_t (*below)(const void *context, int64_t height, struct level tip_level);
 };
-// The height of base(T); -1 if the links present do not reach it.
+// Returns the height of the base of the link at `height`, which is base(T) in section 9. Returns -1
+// if the history does not reach back that far.
 int64_t history_base(const struct pool *pool, const struct link_history *history, int64_t height);
 
 struct trail_link {
@@ -45,14 +47,15 @@ struct trail {
     uint32_t first; // height of links[0]
 };
 
-// Appends the current link of a walk. Call it at the start, if that is known, and after each step.
+// Appends the current link of a walk. Call it after each step, and also before the first step if
+// the walk starts from a known link.
 void trail_add(struct trail *trail, const struct skeleton_walk *walk);
 void trail_clear(struct trail *trail);
 // Removes the links below this height.
 void trail_trim(struct trail *trail, uint32_t height);
 // NULL if the trail has no link of this height.
 const struct trail_link *trail_find(const struct trail *trail, int64_t height);
-// As in struct link_history.
+// Works like `below` in struct link_history.
 int64_t trail_below(const struct trail *trail, int64_t height, struct level tip_level);
 // The height of the base of the last link; -1 if the trail does not reach it.
 int64_t trail_base(const struct trail *trail, const struct pool *pool);

@@ -8,10 +8,11 @@
 //   1. Each share earns bytes in proportion to its weight.
 //   2. What a share of a side branch does not use itself remains for the later ones of that branch.
 //      The target of a partition falls slowly, so its first shares pay for most of its first hour.
-//   3. A small budget, common to all peers, pays the rest while it lasts.
+//   3. A small budget, common to all peers, pays the remainder while it lasts.
 //
 // In a surge the current target itself is far too easy, and a faulty miner need not slow down as
-// honest nodes do. All shares together then earn only as much for each best link as its work would.
+// honest nodes do. The earnings are then capped: for each best link, all shares together earn only
+// as many bytes as one link's work.
 //
 // A dropped share is fetched again if the best chain needs it. None of this affects a verdict.
 #include "node/coin/header.h"
@@ -21,7 +22,7 @@
 #define EARNED_BYTES    3072 // by the work of one current grain: about four times its size
 #define SHARE_OVERHEAD  100  // bytes of a record besides the share
 #define LINK_OVERHEAD   800  // bytes of a link besides its body: mostly the skeleton
-#define BUDGET_BYTES    524288 // at once
+#define BUDGET_BYTES    524288 // the most that the common budget holds
 #define BUDGET_PER_LINK 2048   // bytes that each new best link adds: 6 MB a day
 // A surge: this many links came this many times too fast. One miner can put a link 60 seconds ahead
 // of the clock, so with fewer links, ordinary luck would pass for a surge.
@@ -99,7 +100,8 @@ static bool can_pay(const struct sharechain *chain, const struct charge *charge)
     return charge->bytes <= saved + budget_left(chain);
 }
 
-// Takes what there is: the caller keeps the share in any case.
+// Charges the branch's savings first, then the common budget. If both are too small, they are
+// emptied: the caller keeps the share in any case.
 static void pay(struct sharechain *chain, const struct charge *charge)
 {
     double remainder = charge->bytes - (charge->branch != NULL ? charge->branch->spare_bytes : 0);
@@ -156,8 +158,9 @@ static bool is_paid(const struct sharechain *chain, const struct copy *copy, str
     return part >= CHEAP_PART || can_pay(chain, &charge) || is_needed(chain, &copy->id);
 }
 
-// Links of nodes that wake a pool together have about the same work, and must be kept: the next
-// link decides between them.
+// True if these bits require at least half the work of the best chain's link at the same height.
+// When several nodes restart an idle pool at once, their links have about equal work. All must be
+// kept, because the next link decides between them.
 static bool rivals_best_link(const struct sharechain *chain, const struct link *anchor,
                              uint32_t bits)
 {

@@ -28,8 +28,9 @@ static bool has_own_work(struct sharechain *chain, const uint8_t bytes[HEADER_SI
     return target_bits_are_met(&pow, header.bits);
 }
 
-// Scrypt for a year of Litecoin takes a minute, and the daemon has checked it. The last header
-// shows that the daemon uses the pool's algorithm.
+// Of a long run of scrypt headers, only the last is hashed, which shows that the daemon uses the
+// pool's algorithm. The daemon has checked the others, and hashing a year of Litecoin's headers
+// would take a minute.
 enum verdict sharechain_add_daemon_headers(struct sharechain *chain, const uint8_t *headers,
                                            size_t count)
 {

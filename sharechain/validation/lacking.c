@@ -15,7 +15,7 @@ struct search {
     size_t limit; // of count, in this pass
     // The copies that count as present while they wait. NULL: all that waited recently.
     struct map *present;
-    bool takes_present; // this pass lists those, and nothing else
+    bool takes_present; // this pass lists only the shares that count as present
 };
 
 static bool is_full(const struct search *search)
@@ -104,8 +104,8 @@ static void search_sources(struct search *search, size_t quota, size_t count_max
     }
 }
 
-// The newest candidates first: those that would become the best link, or all that a link could
-// still credit.
+// Lists what the newest candidates lack, newest first. With wants_best, it considers only
+// candidates that would become the best link; otherwise all that a link could still credit.
 static void search_young(struct search *search, bool wants_best, size_t limit)
 {
     const struct sharechain *chain = search->chain;

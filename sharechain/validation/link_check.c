@@ -1,3 +1,6 @@
+// Checks whether a share with a link's work (a *candidate*) is a valid link, and computes its
+// credits (protocol section 7). Also keeps the list of loose grains, and chooses those for a new
+// link.
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
@@ -53,7 +56,7 @@ static bool grain_branch_is_recent(const struct sharechain *chain, const struct 
     return link_common_ancestor(grain->anchor, anchor)->height >= lowest;
 }
 
-// In versions 1 and 2, rule 6 is policy.
+// In versions 1 and 2, rule 6 is not a consensus rule, but this node follows it in its own links.
 bool grain_is_wanted(const struct sharechain *chain, const struct entry *grain, struct link *anchor)
 {
     return grain_is_includable(chain, grain, anchor) &&
@@ -113,7 +116,7 @@ struct u256 inclusion_fee(const struct pool *pool, const struct u256 *weight)
     return u256_divide_u64(&fee, 10000);
 }
 
-// Section 7: a fee of the grain's weight goes to the link's script, the rest to the grain's.
+// Section 7: a fee of the grain's weight goes to the link's script, the remainder to the grain's.
 static void credit_grain(const struct pool *pool, struct credit_list *list,
                          const struct u256 *weight, uint32_t link_script, uint32_t grain_script)
 {
@@ -368,7 +371,7 @@ void candidate_check(struct sharechain *chain, struct candidate *candidate)
 // and 9). The list follows the best chain. What a new link may include is decided when it is
 // minted.
 
-// The links after a fork for which the shares of its other branch stay loose.
+// Returns for how many links after a fork the shares of the losing branch stay loose.
 static int64_t branch_reach(const struct pool *pool)
 {
     return (int64_t)history_margin(pool) + pool->horizon;
@@ -462,8 +465,8 @@ void loose_restore(struct sharechain *chain, struct link *former)
 }
 
 // Updates the list after a change of the best link: shares that the abandoned links credited or let
-// expire become loose again, shares that the new links credit leave the list. After loading, the
-// former are added at once.
+// expire become loose again, shares that the new links credit leave the list. While the chain is
+// loading, loose_restore is skipped here; it runs once at the end.
 void loose_move(struct sharechain *chain, struct link *from, struct link *to)
 {
     struct link *common = link_common_ancestor(from, to);
@@ -482,7 +485,7 @@ void loose_move(struct sharechain *chain, struct link *from, struct link *to)
 
 struct grain_choice {
     struct entry *entry;
-    int halvings; // of the current work, down to that of the grain's link target
+    int halvings; // how far the work of the grain's link target is below the current work
     bool is_chosen;
 };
 

@@ -1,3 +1,5 @@
+// Checks a share against the consensus rules (protocol sections 3 and 5). This includes rebuilding
+// its coinbase from the payout list.
 #include <assert.h>
 #include <string.h>
 #include "node/base/memory.h"
@@ -68,11 +70,12 @@ struct coinbase_context {
     const struct header_node *prev;
     const struct plan_slot *plans; // NULL if detached: its own scripts receive everything
     bool is_solo;         // its own script receives everything: detached, or an empty window
-    bool is_aux_solo;     // the same on the auxiliary chain
+    bool is_aux_solo;     // like is_solo, for the auxiliary chain
     bool is_out_of_reach; // the window is incomplete here, so the payout list cannot be checked
 };
 
-// Addresses identify links here: the cache is cleared when a link is freed.
+// The prefix cache identifies an epoch by its pointer. That is safe because the cache is cleared
+// when a link is freed.
 static const struct link *epoch_name(const struct coinbase_context *context)
 {
     return context->plans == NULL ? NULL : context->epoch;
@@ -284,10 +287,11 @@ static bool is_coinbase_known(const struct sharechain *chain, const struct copy 
            has_prefix_of(copy->share, prev, mint) && !has_link_work(chain, copy, anchor, prev);
 }
 
-// Each block has its own draw, and those of all fast blocks would make a start take many times as
-// long. Stored shares were checked before they were written, so a load rebuilds only the coinbases
-// up to the first link of each level. These prove the credits of their windows, and end each branch
-// of a release without fast blocks.
+// True if loading may skip the coinbase check of this share. Each block has its own payout draw,
+// and repeating the draws of all fast blocks would make a start take many times as long. Stored
+// shares were checked before they were written, so a load rebuilds only the coinbases up to the
+// first link of each level. These checks prove the credits of their windows, and cut off any branch
+// that was stored by a release without fast blocks.
 static bool is_spared_by_load(const struct sharechain *chain, const struct link *anchor,
                               const struct header_node *prev)
 {
