@@ -102,7 +102,8 @@ struct channel_id stratum_v1_channel(uint64_t session)
     return (struct channel_id){session};
 }
 
-// No branch depends on the numbers, because the processor would mispredict half of those.
+// A binary search without branches on the comparisons, half of which the processor would
+// mispredict.
 size_t engine_find_place(const uint64_t *numbers, size_t first, size_t end, uint64_t wanted)
 {
     if (first == end)

@@ -87,7 +87,8 @@ struct refused_ring {
 #define NOTES_MAX 256 // Each kind of note has this many slots.
 
 // A note prepares the next connection of the miners with one host and user agent. A *room* is the
-// size of the extranonce in another pool's work. A note of rooms has a bit for each size.
+// size of the extranonce in another pool's work. The value of a note about rooms is a bit set, in
+// which bit n stands for n bytes.
 enum note_kind {
     NOTE_ROOMS,          // This user agent had to reconnect for these rooms, on any host.
     NOTE_DIVERTED_ROOMS, // A diverted miner had to reconnect for these rooms.
@@ -203,7 +204,7 @@ struct stratum {
     struct rate rate;
     struct rate pool_rate;        // This leaves out solo work and work for other feeds.
     struct rate foreign_rate;     // This measures the work for other feeds.
-    struct stratum_totals totals; // Only the counters are set; stratum_totals adds the rest.
+    struct stratum_totals totals; // Only counters are set; stratum_totals fills the other members.
     struct balance balance;
 };
 

@@ -1,5 +1,5 @@
-// A binary heap of deadlines, one per session. Setting a deadline costs O(log n), finding the next
-// one O(1).
+// A binary heap of deadlines, one per session or channel. Setting a deadline costs O(log n),
+// finding the next one O(1).
 #ifndef SHOAL_STRATUM_SCHEDULE_H
 #define SHOAL_STRATUM_SCHEDULE_H
 

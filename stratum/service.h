@@ -7,7 +7,7 @@
 //   PAUSED    the start, stratum_pause      are closed                      are refused
 //             stratum_send_away             get client.reconnect, and are   are refused
 //                                           closed
-//   STOPPED   stratum_drain                 the same                        are refused
+//   STOPPED   stratum_drain                 as for stratum_send_away        are refused
 //
 // STOPPED is final; each other state can follow any. A hand-over records only whether the state is
 // SERVING. Otherwise the new process begins PAUSED, but keeps the sessions that it was given.

@@ -137,7 +137,8 @@ static bool take_connection(struct stratum *stratum, const struct stratum_peer *
 }
 
 // Checks the limits of the address first, so that a client that reconnects often does not use up
-// the limits of others. No guest leaves for a miner that another limit refuses.
+// the limits of others. Guests are evicted last, so that none is closed for a miner that another
+// limit then refuses.
 enum stratum_refusal engine_admit(struct stratum *stratum, const struct stratum_peer *peer,
                                   bool is_connection)
 {

@@ -150,7 +150,7 @@ struct stratum_work {
     const uint8_t *suffix;
     size_t suffix_size;
     size_t extranonce_size; // at most COINBASE_EXTRANONCE_SIZE
-    uint32_t version_fixed; // bits that miners must not roll, although they may on this node
+    uint32_t version_fixed; // bits that this work forbids to roll, even within version_mask
     // The memory of the owner's template, if no earlier work had it; else 0. Jobs keep their
     // templates in memory, so a job is dropped once newer ones exceed LIMIT_NEWER_TEMPLATES_SIZE.
     size_t new_template_size;
@@ -376,7 +376,8 @@ void stratum_receive(struct stratum *stratum, uint64_t id, const void *bytes, si
 void stratum_drained(struct stratum *stratum, uint64_t id, struct now now);
 // The connection ended or failed.
 void stratum_disconnected(struct stratum *stratum, uint64_t id, struct now now);
-// A tick handles the deadlines of at most this many miners. If more are due, so is the next tick.
+// A tick handles the deadlines of at most this many miners. If more are due, the next tick is due
+// at once.
 #define STRATUM_MINERS_PER_TURN 256
 // Sessions closed per tick when all must close. The functions below only start that closing.
 #define STRATUM_CLOSES_PER_TURN 64
@@ -385,9 +386,10 @@ void stratum_tick(struct stratum *stratum, struct now now);
 struct mono_time stratum_next_deadline(const struct stratum *stratum);
 
 // Sends new work to the miners of its feed: first those on an old block, highest hashrate first.
-// This call and each stratum_tick, which is then due at once, send STRATUM_JOBS_PER_TURN jobs, each
-// of the newest work; more if that would take over STRATUM_OFFER_TURNS ticks. Work of the node's
-// own ends a pause. At a large site the order is rough, and the first jobs do not wait for it.
+// This call sends STRATUM_JOBS_PER_TURN jobs, and so does each following stratum_tick, which is due
+// at once. The batches are larger if serving all miners would take over STRATUM_OFFER_TURNS ticks.
+// Each job is made from the newest work. At a large site the order is approximate, and the first
+// jobs go out before all miners are sorted. The node's own work also ends a pause.
 #define STRATUM_JOBS_PER_TURN 16
 #define STRATUM_OFFER_TURNS   160
 void stratum_set_work(struct stratum *stratum, const struct stratum_work *source, struct now now);

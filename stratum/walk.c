@@ -30,8 +30,8 @@ struct stratum_walk stratum_walk_behind(struct channel_id id)
                                  .last = id};
 }
 
-// Ids only grow, also from one session of a slot to the next. Returns false if `step` is full
-// first.
+// Appends the session's channels whose ids are above `last`. That works because ids only grow, even
+// when a new session reuses a slot. Returns false if `step` fills up before all are listed.
 static bool list_session(struct session *session, struct channel_id last, struct walk_step *step)
 {
     struct channel *only = &session->channel;
@@ -101,8 +101,8 @@ bool walk_has_time(const struct stratum *stratum, size_t count, size_t effort)
            stratum->effort_spent + count * effort <= STRATUM_LINES_AT_ONCE;
 }
 
-// A site can have hundreds of connections to another pool. A change of one visits only its miners,
-// and a change of all in one turn becomes a single walk.
+// A site can have hundreds of connections to another pool. If one feed changes, only its miners are
+// visited. If many change in the same turn, a single walk over all miners serves them.
 void walk_feed(struct stratum *stratum, enum walk_task task, const struct feed_miners *miners,
                size_t effort)
 {

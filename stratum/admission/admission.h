@@ -18,14 +18,14 @@ bool guests_give_way(struct stratum *stratum, const struct stratum_peer *peer);
 uint32_t guests_part(const struct stratum_peer *peer, uint32_t limit);
 
 // failover.c
-// Sets the time at which a session closes whose only miner is refused. Call it before the refusal
+// Schedules the closing of a session whose only miner is refused. Call it before the refusal
 // is written.
 void failover_begin(struct session *session, const char *user);
 // Call it at mining.subscribe. Returns true if the request is the probe of a refused device, and
 // has been answered with the refusal.
 bool failover_refuse_probe(struct session *session, const struct request_id *id);
-// Call it at mining.subscribe. If the miner will probably be refused and needs it to fail over,
-// holds back all output until failover_release.
+// Call it at mining.subscribe. Holds back all output until failover_release if the miner will
+// probably be refused, and an early answer would keep its firmware from failing over.
 void failover_withhold(struct session *session);
 void failover_release(struct session *session);
 void withheld_free(struct withheld *withheld); // Accepts NULL.

@@ -114,7 +114,8 @@ static void list_entry(struct ban_table *table, struct ban_entry *entry)
     entry->is_listed = true;
 }
 
-// A full table keeps only bans and sessions.
+// Removes the entries that have decayed. With is_full, it removes all that have neither a ban nor a
+// session.
 static void sweep(struct ban_table *table, struct mono_time now, bool is_full)
 {
     size_t kept = 0;
@@ -143,8 +144,8 @@ static size_t count_limited(const struct ban_table *table)
 }
 
 // The table is full, probably because one client uses many addresses: drop all entries without a
-// ban or sessions. If hardly any go, the next addresses do without an entry for a moment, because
-// each of them would cost another walk.
+// ban or sessions. If that frees too few, the next attempt waits for WALK_AGAIN_MS, or each new
+// address would cost another walk. Addresses that do not fit get no entry meanwhile.
 static void make_room(struct ban_table *table, struct mono_time now)
 {
     if (now.ms < table->walk_again_at.ms)

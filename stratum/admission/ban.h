@@ -7,8 +7,8 @@
 // ban them. The module also counts sessions per address and computes the waiting time after a
 // refused user name. Its table is bounded and drops the least important entries first.
 //
-// A nearby miner (turned_away.h) may repeat an accepted share. Its other offences count, because a
-// proxy can make strangers look nearby.
+// A nearby miner (turned_away.h) is not penalised for repeating an accepted share. Its other
+// offences count, because a proxy can make strangers look nearby.
 #ifndef SHOAL_STRATUM_ADMISSION_BAN_H
 #define SHOAL_STRATUM_ADMISSION_BAN_H
 

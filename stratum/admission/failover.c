@@ -14,7 +14,8 @@ void failover_begin(struct session *session, const char *user)
 {
     struct stratum *stratum = session->engine;
     session->is_failing_over = session->kind->failover != MINER_FAILS_ON_ERROR;
-    // The time doubles, so that the miner shows the message and does not reconnect at once.
+    // For firmware that fails over on an error, the wait doubles with each refusal, so that the
+    // miner shows the message and does not reconnect at once.
     int64_t wait_ms =
         session->is_failing_over
             ? CLOSE_MS
@@ -27,8 +28,9 @@ void failover_begin(struct session *session, const char *user)
     session_reschedule(session);
 }
 
-// The firmware leaves its backup pool if a probe's mining.subscribe succeeds. Only a connection for
-// mining begins with mining.configure. That one is judged by its login, which may ask for solo.
+// Firmware with MINER_FAILS_ON_CLOSE probes this pool while it mines at its backup pool, and
+// returns if the probe's mining.subscribe succeeds. A probe sends no mining.configure, unlike a
+// connection for mining. The latter is not refused before its login, which may ask for solo.
 bool failover_refuse_probe(struct session *session, const struct request_id *id)
 {
     if (session->kind->failover != MINER_FAILS_ON_CLOSE || session->version_mask != 0 ||

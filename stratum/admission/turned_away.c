@@ -9,8 +9,9 @@
 #define REMOTE_LOGINS_MS_MIN 60000
 // One host must not fill the list of refused logins by changing its user agent.
 #define REMOTE_LOGINS_PER_HOST 4
-// The message on an absent worker can come long after the alert on its ban has ended. The entry
-// still has the reason, unless another ban has taken its place.
+// How long stratum_find_ban reports a ban. The notification about an absent worker can come long
+// after the alert about its ban has ended. The expired entry still has the reason, unless another
+// ban has reused it.
 #define BAN_EXPLAINS_MS 86400000
 
 bool turned_away_is_nearby(const struct stratum_peer *peer)
@@ -31,8 +32,10 @@ static uint64_t agent_key(const struct session *session)
                          strlen(session->user_agent));
 }
 
-// A corrected login has another name, and the probe of a refused device has none. The entry of a
-// ban outlasts a live upgrade, which changes the keys of user agents.
+// Matches an entry by IP address, user name and user agent, with two exceptions. The name is
+// ignored for refused logins, because a corrected login has another name, and for probes, which
+// have none. The user agent is ignored for bans, because their entries survive a live upgrade,
+// which changes the result of agent_key.
 static bool is_entry_of(const struct rebuffed *entry, const struct channel *channel,
                         enum rebuff rebuff)
 {
@@ -165,7 +168,7 @@ static const char *ban_text(const struct rebuffed *entry)
                : "The node banned its IP address for too many invalid shares.";
 }
 
-// The table of bans decides, because the operator can lift one.
+// The ban table decides whether a miner is still banned, because the operator can lift a ban.
 static void add_bans(struct stratum_rebuffs *counts, const struct stratum *stratum,
                      const struct rebuffed *list, struct now now)
 {
@@ -188,7 +191,9 @@ static void add_bans(struct stratum_rebuffs *counts, const struct stratum *strat
     }
 }
 
-// Later entries are left out, or passing strangers could hold back an all-clear for ever.
+// True if a miner is still listed that was turned away before, or soon after, the node began to
+// admit miners. Later entries are ignored, or a stream of strangers could keep an alert open for
+// ever.
 static bool has_returned(const struct stratum *stratum, enum rebuff rebuff, struct now now)
 {
     struct mono_time end = mono_after(stratum->service.admitting_since, STRATUM_UNSERVED_MS);

@@ -58,7 +58,7 @@ enum upstream_request {
     UPSTREAM_SUBSCRIBE,
     UPSTREAM_AUTHORIZE,
     UPSTREAM_WISH,    // a request whose answer does not matter
-    UPSTREAM_SUGGEST, // the same
+    UPSTREAM_SUGGEST, // its answer does not matter either
     UPSTREAM_SUBMIT = 100,
 };
 
@@ -93,7 +93,7 @@ struct upstream_pending {
 
 struct upstream {
     struct upstream_events events;
-    struct upstream_options options; // its texts are not valid; the copies follow
+    struct upstream_options options; // its string pointers are stale; use the copies below
     char user[512], password[512], agent[64];
     struct now now; // of the call in progress
 
@@ -108,7 +108,7 @@ struct upstream {
     uint32_t version_mask; // granted by the pool
     struct upstream_extranonce extranonce;
     double difficulty; // 0: the pool has set none, which means 1
-    bool has_asked;    // for difficulty_asked
+    bool has_asked;    // options.difficulty_asked was suggested to the pool
     double fixed;      // d= of the password, until the pool sets it; 0: none
 
     struct upstream_job job; // id 0: none. Its coinbase is in `coinbase`
@@ -637,7 +637,8 @@ static const char *read_job(struct upstream *upstream, const struct json_value *
     return read_coinbase(upstream, params[2], params[3], job) ? NULL : "coinbase";
 }
 
-// Covers a job as it was sent, except for its last parameter, and the terms that apply to it.
+// Returns a hash by which a repeated job is recognised. It covers the parameters of mining.notify
+// except clean_jobs, and the current difficulty and extranonce.
 static struct hash256 hash_notice(const struct upstream *upstream, const struct json_value *params)
 {
     const struct upstream_extranonce *extranonce = &upstream->extranonce;
@@ -689,10 +690,13 @@ static void on_notify(struct upstream *upstream, struct json_value params)
         announce(upstream, name);
 }
 
-// A difficulty applies from the next job on. The first one also applies to a job that came before
-// it, because some pools send them in this order. So does a higher one while the first job waits
-// for the one asked for: pools answer a suggestion without a new job, and accept harder shares.
-// Miningcore answers d= in that way too, but after the login and the first job.
+// A difficulty normally applies from the next job on. In three cases it also applies to the current
+// job:
+// - It is the pool's first difficulty, which some pools send after the first job.
+// - It is an increase while the first job waits for difficulty_asked. Pools answer a suggestion
+//   without a new job, and accept harder shares.
+// - It is an increase to the password's d=. Miningcore also sends that without a new job, but after
+//   the login and the first job.
 static void on_set_difficulty(struct upstream *upstream, struct json_value params)
 {
     double difficulty;

@@ -9,10 +9,10 @@
 #define RATE_REPORT_MS   600000
 #define TICK_STEP_MIN_MS 10
 
-// A counter ensures that two open channels never search the same space. Shares publish the number,
-// and neighbouring ones would link the payout addresses at this node. So each byte is masked by a
-// secret hash of the bytes after it. The last n bytes still differ wherever those of the counter
-// do.
+// Gives the channel the number for its extranonces. The number comes from a counter, so two open
+// channels never search the same space. Shares publish it, and consecutive numbers would reveal
+// which payout addresses mine at the same node. So each byte is masked by a secret hash of the
+// bytes after it. If two counters differ in their last n bytes, the masked numbers do too.
 static void set_number(struct channel *channel, struct stratum *stratum)
 {
     uint32_t counter = stratum->next_extranonce++;

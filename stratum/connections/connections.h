@@ -13,7 +13,7 @@ void receive_unread(struct session *session);
 // other_protocols.c
 // Reports a protocol that this port does not serve, and closes the session.
 void protocol_refuse(struct session *session, enum v2_detected detected);
-// Does the same if the first line belongs to such a protocol. Otherwise it returns false.
+// Works like protocol_refuse if the first line is HTTP or a PROXY header. Otherwise returns false.
 bool protocol_refuse_line(struct session *session, const char *text, size_t size);
 // Handles an unknown method. If it came first on the connection, logs the probable cause.
 void protocol_report_method(struct session *session, const struct line_value *method);

@@ -1,6 +1,6 @@
 // Recognises other protocols on the miners' port by their first bytes, so that the log can name the
 // cause. Wrong settings of miners are listed with the refused devices. Browsers and scanners have a
-// list of their own and cannot displace those.
+// list of their own and cannot displace these devices.
 #include <stdio.h>
 #include <string.h>
 #include "node/base/telemetry/log.h"

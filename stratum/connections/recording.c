@@ -185,7 +185,8 @@ static void write_options(const struct stratum_config *config, const struct line
         out->size = begin;
 }
 
-// Any other word of a line that the node does not understand may be a password.
+// Writes a line that the node does not understand. Only JSON punctuation and a few known words are
+// kept. Every other word becomes ***, because it may be a password.
 static void write_shape(const char *text, size_t size, struct buffer *out)
 {
     static const char words[] = " id method params result error null true false mining.configure "

@@ -10,7 +10,8 @@
 #define RECORDING_ENTRIES_MAX 500
 #define RECORDING_SIZE_MAX    (1u << 20)
 
-// Messages are JSON, also those of Stratum V2. The other two kinds have no text of the device.
+// RECEIVED and SENT entries hold a message as JSON, even for Stratum V2. UNREADABLE and EVENT
+// entries contain no free text from the device.
 enum recorded { RECORDED_RECEIVED, RECORDED_SENT, RECORDED_UNREADABLE, RECORDED_EVENT };
 
 struct transcript {

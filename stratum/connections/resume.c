@@ -38,7 +38,8 @@ void resume_expire(struct stratum *stratum, bool is_all)
     }
 }
 
-// The oldest guest gives way; without one, only a miner of the owner displaces the oldest session.
+// Frees one parked session: that of the oldest guest or, if no guest is parked, the oldest of all.
+// Returns false if a guest would have to displace one of the owner's miners.
 static bool make_room(struct stratum *stratum, bool is_guest)
 {
     size_t index = stratum->guests.parked_count > 0 ? 0 : PARKED_MAX;
@@ -87,7 +88,7 @@ void resume_add(struct session *session)
     map_set_number(session->engine->by_resume_key, number_of(session->resume_key), session);
 }
 
-// The key of a resumed session has passed to its successor.
+// If the session was resumed, its key now maps to the new session, and must stay in the map.
 void resume_remove(const struct session *session)
 {
     struct map *map = session->engine->by_resume_key;

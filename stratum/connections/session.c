@@ -185,7 +185,8 @@ size_t session_expel_some(struct stratum *stratum, struct channel *const *channe
     return count;
 }
 
-// The miners of a single proxy can be too many for a turn.
+// Closes as many of the session's channels as this turn of the loop allows. A single proxy can have
+// too many for one turn.
 static void close_in_part(struct session *session)
 {
     struct stratum *stratum = session->engine;

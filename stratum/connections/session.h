@@ -73,7 +73,7 @@ struct session {
     struct withheld *withheld; // It is NULL unless answers are held back.
     uint8_t resume_key[SESSION_RESUME_KEY_SIZE];
     uint32_t version_mask; // The miner negotiated to roll these version bits, if any.
-    uint32_t version_sent; // The miner was told that its current job allows these of them.
+    uint32_t version_sent; // This part of version_mask was announced for the current job.
     const struct miner_kind *kind;
     char user_agent[SESSION_USER_AGENT_MAX];
     struct channel channel;    // Stratum V1 has only this channel.

@@ -12,10 +12,12 @@
 #include "stratum/feeds/feeds.h"
 
 #define V2_COINBASE_MAX 65000  // its messages have 16-bit lengths
-#define REPEAT_MS       600000 // of a log line
+#define REPEAT_MS       600000 // before the same refusal is logged again
 #define RETRY_MS        120000 // refused firmware tries again within a minute
-#define RELIST_MS       60000  // of a device at the fall-back pool
-#define RECALL_MS       120000 // for which the coinbase must fit it; an empty job is shorter
+#define RELIST_MS       60000  // between updates of a diverted device's list entry
+// A diverted device returns once the coinbase has fitted it for this long. A single fitting job is
+// not enough, because an empty job is shorter.
+#define RECALL_MS 120000
 
 static const struct token_limit log_limit = {.count = 1, .per_ms = 60000, .burst = 20};
 
@@ -41,7 +43,7 @@ struct stratum_refused_device device_describe(const struct channel *channel, con
 static void record(const struct channel *channel, const struct stratum_refused_device *device)
 {
     struct stratum *stratum = channel->session->engine;
-    turned_away_settle(channel, REBUFF_INVALID_SHARE); // this report explains them
+    turned_away_settle(channel, REBUFF_INVALID_SHARE); // this report explains its invalid shares
     if (refused_ring_add(&session_entrance(channel->session)->refused, device, stratum->now.mono) ||
         (channel->session->kind->failover == MINER_FAILS_ON_ERROR && !device->is_diverted))
         stratum->events.device_refused(stratum->events.context, device);
@@ -83,7 +85,8 @@ static uint32_t limit_in(const struct channel *channel, const struct workbase *w
     return channel->session->v2 != NULL ? device_lower_limit(most, V2_COINBASE_MAX) : most;
 }
 
-// The owner of another feed knows whether a presumed limit applies there (struct stratum_needs).
+// A presumed limit applies here only to the node's own work. For another pool's work, the code that
+// opened the feed decides (struct stratum_needs).
 static uint32_t coinbase_max_in(const struct channel *channel, const struct workbase *work)
 {
     return limit_in(channel, work, work == NULL || work->received == NULL);
@@ -404,7 +407,7 @@ void stratum_each_refused(const struct stratum *stratum, stratum_refused_visitor
     }
 }
 
-// Compares hosts without ports.
+// Returns the length of an address without its port.
 static size_t host_size(const char *address)
 {
     size_t ipv6 = strcspn(address, "]");
@@ -429,7 +432,8 @@ struct refused_entry *device_find_refusal(const struct session *session)
     return NULL;
 }
 
-// A probe has no user name by which to find a verdict, so the entry stands for the shortest one.
+// A probe has no user name, so its screening verdict cannot be looked up. The refusal entry is used
+// instead, and is assumed to last as long as the shortest verdict.
 bool device_is_still_refused(const struct channel *channel, const struct refused_entry *refusal)
 {
     const struct stratum *stratum = channel->session->engine;
@@ -442,7 +446,7 @@ bool device_is_still_refused(const struct channel *channel, const struct refused
             !is_within(channel, channel->feed->work, device->coinbase_size - 1));
 }
 
-// Compares user names without workers.
+// Returns the length of a user name without its worker name.
 static size_t owner_size(const char *user)
 {
     return strcspn(user, "._@");
@@ -464,7 +468,8 @@ static struct refused_entry *find(struct refused_ring *ring,
     return NULL;
 }
 
-// The table treats all workers of an entry alike, but a verdict concerns one of them.
+// A limit from the firmware table applies to all workers of an entry, so any of them can settle the
+// entry. A screening verdict concerns one worker, so the user name must match.
 void device_note_working(const struct channel *channel)
 {
     struct refused_ring *ring = &session_entrance(channel->session)->refused;
@@ -489,7 +494,9 @@ static bool is_open_nearby(const struct refused_entry *entry, struct mono_time n
            now.ms - entry->refused_at.ms < STRATUM_UNSERVED_MS;
 }
 
-// Strangers must not displace the reason for a loss, so a full ring drops another entry if it can.
+// Prepares a full ring so that the next push drops the oldest entry that is not a current refusal
+// of a nearby miner, if there is one. Strangers must not displace the entries that explain why the
+// owner's miners cannot mine.
 static void spare_nearby(struct refused_ring *ring, struct mono_time now)
 {
     size_t age = ring->order.count;

@@ -45,7 +45,7 @@ static const struct miner_kind kinds[] = {
     // H/s, place of the extranonce, others
     {"shoal miner",        MINER_PREFIX,   "shoal-miner/",  READ(0),         READ(1),     8,
      0, LATE, PROCESSOR},
-    // Its miners, while it has no work for them (node/mining/upstream).
+    // Another node forwards its miners while it has no work for them (node/mining/upstream).
     {"shoal node",         MINER_PREFIX,   "shoal/",        READ(0),         READ(2),     8,
      0, LATE, PROXY},
     {"NiceHash",           MINER_PREFIX,   "NiceHash/",     PRESUMED(500),   PRESUMED(4), 8,
@@ -127,7 +127,8 @@ static const struct miner_kind kinds[] = {
      70e3, LATE, PROCESSOR, NERDMINER, .devices = "HAN SOLOminer"},
     {"SparkMiner",         MINER_PREFIX,   "SparkMiner",    PRESUMED(255),   PRESUMED(2), 8,
      70e3, LATE, PROCESSOR, NERDMINER},
-    // These begin like the ASICs below. Their names and versions suggest forks of NerdMiner.
+    // These user agents have the same prefixes as ASICs below. Their names and versions suggest
+    // forks of NerdMiner.
     {"NerdMiner",          MINER_PREFIX,   "Nerd Miner",    PRESUMED(0),     PRESUMED(2), 8,
      0, LATE, NERDMINER, .devices = "Nerd Miner"},
     {"LuckyMiner",         MINER_PREFIX,   "LuckyMiner/V1.",PRESUMED(0),     PRESUMED(2), 8,
@@ -136,8 +137,8 @@ static const struct miner_kind kinds[] = {
     {"NerdNOS",            MINER_PREFIX,   "NerdNOS",       PRESUMED(255),   PRESUMED(2), 8,
      2e11, LATE, ASIC, NERDMINER},
     // Up to version 1.0.36 it stores the coinbase three times on a stack of 8192 bytes, and
-    // restarts on overflow; the rest of that stack is estimated. It never resets its extranonce2,
-    // so with two bytes it repeats its work after nine hours.
+    // restarts on overflow; the other use of that stack is estimated. It never resets its
+    // extranonce2, so with two bytes it repeats its work after nine hours.
     {"NerdAxe family",     MINER_PREFIX,   "NerdEKO",       PRESUMED(2250),  READ(3),     7,
      15e12, EARLY, ASIC, NERDQAXE, .ticket_mask = 2048, .devices = "NerdEKO"},
     {"NerdAxe family",     MINER_PREFIX,   "NerdOCTAXE",    PRESUMED(2250),  READ(3),     7,

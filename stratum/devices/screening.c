@@ -14,14 +14,16 @@
 #define BRISK_RATE     2      // shares per second that need no hurry
 #define HURRY_FACTOR   4
 #define LONG_FACTOR    2 // a long turn lasts so many times the control before it
-#define INVALID_SHARES 4 // end a long turn
-#define SPOILED_SHARES 8 // decide without a control
+#define INVALID_SHARES 4 // this many invalid shares end a long turn
+#define SPOILED_SHARES 8 // this many spoiled shares give a verdict if no control is possible
 #define EXCUSED_SHARES 32
 // A verdict also covers coinbases that are shorter by this part, because sizes vary between jobs.
 #define SIMILAR_PART 8
 
-// The first control costs a miner that wakes from a pause one share. The last one only shows that
-// it is still awake. Some miners take a minute to change jobs, so one long turn outlasts that.
+// For each round: the least duration of the long turn, and the valid shares that pass the control.
+// The first control needs one share, so a miner that has merely paused loses only that share. The
+// last control only shows that the miner is still hashing. Some miners take a minute to change
+// jobs, so the last long turn is longer than that.
 static const struct screening_round {
     uint32_t long_min_ms;
     uint8_t control_shares;
@@ -100,7 +102,8 @@ static void end_test(struct channel *channel)
     begin_turn(channel, false);
 }
 
-// Firmware may stop or hang up because its shares are rejected, so those tell the most.
+// If the turn had invalid shares, they are recorded as the symptom: firmware may go silent or hang
+// up merely because its shares are rejected.
 static void fail_long_turn(struct channel *channel, enum stratum_symptom symptom)
 {
     struct screening *screening = &channel->screening;
@@ -131,7 +134,8 @@ void screening_begin(struct channel *channel)
         suspects_recall(channel);
 }
 
-// Silence alone takes any ASIC down to its floor, so only shares can show that it is slow there.
+// True if the miner may be silent because its difficulty cannot fall any further. Silence alone
+// takes any ASIC down to its floor, so that floor counts only if the miner has sent shares.
 static bool may_have_too_hard_job(const struct channel *channel)
 {
     const struct vardiff *vardiff = &channel->vardiff;
@@ -140,14 +144,17 @@ static bool may_have_too_hard_job(const struct channel *channel)
     return vardiff->is_fixed || vardiff->difficulty <= vardiff->floor;
 }
 
-// Whole connections of such a device may pass without a share, and each would begin a test.
+// True if the device is more likely slow than failing on the coinbase. A slow device may send no
+// share during a whole connection, and each such connection would begin a test.
 static bool is_probably_slow(const struct channel *channel)
 {
     return may_have_too_hard_job(channel) &&
            suspects_is_ambiguous(channel, channel->screening.test.size);
 }
 
-// A control has no grains that limit its difficulty, so a miner that leaves for this would pass it.
+// True if the job is below the device's minimum difficulty, which can make it hang up. The grain
+// target does not cap the difficulty of a control, so the device would pass the control, and the
+// coinbase would be blamed wrongly.
 static bool has_too_easy_job(const struct channel *channel)
 {
     double least = fmin(channel->difficulty_min, channel->session->kind->difficulty_min);
@@ -161,8 +168,9 @@ static bool has_stayed_in_first_turn(const struct channel *channel)
            now_of(channel).ms - channel->opened.ms > PROBE_MS;
 }
 
-// The hang-up of a device that has crashed may show only when the control is written to it. So one
-// before the control's first share belongs to the long turn, if the connection has had one.
+// The hang-up of a device that has crashed may show only when the control is written to it. So a
+// hang-up before the control's first share is blamed on the long turn, if this connection has had a
+// long turn.
 void screening_note_hang_up(struct channel *channel)
 {
     struct screening *screening = &channel->screening;
@@ -202,7 +210,8 @@ void screening_note_job(struct channel *channel, const struct sent_job *sent)
     set_clock(screening, is_tested || is_control(channel, sent), now_of(channel));
 }
 
-// The newest job can be longer than the one that was proven.
+// Ends the test after a valid share on a long job. The miner's newest job can have an even longer
+// coinbase, which then starts the next test.
 static void acquit(struct channel *channel)
 {
     struct screening *screening = &channel->screening;
@@ -344,7 +353,7 @@ struct mono_time screening_deadline(const struct channel *channel)
     return mono_after(screening->counted_at, (int64_t)fmax(left_ms, 0));
 }
 
-// Easier shares shorten the rest of the test. Vardiff undoes this afterwards.
+// Easier shares shorten the remainder of the test. Vardiff undoes this afterwards.
 static void hurry(struct channel *channel)
 {
     const struct screening *screening = &channel->screening;

@@ -74,7 +74,8 @@ void screening_note_job(struct channel *channel, const struct sent_job *sent);
 // Call it after the answer. May refuse the miner.
 void screening_note_share(struct channel *channel, const struct sent_job *sent,
                           enum screening_share share);
-// True if a spoiled share of this job must not count towards a ban, which would end a site's tests.
+// True if a spoiled share of this job must not count towards a ban. A ban would end the tests of
+// all devices at that IP address.
 bool screening_excuses(const struct channel *channel, const struct job *job);
 struct mono_time screening_deadline(const struct channel *channel);
 void screening_tick(struct channel *channel);

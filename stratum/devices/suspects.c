@@ -62,7 +62,7 @@ void suspects_expire(struct suspects *suspects, struct mono_time now)
     suspects->by_key = NULL;
 }
 
-// Each protocol has limits of its own.
+// The key includes the protocol, because a device can have different limits in Stratum V1 and V2.
 uint64_t suspects_key(const struct channel *channel)
 {
     const struct session *session = channel->session;
@@ -122,7 +122,8 @@ static unsigned turns_of(const struct screening_test *test)
     return 2u * test->round + (test->is_control ? 1 : 0);
 }
 
-// Namesakes that fail together must not set each other back, nor add up their rounds.
+// Keeps whichever test has advanced further. Namesakes that fail at the same time must neither
+// reset each other's progress nor add up their rounds.
 void suspects_keep_test(const struct channel *channel, const struct screening_test *test)
 {
     struct suspect_device *suspect = get(channel);
@@ -143,8 +144,9 @@ void suspects_drop_test(const struct channel *channel)
         suspect->test_until = channel->session->engine->now.mono;
 }
 
-// A verdict ends, because new firmware may keep its user agent. That on a guest lasts no longer
-// than a ban, which any client at the same address can cause as well.
+// A verdict expires, because a firmware update may fix the fault without changing the user agent. A
+// verdict on a guest lasts no longer than a ban, which any client at the same address can cause as
+// well.
 struct mono_time suspects_keep_verdict(const struct channel *channel,
                                        const struct screening_verdict *verdict)
 {

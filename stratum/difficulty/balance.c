@@ -1,13 +1,13 @@
 // Keeps the shares of all miners within the node's limit. One walk adds up the rates that they
-// want. If those are too many, a second one asks the largest miners for fewer, harder shares: they
-// lose least by it.
+// want. If the sum exceeds the limit, a second walk asks the largest miners for fewer, harder
+// shares: they lose least by it.
 #include <math.h>
 #include "node/base/memory.h"
 #include "stratum/admission/admission.h"
 #include "stratum/feeds/feeds.h"
 #include "stratum/jobs/jobs.h"
 
-// Miners are asked for this factor fewer shares, in up to RATE_STEPS steps.
+// Each step divides a miner's rate of shares by RATE_STEP. There are at most RATE_STEPS steps.
 #define RATE_STEP  8.0
 #define RATE_STEPS 3
 

@@ -6,9 +6,10 @@
 
 #define ASIC_FLOOR 512
 #define HOLD_MS    900000
-// The lowest known ticket mask. Hashes show an ASIC even while its jobs are far too easy.
+// A share is *hard* if its hash reaches this difficulty, the lowest known ticket mask. An ASIC
+// reports only hard shares, which reveals it even while its jobs are far too easy.
 #define HARD_SHARE  32
-#define ASIC_SHARES 4   // hard ones in a row
+#define ASIC_SHARES 4   // this many hard shares in a row indicate an ASIC
 #define ASIC_RATE   4.0 // difficulty per second: 17 GH/s of SHA-256d
 #define TINY_WISH   0.1 // ESP32 miners suggest 0.0014 or less
 
@@ -67,7 +68,7 @@ static bool is_tiny(double wish)
     return wish > 0 && wish < TINY_WISH;
 }
 
-// 0: none.
+// Returns the fixed difficulty that the miner or the operator has set; 0 if there is none.
 static double fixed_of(const struct channel *channel)
 {
     return channel->wishes.fixed > 0 ? channel->wishes.fixed
@@ -119,7 +120,8 @@ uint8_t floor_foreign_shift(const struct channel *channel, const struct u256 *ta
     return exponent < 0 ? (uint8_t)-exponent : 0;
 }
 
-// The margin outlasts the rounding of a stored hashrate.
+// The factor 2 keeps the result above the threshold of floor_begin, even after it is rounded for
+// storage.
 double floor_hashrate(const struct channel *channel)
 {
     return mines_as_asic(channel) ? 2 * asic_hashrate(channel) : 0;

@@ -116,9 +116,10 @@ static void pass_time(struct vardiff *vardiff, struct mono_time now)
     vardiff->updated = now;
 }
 
-// Shares that have piled up during a stall of the node or the network arrive together, and tell
-// nothing about the speed. True for such a share. A real burst is soon larger than the silence
-// explains. If the silence has lowered the difficulty, the harder job marks the backlog.
+// True if this share belongs to a backlog. Shares that pile up during a stall of the node or the
+// network arrive together, and say nothing about the miner's speed. The backlog is limited by the
+// length of the silence, so a real burst soon exceeds it. If the silence has lowered the
+// difficulty, shares of the backlog are recognised by their harder job.
 static bool take_from_backlog(struct vardiff *vardiff, double job_difficulty, struct mono_time now)
 {
     double gap = seconds_between(vardiff->silent_since, now) * vardiff->rate_wanted;

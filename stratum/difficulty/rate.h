@@ -50,6 +50,8 @@ struct vardiff {
     uint8_t time_check;  // next check after 2, 4, 8 or 16 s; 0: none
     uint8_t idle_steps;
     uint8_t backlog; // shares that may have piled up during the last silence
+    // In the *fast phase* the estimate is still uncertain and changes readily. The *calm phase*
+    // follows it.
     bool is_fast;
     bool has_shares; // received at least one share
     // The window: shares, in units of the current difficulty, and seconds. Both decay after the

@@ -1,6 +1,7 @@
 // Feeds: the sources of jobs. The node's own work is one, and so is each connection to another
 // pool. A miner takes its jobs from one feed and can change to another on the same connection. Each
-// share goes to the feed of its job, wherever the miner is by then.
+// share goes to the feed of its job, wherever the miner is by then. The *owner* of a feed is the
+// code that opened it.
 //
 // A feed of another pool is WAITING from stratum_feed_open on, WORKING from its first work on, and
 // CLOSED after stratum_feed_close. Its era counts the clean works; jobs of earlier eras go stale.
@@ -61,7 +62,8 @@ static size_t room_of(const struct stratum_feed *feed)
     return work != NULL && work->received != NULL ? workbase_extranonce_size(work) : 0;
 }
 
-// A feed without work will probably get the latest room.
+// Returns the feed's room. A feed without work is assumed to get the room that another pool left
+// most recently.
 static size_t likely_room(const struct stratum *stratum, const struct stratum_feed *feed)
 {
     size_t room = feed->work != NULL ? room_of(feed) : stratum->foreign_room;
@@ -126,7 +128,7 @@ void feed_move(struct channel *channel, struct stratum_feed *feed)
         assign_job(channel, true);
 }
 
-// The move can free the list with the reason.
+// The reason is copied first, because feed_move can free the list that holds it.
 static void return_or_refuse(struct channel *channel)
 {
     const struct error reason = channel->list->reason;
@@ -174,7 +176,8 @@ bool feed_shows_diverted(const struct channel *channel)
            (channel->list == NULL || channel->list->dismissal != DISMISSAL_RETURN);
 }
 
-// Moves all miners to the node's own feed with a dismissal, or without one to an empty feed.
+// Moves all miners of `from` at once. With DISMISSAL_NONE, `to` must be a feed without miners. With
+// any other dismissal, `to` is the node's own feed.
 static void move_all(struct stratum *stratum, struct stratum_feed *from, struct stratum_feed *to,
                      enum dismissal dismissal)
 {

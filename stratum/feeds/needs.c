@@ -46,7 +46,8 @@ void stratum_needs_add(struct stratum_needs *all, const struct stratum_needs *on
     all->difficulty_min = fmax(all->difficulty_min, one->difficulty_min);
 }
 
-// The suggestion of a channel of Stratum V2 follows from its hashrate, and no device has sent it.
+// Returns the difficulty that the miner has suggested, raised to its minimum; 0 if there is none.
+// Stratum V2 does not count, because there the engine derives the suggestion from the hashrate.
 static double wished_difficulty(const struct channel *channel)
 {
     const struct difficulty_wishes *wishes = &channel->wishes;

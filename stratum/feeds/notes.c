@@ -1,6 +1,6 @@
-// Short-lived notes about a device for its next connection, which has no user name yet when it gets
-// its extranonce. A note may displace another one. That costs a device one more connection, as does
-// a live upgrade, which keeps no notes.
+// Keeps short-lived notes about a device for its next connection. Notes are not keyed by user name,
+// because a connection gets its extranonce before it logs in. A note is lost if another one takes
+// its slot, and in a live upgrade. The device then only has to reconnect once more.
 #include <string.h>
 #include "node/coin/pow/sha256.h"
 #include "stratum/feeds/feeds.h"

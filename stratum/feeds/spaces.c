@@ -1,5 +1,6 @@
-// The search spaces of a feed's miners, so that a check for overlaps need not visit the miners.
-// A space is a range of the first four bytes of the extranonce, and depends on the feed's room.
+// The search spaces of a feed's miners, so that a check for overlaps need not visit the miners. A
+// space is a range of the first four bytes of the extranonce, and depends on the feed's room. A
+// *claim* records the space of one miner.
 //
 // Invariants:
 // - A miner gets a job only with a checked claim, and checked claims never overlap.
@@ -15,7 +16,7 @@
 
 struct claim {
     struct extranonce_space space;
-    uint32_t round; // void unless it is that of struct spaces
+    uint32_t round; // the claim is void unless this equals spaces.round
     bool is_checked;
 };
 
@@ -24,7 +25,8 @@ struct spaces {
     uint32_t round;       // counts the changes of the room
     struct claim *claims; // by feed_index
     size_t capacity;
-    // By their first bits, which are evenly spread. A space without fixed bytes is in all sections.
+    // The claimed spaces, grouped by their top bits, which are evenly spread. A space without fixed
+    // bytes is in all sections.
     struct section {
         struct extranonce_space *items;
         size_t count, capacity;

@@ -5,7 +5,7 @@
 //
 //   the assigned feed has no work        the node's own feed
 //   the miner cannot use that work       the node's own feed; split_obstacle tells why
-//   it can after a new connection        the same, until it is its turn to reconnect
+//   it can after a new connection        the node's own feed, until its turn to reconnect
 //   the node has no work of its own      the assigned feed
 //   both have work                       each in turn, by the miner's slices (slice.c)
 //
@@ -21,7 +21,8 @@
 
 // A miner may still subscribe to changes of its extranonce in this time.
 #define RECONNECT_WAIT_MS 3000
-// Between two miners. The default limit of connections from one address allows this rate.
+// The time between the reconnects of two miners. The default limit of connections from one address
+// allows this rate.
 #define RECONNECT_STEP_MS 50
 
 enum obstacle {
@@ -113,7 +114,7 @@ static struct mono_time take_reconnect_turn(struct stratum *stratum)
     return stratum->reconnect_at;
 }
 
-// Also sets the miner's part and the time of its next change.
+// Applies the table at the top of this file. Also sets split_percent, switch_at and must_reconnect.
 static struct stratum_feed *find_feed(struct channel *channel)
 {
     struct stratum *stratum = channel->session->engine;
@@ -161,7 +162,7 @@ void split_tick(struct channel *channel)
         extranonce_reconnect(channel, workbase_extranonce_size(channel->assigned->work));
 }
 
-// Returns the effort.
+// Returns the cost of the visit, WALK_LOOK or WALK_MOVE.
 static size_t choose_again(struct channel *channel)
 {
     if (feed_settle(channel))

@@ -16,7 +16,7 @@ struct stratum_restore {
     const struct stratum_restorer *restorer;
     struct workbase **works; // by index; NULL if its owner could not be restored
     size_t works_count;
-    struct job **jobs; // by index, with a reference; NULL if its work is
+    struct job **jobs; // by index, with a reference; NULL if its work was not restored
     size_t jobs_count, jobs_capacity;
     bool is_serving;
 };
@@ -121,7 +121,7 @@ static void restore_job(struct stratum_restore *restoring, struct codec *record,
     saved_prints_field(record, channel, sent_jobs_add_oldest(&channel->jobs, &sent));
 }
 
-// What follows from the saved fields, and the jobs.
+// Computes the members that are derived from the saved fields, and restores the channel's jobs.
 static void complete_channel(struct stratum_restore *restoring, const struct codec *record,
                              struct channel *channel)
 {
@@ -295,8 +295,9 @@ bool stratum_restore(struct stratum *stratum, const struct stratum_restorer *res
     bool is_whole = make_slots(stratum, outline.slots_count) && restore_records(&restoring, codec);
     settle_works(&restoring);
     offer_restore(stratum);
-    stratum->balance.is_limited = true;  // The saved rates hold until all miners are counted.
-    saved_engine_fields(codec, stratum); // last: opening sessions counts, too
+    stratum->balance.is_limited = true; // The saved rates hold until all miners are counted.
+    // This comes last, because opening the sessions has changed the engine's counters.
+    saved_engine_fields(codec, stratum);
     engine_leave(stratum);
     return is_whole && codec_is_ok(codec);
 }

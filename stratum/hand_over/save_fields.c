@@ -220,7 +220,9 @@ static void evidence_fields(struct codec *codec, struct screening_test *test,
     codec_bool(codec, "verdict.lacks_control", &verdict->lacks_control);
 }
 
-// Nearly all miners have passed their test, and its fields would slow down a large hand-over.
+// The details are saved only during a test or with a verdict. Nearly all miners have passed their
+// test, and these fields would slow down a large hand-over. The names keep the prefix "watch",
+// which earlier releases use.
 static void screening_fields(struct codec *codec, struct screening *screening)
 {
     bool is_open = screening->is_running || screening->is_inherited || screening->test.is_control ||
@@ -255,7 +257,7 @@ void saved_suspect_fields(struct codec *codec, struct suspect_device *suspect, b
     codec_u32(codec, "verdicts", &suspect->verdicts);
 }
 
-// Jobs of other pools end with this process, so the next one owes their miners a clean job.
+// Jobs of other pools end with this process, so the next process owes their miners a clean job.
 static void owed_job_fields(struct codec *codec, struct channel *channel)
 {
     bool is_foreign = channel->jobs.count > 0 &&
@@ -369,7 +371,7 @@ static void partial_field(struct codec *codec, struct session *session)
     }
 }
 
-// With the part of a frame that has arrived.
+// Includes the bytes of a partly received frame.
 static void frame_reader_fields(struct codec *codec, struct v2_frame_reader *reader)
 {
     struct bytes_view sealed = {reader->sealed.data, reader->sealed.size};

@@ -191,7 +191,7 @@ static void assign_difficulty(struct channel *channel, bool is_clean, double wan
     if (channel->is_closed)
         return;
     if (channel->session->queued > 0) {
-        // A slow reader receives only the newest job, once it has read the rest.
+        // A slow reader receives only the newest job, once it has read the queued output.
         stratum->totals.jobs_replaced += channel->is_job_due ? 1 : 0;
         channel->is_job_due = true;
         return;

@@ -3,11 +3,13 @@
 #include "stratum/feeds/feeds.h"
 #include "stratum/jobs/jobs.h"
 
-// Marketplaces for hashrate divide their bytes among many devices, and need up to so many. Their
-// user agents are not all known.
+// Marketplaces for hashrate divide their extranonce2 among many devices, and need up to this many
+// bytes. Not all their user agents are known, so any client that may be a proxy gets this size if
+// the room allows it.
 #define PROXY_ROLLED 7
-#define ROOMS_KEPT_MS                                                                              \
-    1800000 // A device may spend some minutes at its backup pool before it returns.
+// How long a note about rooms lasts. A device may spend some minutes at its backup pool before it
+// returns.
+#define ROOMS_KEPT_MS 1800000
 
 static size_t min_size(size_t a, size_t b)
 {
@@ -34,8 +36,9 @@ size_t extranonce_min(const struct channel *channel)
     return max_size(rolled_min(channel) + (is_nerdminer(channel) ? 1 : 0), STRATUM_EXTRANONCE_MIN);
 }
 
-// Four rolled bytes suffice for any single device. A miner that needs the whole room gets no fixed
-// byte, so it cannot share its feed. Returns false if the miner can use no part of this room.
+// Divides the room into fixed bytes (extranonce1) and rolled bytes (extranonce2). Four rolled bytes
+// suffice for any single device. A miner that needs the whole room gets no fixed byte, so it cannot
+// share its feed. Returns false if the miner can use no part of this room.
 static bool divide(const struct channel *channel, size_t room, struct extranonce_parts *parts)
 {
     const struct session *session = channel->session;
@@ -55,8 +58,8 @@ static bool divide(const struct channel *channel, size_t room, struct extranonce
     return true;
 }
 
-// The present parts if they fit, because many miners accept no change. `room` is 0 for the node's
-// own work.
+// Chooses the parts for this room (0: the node's own work). Keeps the current parts if they fit,
+// because many miners accept no change. Returns false if the room is too small for the miner.
 static bool plan(const struct channel *channel, size_t room, struct extranonce_parts *parts)
 {
     size_t size = room > 0 ? room : COINBASE_EXTRANONCE_SIZE;
@@ -76,7 +79,8 @@ void stratum_expect_room(struct stratum *stratum, size_t room)
     stratum->expected_room = min_size(room, COINBASE_EXTRANONCE_SIZE);
 }
 
-// The smallest of these rooms in which the miner can work; 0 if there is none.
+// Returns the smallest of these rooms in which the miner can work; 0 if there is none. `rooms` is a
+// bit set, in which bit n stands for a room of n bytes.
 static size_t find_smallest(const struct channel *channel, uint32_t rooms)
 {
     for (size_t room = extranonce_min(channel); room <= COINBASE_EXTRANONCE_SIZE; room++) {
@@ -86,9 +90,10 @@ static size_t find_smallest(const struct channel *channel, uint32_t rooms)
     return 0;
 }
 
-// The room of the work that a new miner will probably get; 0 for the node's own. Its group is not
-// known before its login. The guess fits each room for which such a miner has had to reconnect, so
-// pools with different rooms cause no loop.
+// Guesses the room of the work that a new miner will get; 0 for the node's own work. The engine
+// must guess because it learns the miner's group only at the login. The guess fits each room for
+// which such a miner has had to reconnect, so pools with different rooms cause no endless
+// reconnects.
 static size_t guess_room(const struct channel *channel)
 {
     const struct session *session = channel->session;
@@ -100,8 +105,9 @@ static size_t guess_room(const struct channel *channel)
     if (stratum_is_node(session->user_agent))
         return 0;
     uint32_t rooms = notes_get(session, NOTE_DIVERTED_ROOMS);
-    // Parts that fit another pool also fit the node's own work, unless that needs seven rolled
-    // bytes. Such a miner reconnects after a wrong guess, and then gets the other one.
+    // Parts that fit another pool also fit the node's own work, unless the miner must roll seven
+    // bytes there. Such a miner reconnects after a wrong guess, and then gets parts for the room
+    // that it reconnected for.
     if (channel->rolls_seven && !is_holding)
         rooms |= may_leave ? 1u << stratum->reconnect_room : 0;
     else if (is_split || is_holding || may_leave)

@@ -148,7 +148,7 @@ void workbase_roots(const struct workbase *work, const struct roots_message *coi
     roots_compute(engine, roots, count, work->branch.hashes, work->branch.count);
 }
 
-// The id stands for the rolled bytes.
+// The miner of a complete job rolls no extranonce, so the job's id fills the rolled bytes.
 void job_complete_extranonce(const struct sent_job *sent, const uint8_t *number,
                              uint8_t out[COINBASE_EXTRANONCE_SIZE])
 {
@@ -236,7 +236,7 @@ static void add_to_chain(struct job *job)
     *chain = job;
 }
 
-// The steps are large, because each one reads all jobs while miners wait for theirs.
+// The table grows fourfold, because each resize reads all jobs while miners wait for new work.
 static void grow_table(struct workbase *work)
 {
     struct job **chains = work->jobs;
@@ -403,7 +403,8 @@ static void write_raw(struct buffer *out, const uint8_t *bytes, size_t size)
     write_bytes(out, bytes, size);
 }
 
-// The rest of the prefix, usually from the text that all miners share, and H(share_info).
+// Writes the prefix after its head, and then H(share_info). The hex form usually comes from the
+// text that all miners share.
 static void write_remainder(const struct job *job, byte_writer *put, struct buffer *out)
 {
     const struct workbase *work = job->work;

@@ -1,12 +1,14 @@
 #include "stratum/jobs/ntime.h"
 
-// Seconds that a device adds to the time of its job: the only known range, that of an Avalon 4, and
-// the most that the chips of an Avalon Nano 3S can report.
+// Seconds that a device may add to the time of its job. ROLLED_S is the only known range, that of
+// an Avalon 4. ROLLED_MAX_S is the most that the chips of an Avalon Nano 3S can report.
 #define ROLLED_S     40
 #define ROLLED_MAX_S 255
-// Over the present time. With rolling, a new job stays within the 600 s that btcpool allows.
+// How far a job's time may be ahead of the present. With rolling, a new job stays within the 600 s
+// that btcpool allows.
 #define LEAD_MAX_S 300
-// The coin allows 720 s. The rest is for the differences between clocks.
+// How far the time of a fast block may be ahead. The coin allows 720 s; the remainder is a margin
+// for differences between clocks.
 #define FAST_AHEAD_S 600
 
 static int64_t earlier_of(int64_t a, int64_t b)

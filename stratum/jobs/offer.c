@@ -1,6 +1,6 @@
 // Brings new work to the miners, a few in each turn. Writing to thousands takes a tenth of a
-// second; meanwhile shares and the daemon's next template arrive, and the rest of the miners get
-// the newer work instead.
+// second; meanwhile shares and the daemon's next template arrive, and the remaining miners get the
+// newer work instead.
 #include <stdlib.h>
 #include "node/base/memory.h"
 #include "stratum/feeds/feeds.h"
@@ -17,7 +17,7 @@ bool offer_is_clean(const struct channel *channel)
            (channel->is_mining && channel->feed->clean_offer > channel->offer);
 }
 
-// A miner on an old block loses all of its work, any other only fees.
+// Miners on an old block come first, because they lose all their work. The others lose only fees.
 static enum rank_class offer(struct stratum *stratum, struct channel *channel)
 {
     channel->is_offered = offer_is_owed(channel);
@@ -28,7 +28,8 @@ static enum rank_class offer(struct stratum *stratum, struct channel *channel)
     return channel->is_job_clean ? RANK_FIRST : RANK_LATER;
 }
 
-// A miner that waits already needs another place only for a new block. Its old place is skipped.
+// A miner that is already queued is queued again only if it now needs a clean job. Its old entry is
+// skipped later.
 static enum rank_class offer_if_new(struct stratum *stratum, struct channel *channel)
 {
     bool was_offered = channel->is_offered, was_clean = channel->is_job_clean;

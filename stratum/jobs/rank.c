@@ -1,5 +1,5 @@
-// The order of channels by hashrate. A new block waits for that order, so it costs one visit of
-// each channel and no comparisons.
+// Sorts channels by hashrate. The jobs of a new block wait for the result, so this is a radix sort
+// that reads each channel only once.
 #include <stdlib.h>
 #include <string.h>
 #include "node/base/memory.h"
@@ -11,8 +11,9 @@
 #define KEY_GUEST    (UINT32_C(1) << 30)
 #define KEY_FRACTION ((UINT32_C(1) << 22) - 1) // the bits below the exponent of the hashrate
 
-// The bits of positive floats are in the order of their values. The session is in no cache, so it
-// is read only at a node with guests.
+// Returns a key that sorts by class, then guests last, then by falling hashrate. Positive floats
+// sort like their bit patterns. Reading the session would miss the CPU cache, so it is read only if
+// the node has guests.
 static uint32_t make_key(const struct channel *channel, enum rank_class class, bool has_guests)
 {
     float hashrate = (float)channel_hashrate(channel);

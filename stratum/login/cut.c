@@ -12,7 +12,7 @@ enum cut_field { CUT_USER, CUT_WORKER, CUT_PASSWORD, CUT_FIELDS_COUNT };
 
 // Every matching row applies, because different models send the same user agent.
 static const struct field_limit {
-    const char *agent; // its beginning
+    const char *agent; // a prefix of the user agent
     enum cut_field field;
     unsigned size;
 } limits[] = {
@@ -27,7 +27,7 @@ static const struct field_limit {
     {"NerdMiner", CUT_USER, 79},
     {"HAN_SOLOminer", CUT_USER, 79},
     {"NerdNOS", CUT_USER, 79},
-    // pool_config_t
+    // The sizes in SparkMiner's pool_config_t
     {"SparkMiner", CUT_USER, 119},
     {"SparkMiner", CUT_WORKER, 31},
     {"SparkMiner", CUT_PASSWORD, 63},

@@ -30,7 +30,7 @@ struct parser {
     struct login_cut cut;
     struct mode mode;
     bool has_cut_solo;
-    bool has_option;     // or "x": the password is more than a secret
+    bool has_option;     // The field has an option or "x", so a password is more than a secret.
     bool has_secret;     // a word of the password that is not understood
     bool follows_secret; // such a word is the previous item, as in "p@ss" and "abc+123"
 };
@@ -205,7 +205,8 @@ static bool read_solo(struct parser *parser, const struct option_item *item)
     return true;
 }
 
-// Other pools choose among their payout schemes by "m=". Every shared one is the pool here.
+// Other pools choose among their payout schemes by "m=". Here, every scheme that shares rewards
+// means mining for the pool.
 static bool read_mode(struct parser *parser, struct text_span value)
 {
     static const char *const shared[] = {"pool", "shared", "pplns", "prop", "pps", "fpps"};
@@ -368,8 +369,9 @@ static bool is_open_solo(const struct parser *parser, const struct option_item *
            item->value.size == strspn(item->value.at, "0123456789");
 }
 
-// A wrong team would be public for good, and "d=1" of "d=1024" would flood the node. Neither
-// changes the payee, so the miner goes on without them. An address has a checksum.
+// Reads an item that the firmware may have truncated. A team or difficulty that may be incomplete
+// is ignored: a wrong team would be public for good, and "d=1" cut from "d=1024" would flood the
+// node. Neither changes the payee, so the login succeeds. A truncated address fails its checksum.
 static bool read_cut_item(struct parser *parser, const struct option_item *item)
 {
     const struct login_fields before = *parser->out;

@@ -30,7 +30,8 @@ static bool has_address(const struct channel *channel, const struct user_name *n
                           payout) == ADDRESS_OK;
 }
 
-// The old form of a script that has mined here stays valid: its device may be unattended.
+// An address in the old form (address.h) is accepted only if its script has mined here before,
+// because that device may be unattended.
 static bool may_be_paid(const struct channel *channel, const struct user_name *name,
                         struct script *payout)
 {

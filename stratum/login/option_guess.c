@@ -38,7 +38,7 @@ bool option_guess_has_solo(struct text_span text)
     return solo != NULL || strstr(letters, CYRILLIC_SOLO) != NULL;
 }
 
-// A list instead of a distance: "polo", "silo" and "oslo" are words of their own.
+// This uses a list and not an edit distance, because "polo", "silo" and "oslo" are real words.
 bool option_guess_is_near_solo(struct text_span word)
 {
     static const char *const words[] = {"slo",  "sol",  "olo",  "sloo", "sool",  "soll", "so1o",
@@ -46,7 +46,8 @@ bool option_guess_is_near_solo(struct text_span word)
     return is_one_of(word, words);
 }
 
-// Every chain tells an address of another one, or a damaged one, from other text.
+// Decoding with any one chain suffices: the error distinguishes a damaged address, or that of
+// another chain, from text that is no address.
 static bool is_address(const char *text, size_t size)
 {
     struct script script;

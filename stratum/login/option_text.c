@@ -90,7 +90,7 @@ void option_text_read(const struct line_value *value, struct option_text *text)
             at += add_character(text, at);
             continue;
         }
-        // The common case; a proxy submits shares under many names
+        // Fast path for plain ASCII, because a proxy submits shares under many names.
         text->origin[text->size] = (uint16_t)at++;
         text->plain[text->size++] = byte;
     }

@@ -69,7 +69,7 @@ void user_name_write_safe(struct text_span typed, size_t size_max, struct buffer
     size_t size = typed.size, safe = 0;
     while (safe < size && is_name_character(text[safe]))
         safe++;
-    // The common case; a proxy submits shares under many names
+    // Fast path for a name that is already safe, because a proxy submits shares under many names.
     if (safe == size && size <= size_max) {
         write_bytes(out, text, size);
         return;

@@ -4,9 +4,9 @@
 #include "stratum/feeds/feeds.h"
 #include "stratum/shares/submit.h"
 
-// Reading and answering a single share costs more than checking it. After a rest, one read and one
-// write serve several shares of a proxy. A share that is a block waits, too, so only sites that
-// need the processor time rest.
+// Reading and answering a single share costs more than checking it. If the node pauses between
+// reads, one read and one write serve several shares of a proxy. The pause also delays a share that
+// is a block, so only large sites pause, which need to save the processor time.
 #define PAUSE_FROM_MINERS   10000
 #define PAUSE_MINERS_PER_MS 5000
 #define PAUSE_MS_MAX        8
@@ -17,7 +17,8 @@
 #define YIELD_MS_MAX      100
 #define YIELD_UNTIL_MS    (FEED_UNDER_WAY_MS / 3)
 
-// Whatever can close a channel checks the shares first, and engine_leave frees none before that.
+// The channel pointers stay valid: any code that can close a channel calls gather_check first, and
+// engine_leave frees no channel before that call.
 struct gathered {
     size_t count;
     struct gathered_share {
@@ -107,7 +108,7 @@ void gather_check(struct stratum *stratum)
 
 void gather_begin(struct stratum *stratum)
 {
-    stratum->is_gathering = !stratum->algorithm->is_slow; // other threads hash those
+    stratum->is_gathering = !stratum->algorithm->is_slow; // slow hashes run on worker threads
     if (stratum->is_gathering && stratum->gathered == NULL)
         stratum->gathered = memory_new(1, sizeof(*stratum->gathered));
 }

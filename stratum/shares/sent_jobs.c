@@ -8,7 +8,8 @@
 #define PRINTS_STEP  8
 #define PRINTS_USUAL 128 // at most, at the usual rate of shares
 #define PRINTS_SPARE 32  // a miner at the usual rate of shares then rarely resizes its list
-// An item inherits up to so many: an hour's at the usual rate, and far from filling it.
+// An item inherits prints from removed items until it has this many. That is an hour of shares at
+// the usual rate, and far below DUPLICATES_MAX.
 #define PRINTS_INHERITED 1024
 
 _Static_assert(DUPLICATES_MAX <= (UINT16_MAX - PRINTS_STEP) / LIMIT_SESSION_JOBS * 8 / 9,
@@ -65,7 +66,8 @@ static void remove_prints(struct sent_jobs *jobs, const struct sent_job *item)
     }
 }
 
-// The shares of an item can be sent again for a newer one with the same content.
+// Copies an item's prints to the next newer item with the same merkle roots, because the miner
+// could submit the same shares again for that job.
 static void pass_prints_on(struct sent_jobs *jobs, size_t index)
 {
     const struct sent_job *item = &jobs->items[index];
@@ -74,7 +76,8 @@ static void pass_prints_on(struct sent_jobs *jobs, size_t index)
     if (index == 0)
         return;
     struct sent_job *heir = &jobs->items[index - 1];
-    size_t first = sent_jobs_first_print(jobs, item); // the heir's lie behind, so these stay
+    // Adding prints to the heir does not move this item's prints, which come before them.
+    size_t first = sent_jobs_first_print(jobs, item);
     for (size_t i = 0; i < item->prints_count && heir->prints_count < PRINTS_INHERITED; i++)
         (void)sent_jobs_add_print(jobs, heir, jobs->prints[first + i]);
 }
@@ -123,7 +126,7 @@ uint64_t sent_jobs_print(const struct duplicates_key *key, const struct job_secr
     return job_keyed_hash(secret, key, offsetof(struct duplicates_key, version) + sizeof(uint32_t));
 }
 
-// Only an equal print makes it read the jobs, which are in no cache.
+// The jobs are compared only after a print has matched, because reading them misses the CPU cache.
 bool sent_jobs_has_print(const struct sent_jobs *jobs, const struct sent_job *item, uint64_t print)
 {
     size_t end = jobs->prints_count;

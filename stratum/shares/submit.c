@@ -340,7 +340,7 @@ static void accept_work(struct stratum *stratum, struct channel *channel,
     channel->rejects_since = MONO_NEVER;
     floor_note_share(channel, checked->hash_difficulty);
     guests_note_share(channel->session);
-    // Credited shares never count as a flood, also if another pool credits them.
+    // Credited shares never count as a flood, even if another pool credits them.
     if (is_credited)
         session_return_token(channel->session);
     // Shares found before a reconnect do not show the present speed.
@@ -402,8 +402,9 @@ static bool note_block(struct stratum *stratum, const struct hash256 *hash)
 
 static bool is_header_pending(const struct hashing *hashing, const uint8_t header[HEADER_SIZE]);
 
-// False if the first copy of this share may be missing from the recent blocks: it is older than
-// they are, or another thread still hashes it.
+// True if the list of recent blocks can show whether this share is a new block. For a repeated
+// share it cannot if the work is older than the list, or if a thread is still hashing the first
+// copy.
 static bool can_tell_if_new(const struct stratum *stratum, const struct submit *submit)
 {
     return !submit->is_repeated || (submit->sent.job->work->made.ms >= stratum->blocks_since.ms &&

@@ -1,4 +1,5 @@
-// A submit that is parsed but has no verdict yet. With slow algorithms it can outlive its session.
+// Checks and answers the shares of miners. A *submit* is a share that is parsed but has no final
+// verdict yet. With slow algorithms such as scrypt, it can outlive its session.
 #ifndef SHOAL_STRATUM_SHARES_SUBMIT_H
 #define SHOAL_STRATUM_SHARES_SUBMIT_H
 

@@ -371,7 +371,8 @@ static void refuse_login(struct session *session, const struct request_id *id, c
 }
 
 // A pool's terms are known only after the login, but firmware that has logged in does not fail
-// over. So its next logins fail. A channel of Stratum V2 gets its answer only with the first job.
+// over. So once no fall-back pool has suited a miner, its next logins are refused. Stratum V2 needs
+// no such check, because a channel gets its answer only with the first job.
 static bool check_needs(struct channel *channel, const struct request_id *id)
 {
     if (!needs_were_unmet(channel))
@@ -610,7 +611,8 @@ void v1_receive(struct session *session, const struct line *line)
         gather_check(session->engine);
     if (session->state == SESSION_CLOSED)
         return;
-    // Any further answer would count as a success. A share under way can still be a block.
+    // A refused miner would take any further answer as proof that the pool works. Only its shares
+    // are still handled, because one can be a block.
     if (session->is_failing_over && handler != method_submit)
         return;
     if (handler != NULL) {

@@ -99,7 +99,7 @@ struct v2_certificate_age v2_certificate_age(const struct v2_certificate *certif
 
 bool v2_certificate_is_due(const struct v2_certificate *certificate, struct wall_time now)
 {
-    int64_t age_s = wall_seconds(now) - certificate->valid_from; // a day when it was signed
+    int64_t age_s = wall_seconds(now) - certificate->valid_from; // a new one is already a day old
     return age_s < 0 || age_s >= 2 * DAY_S;
 }
 

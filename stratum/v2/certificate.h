@@ -32,8 +32,9 @@ bool v2_certificate_sign(struct v2_certificate *certificate,
 // Whether the server should sign a new one: after a day, or if its clock was set back by a day.
 bool v2_certificate_is_due(const struct v2_certificate *certificate, struct wall_time now);
 
-// The two steps of an offline authority. The period begins a day ago, and ends lifetime_s from now;
-// false if a certificate cannot express these times.
+// An offline authority calls these two in turn: the first sets the period, and the second signs.
+// The period begins a day ago, and ends lifetime_s from now. Setting it fails if a certificate
+// cannot express these times.
 bool v2_certificate_set_period(struct v2_certificate *certificate, struct wall_time now,
                                int64_t lifetime_s);
 bool v2_certificate_sign_period(struct v2_certificate *certificate,

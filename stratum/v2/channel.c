@@ -17,7 +17,7 @@ static struct channel *find(const struct session *session, const uint64_t *keys,
     return place < session->channels_count && keys[place] == key ? session->channels[place] : NULL;
 }
 
-// Numbers count from 1, so they tell the place until a channel closes.
+// Channels are numbered from 1. Until one of them closes, the index is simply number - 1.
 struct channel *v2_channel_find(const struct session *session, uint32_t number)
 {
     if (session->v2->next_number == session->channels_count + 1 &&

@@ -4,7 +4,8 @@
 #include <stdint.h>
 #include <string.h>
 
-// One hello in 10^10 begins with so many characters; each line of Stratum V1 is longer.
+// This many text characters identify a text protocol. A V2 hello is random, so only one in 10^10
+// begins with that many. Every line of Stratum V1 is longer.
 #define TEXT_SIZE 24
 
 static bool is_text(uint8_t byte)

@@ -31,9 +31,10 @@ static void make_nonce(uint64_t count, uint8_t nonce[12])
     write_u64(&buffer, count);
 }
 
-// Nearly all pieces are short. libsodium's ChaCha20-Poly1305 gets their key stream in two calls, of
-// which each takes as long as one call for all of it. Composed of the same parts (RFC 8439, section
-// 2.8), it takes two thirds of the time, which is most of what a message costs.
+// Nearly all headers and payloads are short. For these, ChaCha20-Poly1305 is composed here from its
+// primitives (RFC 8439, section 2.8), with one call for the whole key stream. libsodium's combined
+// function makes two calls, each as slow as that one. This saves a third of the encryption time,
+// which is most of the cost of a message.
 static void crypt_short(const uint8_t *in, size_t size, const uint8_t stream[STREAM_SIZE],
                         uint8_t *out)
 {

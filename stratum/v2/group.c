@@ -66,8 +66,9 @@ void v2_group_leave(struct channel *channel)
     free(group);
 }
 
-// A group's miners can be on different feeds while some of them change. A control is for one miner,
-// and one with a verdict needs a check of its own before each job.
+// True if this member cannot share the group's job. It may be on another feed, while the members
+// change feeds. It may need a control job, which is for one miner only. Or it may have a screening
+// verdict, which must be checked before each job.
 static bool is_apart(const struct channel *member, const struct stratum_feed *feed)
 {
     return member->feed != feed || member->is_diverted || screening_wants_control(member) ||

@@ -168,7 +168,8 @@ static void note_sent(struct v2_channel *v2, const struct sent_job *sent)
     v2->bits = sent->job->work->bits;
 }
 
-// One message has one time, and any member may have had this content in a job of its own.
+// A group's job has one time for all members. It must suit each of them, because any member may
+// already have had the same content in a job of its own (ntime.h).
 static void choose_group_time(const struct channel *channel, struct sent_job *sent)
 {
     const struct v2_group *group = channel->v2->group;
@@ -255,7 +256,8 @@ static void write_job(struct channel *channel, struct sent_job *sent, bool is_cl
     note_sent(v2, sent);
 }
 
-// Standard channels receive complete jobs. Others learn their extranonce with the first job.
+// True if the channel's extranonce can change. A standard channel receives only merkle roots. An
+// extended channel is told its extranonce once, with its first job.
 static bool has_changed_extranonce(struct channel *channel)
 {
     return channel->is_standard || channel->v2->is_opening;

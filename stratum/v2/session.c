@@ -8,7 +8,7 @@
 #define VERSION           2
 #define PROTOCOL_MINING   0
 #define WORK_SELECTION    2          // flag of SetupConnection: the client makes its own jobs
-#define STANDARD_JOBS     1          // flag: see session.h
+#define STANDARD_JOBS     1          // flag: see wants_standard_jobs in session.h
 #define VERSION_MASK      0x1fffffe0 // BIP 323
 #define JUNK_MESSAGES_MAX 3
 #define DEVICE_PART_MAX   40
@@ -187,7 +187,8 @@ static void receive_frame(struct session *session, const struct v2_frame *frame)
         gather_check(session->engine);
     if (handler != NULL && session->state != SESSION_CLOSED)
         handler(session, &message);
-    // A proxy stays connected while its miners are off, and some end if they lose the connection.
+    // A proxy stays connected while its miners are off, and some proxies exit if they lose the
+    // connection.
     if (session->v2->is_set_up && session->channels_count == 0)
         session->line_at = MONO_NEVER;
 }
@@ -198,7 +199,7 @@ size_t v2_session_receive(struct session *session, const uint8_t *bytes, size_t 
     struct v2_frame frame;
     while (session->state != SESSION_CLOSED && hashing_has_room(session)) {
         enum v2_frame_result result = v2_frame_read(&session->v2->reader, &input, &frame);
-        if (result == V2_FRAME_INCOMPLETE) { // for a limited time
+        if (result == V2_FRAME_INCOMPLETE) { // partial_since limits the wait for its end
             const struct v2_frame_reader *reader = &session->v2->reader;
             bool is_partial = reader->has_header || reader->sealed.size > 0;
             if (is_partial && session->partial_since.ms == MONO_NEVER.ms) {

@@ -1,5 +1,5 @@
 // URL of a Stratum V2 server, as in the settings of miners: stratum2+tcp://HOST:PORT/KEY. KEY is
-// the text form of the authority key, which signs the server's certificate (noise.h).
+// the text form of the authority key, which signs the server's certificate (certificate.h).
 #ifndef SHOAL_STRATUM_V2_URL_H
 #define SHOAL_STRATUM_V2_URL_H
 
