@@ -8,8 +8,8 @@
 #define LOG_FIRST_MS 2000 // a shorter delay is not worth a line
 #define LOG_EVERY_MS 10000
 
-static void document_progress(struct chain_news *news, const struct swarm_progress *progress,
-                              struct now now)
+static void report_progress(struct chain_news *news, const struct swarm_progress *progress,
+                            struct now now)
 {
     char text[UNITS_PROGRESS_SIZE], status[UNITS_PROGRESS_SIZE + 48];
     if (!news->seen.is_behind)
@@ -59,7 +59,7 @@ static void report_changes(const struct chain_news *news, const struct swarm_pro
 void chain_news_look(struct chain_news *news, const struct swarm_progress *progress, struct now now)
 {
     if (progress->is_behind)
-        document_progress(news, progress, now);
+        report_progress(news, progress, now);
     else if (news->seen.is_behind)
         report_end(news);
     report_changes(news, progress);

@@ -16,7 +16,7 @@ static struct report_row *add(struct report *report, const char *what, double va
     return row;
 }
 
-void document_value(struct report *report, const char *what, double value, struct unit unit)
+void report_value(struct report *report, const char *what, double value, struct unit unit)
 {
     add(report, what, value, unit);
 }

@@ -41,7 +41,7 @@ struct unit {
     unsigned digits;
 };
 
-void document_value(struct report *report, const char *what, double value, struct unit unit);
+void report_value(struct report *report, const char *what, double value, struct unit unit);
 void report_at_most(struct report *report, const char *what, double value, struct unit unit,
                     double bar);
 void report_at_least(struct report *report, const char *what, double value, struct unit unit,

@@ -54,9 +54,9 @@ void scenario_flood(const struct scenario_run *run)
     }
     mesh_measure(mesh, &copies);
     report_at_least(report, "coverage of honest nodes", mesh_coverage(mesh), percent, 99.99);
-    document_value(report, "share until valid at a node, before, p99", quiet_ms, ms);
-    document_value(report, "the same in the flood, p50", mesh_time_ms(mesh, 50), ms);
-    document_value(report, "the same in the flood, p99", mesh_time_ms(mesh, 99), ms);
+    report_value(report, "share until valid at a node, before, p99", quiet_ms, ms);
+    report_value(report, "the same in the flood, p50", mesh_time_ms(mesh, 50), ms);
+    report_value(report, "the same in the flood, p99", mesh_time_ms(mesh, 99), ms);
     report_at_most(report, "times as slow, p99", mesh_time_ms(mesh, 99) / quiet_ms, times, 2);
     report_at_least(report, "connections ended by a ban", (double)count_banned(mesh), number,
                     (double)flooders);
@@ -140,9 +140,9 @@ static void report_siege(const struct siege *siege, const char *when, struct rep
     snprintf(what, sizeof what, "%s: outbound connections to honest nodes", when);
     report_at_least(report, what, (double)siege->outbound_honest, number, 6);
     snprintf(what, sizeof what, "%s: honest nodes among inbound connections", when);
-    document_value(report, what, (double)siege->inbound_honest, number);
+    report_value(report, what, (double)siege->inbound_honest, number);
     snprintf(what, sizeof what, "%s: the operator's among inbound connections", when);
-    document_value(report, what, (double)(siege->inbound - siege->inbound_honest), number);
+    report_value(report, what, (double)(siege->inbound - siege->inbound_honest), number);
     snprintf(what, sizeof what, "%s: honest nodes in the table", when);
     report_at_least(report, what, 100.0 * (double)siege->table_honest / (double)siege->table,
                     percent, 50);

@@ -227,7 +227,7 @@ static void catch_up(const struct scenario_run *run, struct full_options options
     struct outcome outcome = {0, 0, 0};
     struct altering altering = {0, 0, 0};
     make_history(net, run);
-    document_value(report, "links of the chain", sharechain_tip_height(net->nodes[0]->chain), each);
+    report_value(report, "links of the chain", sharechain_tip_height(net->nodes[0]->chain), each);
     report_holds(report, "its oldest are pruned", sharechain_root_height(net->nodes[0]->chain) > 0);
     struct catching catching = begin(net->nodes[1]);
     report_at_most(report, "40 links behind: synced after", finish(&catching, &outcome), seconds,

@@ -46,7 +46,7 @@ void scenario_partition(const struct scenario_run *run)
     net->made_count = last;
     report_at_least(report, "nodes with another tip at the end of the partition", (double)split,
                     each, (double)third);
-    document_value(report, "shares made in it, both sides", (double)(last - first), each);
+    report_value(report, "shares made in it, both sides", (double)(last - first), each);
     report_at_most(report, "one tip again after the partition healed", healed_ms, ms, 30000);
     report_at_most(report, "one tip ten minutes later", settled_ms, ms, 5000);
     report_at_least(report, "work of the larger side that is credited",
@@ -153,8 +153,8 @@ void scenario_orders(const struct scenario_run *run)
     }
     struct link_view tip;
     sharechain_tip(net->nodes[0]->chain, &tip);
-    document_value(report, "links of the best chain", tip.height, each);
-    document_value(report, "shares in all", (double)net->made_count, each);
+    report_value(report, "links of the best chain", tip.height, each);
+    report_value(report, "shares in all", (double)net->made_count, each);
     report_at_least(report, "orders of arrival (of 6) that end in the same state", (double)same,
                     each, 6);
     for (size_t i = 0; i < net->made_count; i++) {

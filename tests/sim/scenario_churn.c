@@ -91,8 +91,8 @@ static void look_up(struct dht_net *net, struct report *report)
     }
     report_at_least(report, "found the nearest node", 100.0 * (double)right / (double)done, percent,
                     98);
-    document_value(report, "look-up, until the nearest answered, p50",
-                   (double)histogram_percentile(&times, 50), ms);
+    report_value(report, "look-up, until the nearest answered, p50",
+                 (double)histogram_percentile(&times, 50), ms);
     report_at_most(report, "look-up, until the nearest answered, p95",
                    (double)histogram_percentile(&times, 95), ms, 520);
 }
@@ -115,8 +115,7 @@ void scenario_churn(const struct scenario_run *run)
     size_t up = 0;
     for (size_t i = 0; i < net.count; i++)
         up += net.nodes[i]->dht != NULL;
-    document_value(run->report, "nodes that are up", 100.0 * (double)up / (double)net.count,
-                   percent);
+    report_value(run->report, "nodes that are up", 100.0 * (double)up / (double)net.count, percent);
     report_at_least(run->report, "of them joined", 100.0 * (double)net.joined / (double)up, percent,
                     99);
     report_at_most(run->report, "places of tables with nodes that are down", dead_places(&net),

@@ -69,11 +69,11 @@ static void report_look_ups(const struct scenario_run *run, const struct asked *
     double p99 = (double)histogram_percentile(&times, 99) / 1000;
     report_at_most(run->report, "look-up, until the nearest answered, p50", p50, ms, 280);
     report_at_most(run->report, "look-up, until the nearest answered, p95", p95, ms, 520);
-    document_value(run->report, "look-up, until the nearest answered, p99", p99, ms);
-    document_value(run->report, "look-up, until it knows the 16 nearest, p50",
-                   (double)histogram_percentile(&ends, 50) / 1000, ms);
-    document_value(run->report, "look-up, until it knows the 16 nearest, p95",
-                   (double)histogram_percentile(&ends, 95) / 1000, ms);
+    report_value(run->report, "look-up, until the nearest answered, p99", p99, ms);
+    report_value(run->report, "look-up, until it knows the 16 nearest, p50",
+                 (double)histogram_percentile(&ends, 50) / 1000, ms);
+    report_value(run->report, "look-up, until it knows the 16 nearest, p95",
+                 (double)histogram_percentile(&ends, 95) / 1000, ms);
     report_at_most(run->report, "hops to the nearest, mean", histogram_mean(&hops), each, 3.0);
     report_at_most(run->report, "messages of a look-up, mean", histogram_mean(&queries), each, 26);
     report_at_least(run->report, "found the nearest node", 100.0 * (double)right / (double)count,
@@ -138,11 +138,11 @@ static void report_joins(const struct scenario_run *run, const struct dht_net *n
     report_at_most(run->report, "join, p50", p50, ms, 5000);
     report_at_most(run->report, "join, p95", p95, ms, 5000);
     report_at_most(run->report, "messages of a join, mean", histogram_mean(&sent), each, 350);
-    document_value(run->report, "messages of a join, most", (double)sent.max, (struct unit){"", 0});
+    report_value(run->report, "messages of a join, most", (double)sent.max, (struct unit){"", 0});
     report_at_least(run->report, "buckets with 16 nodes, or all there are, after 5 s",
                     100.0 * (double)sum.buckets_full / (double)sum.buckets, percent, 98);
-    document_value(run->report, "places taken after 5 s, 64 and 32 of the first two",
-                   100.0 * (double)sum.places_full / (double)sum.places, percent);
+    report_value(run->report, "places taken after 5 s, 64 and 32 of the first two",
+                 100.0 * (double)sum.places_full / (double)sum.places, percent);
 }
 
 void scenario_join(const struct scenario_run *run)
@@ -177,7 +177,7 @@ void scenario_join(const struct scenario_run *run)
         histogram_add(&again, (uint64_t)us);
     }
     double p50 = (double)histogram_percentile(&again, 50) / 1000;
-    document_value(run->report, "join from disk, p50", p50, ms);
+    report_value(run->report, "join from disk, p50", p50, ms);
     scenario_sim_done(run, sim);
     dht_net_clear(&net);
 }
@@ -215,8 +215,8 @@ void scenario_record_get(const struct scenario_run *run)
     double p95 = (double)histogram_percentile(&times, 95) / 1000;
     report_at_least(run->report, "records found", 100.0 * (double)found / (double)tries, percent,
                     99.9);
-    document_value(run->report, "record get, p50", p50, ms);
-    document_value(run->report, "record get, p95", p95, ms);
+    report_value(run->report, "record get, p50", p50, ms);
+    report_value(run->report, "record get, p95", p95, ms);
     report_at_most(run->report, "messages of a record get, mean", queries / (double)tries, each,
                    95);
     scenario_sim_done(run, sim);

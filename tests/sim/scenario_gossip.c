@@ -22,14 +22,13 @@ void scenario_broadcast(const struct scenario_run *run)
     double first = (double)copies.first;
     report_at_least(report, "coverage", mesh_coverage(mesh), percent, 99.999);
     report_at_most(report, "share until valid at a node, p50", mesh_time_ms(mesh, 50), ms, 130);
-    document_value(report, "share until valid at a node, p95", mesh_time_ms(mesh, 95), ms);
+    report_value(report, "share until valid at a node, p95", mesh_time_ms(mesh, 95), ms);
     report_at_most(report, "share until valid at a node, p99", mesh_time_ms(mesh, 99), ms, 230);
     report_at_most(report, "share until valid at a node, most", mesh_time_ms(mesh, 100), ms, 500);
     report_at_most(report, "copies that a node receives", (double)copies.received / first, each,
                    4.5);
-    document_value(report, "announcements that a node sends", (double)copies.announced / first,
-                   each);
-    document_value(report, "requests that a node sends", (double)copies.wants / first, each);
+    report_value(report, "announcements that a node sends", (double)copies.announced / first, each);
+    report_value(report, "requests that a node sends", (double)copies.wants / first, each);
     mesh_free(mesh, run);
 }
 
@@ -42,9 +41,9 @@ void scenario_black_holes(const struct scenario_run *run)
     mesh_fill(mesh, run->nodes);
     mesh_warm_up_and_measure(mesh, &copies);
     report_at_least(report, "coverage of honest nodes", mesh_coverage(mesh), percent, 99.95);
-    document_value(report, "share until valid at a node, p50", mesh_time_ms(mesh, 50), ms);
+    report_value(report, "share until valid at a node, p50", mesh_time_ms(mesh, 50), ms);
     report_at_most(report, "share until valid at a node, p99", mesh_time_ms(mesh, 99), ms, 300);
-    document_value(report, "share until valid at a node, most", mesh_time_ms(mesh, 100), ms);
+    report_value(report, "share until valid at a node, most", mesh_time_ms(mesh, 100), ms);
     mesh_free(mesh, run);
 }
 
@@ -84,7 +83,7 @@ void scenario_nat(const struct scenario_run *run)
     report_at_least(report, "nodes with 8 peers or more", mesh_connected(mesh, 8), percent, 95);
     mesh_warm_up_and_measure(mesh, &copies);
     report_at_least(report, "coverage", mesh_coverage(mesh), percent, 99.999);
-    document_value(report, "share until valid at a node, p50", mesh_time_ms(mesh, 50), ms);
+    report_value(report, "share until valid at a node, p50", mesh_time_ms(mesh, 50), ms);
     report_at_most(report, "share until valid at a node, p99", mesh_time_ms(mesh, 99), ms, 300);
     mesh_free(mesh, run);
 }
@@ -126,9 +125,9 @@ void scenario_block(const struct scenario_run *run)
                     100.0 * (double)times.count / (double)(mesh->count - 1), percent, 100);
     report_at_most(report, "block until whole at the first of them",
                    (double)histogram_percentile(&times, 0), ms, 2000);
-    document_value(report, "block until whole at a node, p50",
-                   (double)histogram_percentile(&times, 50), ms);
-    document_value(report, "share until valid at a node before, p99", quiet_ms, ms);
+    report_value(report, "block until whole at a node, p50",
+                 (double)histogram_percentile(&times, 50), ms);
+    report_value(report, "share until valid at a node before, p99", quiet_ms, ms);
     report_at_least(report, "coverage of shares meanwhile", mesh_coverage(mesh), percent, 99.9);
     report_at_most(report, "share until valid at a node meanwhile, p99", mesh_time_ms(mesh, 99), ms,
                    quiet_ms + 500);

@@ -206,7 +206,7 @@ static void report_sites(const struct scenario_run *run, const struct site_kind 
     uint64_t lost = count_lost(net);
     char what[REPORT_WHAT_SIZE];
     snprintf(what, sizeof what, "%s: nodes with a site", kind->pool);
-    document_value(report, what, (double)sites, each);
+    report_value(report, what, (double)sites, each);
     report_at_most(report, "shares of one node in ten seconds",
                    (double)watch_sites(net, 14 * MINUTE_MS), each, 300);
     report_at_least(report, "work from the fifteenth minute on that is credited",

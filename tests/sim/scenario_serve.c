@@ -93,16 +93,15 @@ void scenario_serve(const struct scenario_run *run)
         full_node_start(full_net_add(net, &options));
     while (count_synced(net, run->nodes) < JOINING && sim->now_us < start_us + 1000 * SYNC_MS)
         time_share(net, run->nodes, &busy);
-    document_value(report, "fetched by joining nodes", fetched_megabytes(net, run->nodes),
-                   megabytes);
+    report_value(report, "fetched by joining nodes", fetched_megabytes(net, run->nodes), megabytes);
     report_at_most(report, "until all of them were synced", (double)(sim->now_us - start_us) / 1000,
                    ms, 30000);
-    document_value(report, "share to all others before, p50", percentile(&quiet, 50), ms);
-    document_value(report, "share to all others before, p90", percentile(&quiet, 90), ms);
+    report_value(report, "share to all others before, p50", percentile(&quiet, 50), ms);
+    report_value(report, "share to all others before, p90", percentile(&quiet, 90), ms);
     report_at_most(report, "share to all others meanwhile, p50", percentile(&busy, 50), ms,
                    percentile(&quiet, 50) + 50);
     report_at_most(report, "share to all others meanwhile, p90", percentile(&busy, 90), ms,
                    percentile(&quiet, 90) + 200);
-    document_value(report, "share to all others meanwhile, most", percentile(&busy, 100), ms);
+    report_value(report, "share to all others meanwhile, most", percentile(&busy, 100), ms);
     full_net_free(net, run);
 }

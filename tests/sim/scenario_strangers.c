@@ -220,8 +220,8 @@ void scenario_strangers(const struct scenario_run *run)
     miner_find(net->nodes[0], MAKER_LINK);
     sim_run_ms(sim, MINUTE_MS);
     report_end_state(all, run->report);
-    document_value(run->report, "nodes that start while no reachable one is announced",
-                   (double)(run->nodes - all->newcomers), each);
+    report_value(run->report, "nodes that start while no reachable one is announced",
+                 (double)(run->nodes - all->newcomers), each);
     report_at_least(run->report, "newcomers, the others, that joined",
                     (double)all->to_mining_ms.count, each, (double)all->newcomers);
     report_times(run->report, "a newcomer has a peer", &all->to_peer_ms);

@@ -76,7 +76,7 @@ static size_t count_bans(const struct full_net *net)
     return bans;
 }
 
-static void document_bans(const struct full_net *net, struct report *report)
+static void report_bans(const struct full_net *net, struct report *report)
 {
     report_at_least(report, "connections of malicious nodes ended by a ban",
                     (double)count_bans(net), each, 1);
@@ -116,10 +116,10 @@ void scenario_lying_sync(const struct scenario_run *run)
         double took_ms = chain_converge_ms(net, node, run->nodes - liars + i + 1, SYNC_MS);
         slowest_ms = took_ms > slowest_ms ? took_ms : slowest_ms;
     }
-    document_value(report, "malicious nodes", 100.0 * (double)liars / (double)run->nodes, percent);
+    report_value(report, "malicious nodes", 100.0 * (double)liars / (double)run->nodes, percent);
     report_at_most(report, "slowest of three new nodes until it has the tip", slowest_ms, ms,
                    60000);
-    document_bans(net, report);
+    report_bans(net, report);
     size_t honest = run->nodes - liars + NEW_NODES;
     report_at_least(report, "honest nodes with the same tip",
                     (double)chain_count_agreeing(net, net->nodes[0]), each, (double)honest);
@@ -199,7 +199,7 @@ void scenario_low_work(const struct scenario_run *run)
     net->made_count = last;
     struct fetched after = count_fetched(net);
     double nodes = (double)run->nodes;
-    document_value(report, "links of little work", low_height, each);
+    report_value(report, "links of little work", low_height, each);
     report_at_most(report, "honest nodes have one tip after", agree_ms, ms, 10000);
     report_at_least(report, "work of honest nodes in the attack that is credited",
                     chain_credited(net, first, 0), percent, 99);
@@ -210,6 +210,6 @@ void scenario_low_work(const struct scenario_run *run)
                    LOW_NODES * low_height * SKELETON_KB);
     report_at_most(report, "memory of sync, most of a node", (double)sync_memory(net) / 1024,
                    kilobytes, 1024);
-    document_bans(net, report);
+    report_bans(net, report);
     full_net_free(net, run);
 }

@@ -78,7 +78,7 @@ void scenario_retarget(const struct scenario_run *run)
     full_net_skip_blocks(net, WINDOWS / 2 * window);
     report_at_most(report, "after ten windows, another one mints after",
                    join(full_net_add(net, NULL)), seconds, 300);
-    document_value(report, "store after five windows", stored[0] / 1e6, megabytes);
+    report_value(report, "store after five windows", stored[0] / 1e6, megabytes);
     report_at_most(report, "store after ten windows, times that",
                    (double)full_node_stored(net->nodes[0]) / stored[0], times, 1.1);
     report_at_most(report, "the same at the node that joined",
@@ -190,7 +190,7 @@ void scenario_decade(const struct scenario_run *run)
     struct sizes last = measure(net, heap_before);
     const struct chain_params *params = &net->coin.params;
     int64_t height = COIN_ANCHOR_HEIGHT + (int64_t)net->coin.count;
-    document_value(report, "links", sharechain_tip_height(net->nodes[0]->chain), each);
+    report_value(report, "links", sharechain_tip_height(net->nodes[0]->chain), each);
     report_at_least(report, "retargets by more than 20 %", (double)count_retargets(&net->coin),
                     each, 5);
     report_holds(report, "the subsidy was halved",
@@ -201,13 +201,12 @@ void scenario_decade(const struct scenario_run *run)
     report_at_most(report, "after three weeks, most", returns.weeks_s, seconds, 120);
     report_at_most(report, "after a year, most", returns.year_s, seconds, 120);
     report_at_most(report, "a new node mints after", join(full_net_add(net, NULL)), seconds, 120);
-    document_value(report, "store without headers after three years", first.stored / 1e6,
-                   megabytes);
+    report_value(report, "store without headers after three years", first.stored / 1e6, megabytes);
     report_at_most(report, "at the end, times that", last.stored / first.stored, times, 1.15);
     report_at_most(report, "shares in memory at the end, times those", last.shares / first.shares,
                    times, 1.15);
-    document_value(report, "memory with stores, without headers, after three years",
-                   first.memory / 1e6, megabytes);
+    report_value(report, "memory with stores, without headers, after three years",
+                 first.memory / 1e6, megabytes);
     report_at_most(report, "at the end, times that", last.memory / first.memory, times, 1.15);
     report_at_most(report, "honest nodes banned by honest ones",
                    (double)full_net_honest_banned(net), each, 0);

@@ -355,7 +355,7 @@ void backend_take_over(struct backend *backend, struct backend *old)
     backend_wake(old);
 }
 
-void backend_set_chain_query(struct backend *backend, int64_t poll_ms, int64_t unsafe_after_ms)
+void backend_set_polling(struct backend *backend, int64_t poll_ms, int64_t unsafe_after_ms)
 {
     struct templates_state *templates = &backend->templates;
     struct mono_time now = net_loop_now(backend->loop).mono;

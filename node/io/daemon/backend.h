@@ -156,7 +156,7 @@ bool backend_has_other_activation(const struct backend *backend);
 // not replace it.
 void backend_use_provisional(struct backend *backend, struct block_template *block_template);
 // Changes poll_ms and unsafe_after_ms of the configuration.
-void backend_set_chain_query(struct backend *backend, int64_t poll_ms, int64_t unsafe_after_ms);
+void backend_set_polling(struct backend *backend, int64_t poll_ms, int64_t unsafe_after_ms);
 // Requests a template now, because the current one may be outdated.
 void backend_refresh(struct backend *backend);
 // True from the arrival of a requested template until it is reported or refused.

@@ -109,7 +109,7 @@ struct coin_daemon {
     // No new long-poll before this time: the last one was abandoned and still holds a thread of the
     // daemon, or it may have held the last thread.
     struct mono_time longpoll_free_at;
-    // Pause after a long-poll may have held the last thread; 0: long-polls do not block calls.
+    // Length of the pause after a long-poll seemed to block other calls; 0: no such suspicion.
     int64_t longpoll_pause_ms;
 };
 

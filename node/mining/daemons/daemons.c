@@ -160,8 +160,8 @@ bool daemons_are_current(const struct node_daemons *daemons)
 
 void daemons_configure(const struct node_daemons *daemons)
 {
-    backend_set_chain_query(daemons->backend, daemons_poll_ms(daemons->core->config),
-                            daemons_unsafe_after_ms(daemons->core->config));
+    backend_set_polling(daemons->backend, daemons_poll_ms(daemons->core->config),
+                        daemons_unsafe_after_ms(daemons->core->config));
 }
 
 void daemons_submit_block(const struct node_daemons *daemons, const struct hash256 *id,

@@ -318,7 +318,7 @@ static void on_tips(void *context, const struct loan_tip *tips, size_t count)
 
 // Puts the waiting template into use, if tips_limit allows. Returns when to try again; MONO_NEVER
 // if no template waits any more.
-static struct mono_time document_next(struct coin_borrowing *of, struct now now)
+static struct mono_time report_next(struct coin_borrowing *of, struct now now)
 {
     if (of->next == NULL)
         return MONO_NEVER;
@@ -499,7 +499,7 @@ void borrower_turn_ended(struct node_borrower *borrower, struct now now)
     struct mono_time next = borrower_offers_step(&borrower->offers, now);
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
         struct coin_borrowing *of = &borrower->coins[coin];
-        next = mono_min(next, document_next(of, now));
+        next = mono_min(next, report_next(of, now));
         next = mono_min(next, borrower_handed_judge(&of->handed, of->parts.status, now));
         if (mono_is_due(of->expires_at, now))
             forget_templates(of);

@@ -59,7 +59,7 @@ struct self_check {
     char daemon[PROPOSAL_URL_SIZE];   // the last one whose template was in use
     struct hash256 tips[COINS_COUNT]; // the last ones seen
     struct mono_time quiet_until;
-    struct mono_time rest_until; // checks pause until then after a slow call
+    struct mono_time paused_until; // checks pause until then after a slow call
     struct mono_time share_at[KINDS_COUNT];
     struct mono_time fresh_at;              // MONO_NEVER: no fresh job is wanted
     struct mono_time guest_at;              // the next time at which a guest can ask for one
@@ -256,7 +256,7 @@ static void take_refused(struct self_check *check, const struct self_check_resul
 static void pause_if_slow(struct self_check *check, struct now now)
 {
     if (check->step == STEP_ASKING && mono_is_due(mono_after(check->asked_at, SLOW_MS), now))
-        check->rest_until = mono_after(now.mono, RETRY_MOST_MS);
+        check->paused_until = mono_after(now.mono, RETRY_MOST_MS);
 }
 
 static void take_inconclusive(struct self_check *check, const char *reason, struct now now)
@@ -431,7 +431,7 @@ static void watch_daemon(struct self_check *check, struct now now)
         return;
     snprintf(check->daemon, sizeof(check->daemon), "%s", daemon);
     want_shares_at(check, now.mono);
-    check->rest_until = now.mono;
+    check->paused_until = now.mono;
     if (check->is_stopped)
         return;
     int64_t wait_ms = is_refusal_open(check, now) ? 0 : PATIENCE_MS;
@@ -452,8 +452,8 @@ static void end_stop_if_borrowing(struct self_check *check, struct now now)
 
 static bool is_quiet(const struct self_check *check, struct now now)
 {
-    bool is_resting = !check->is_stopped && !mono_is_due(check->rest_until, now);
-    return !is_resting && mono_is_due(check->quiet_until, now) && !check->work->is_wanted &&
+    bool is_paused = !check->is_stopped && !mono_is_due(check->paused_until, now);
+    return !is_paused && mono_is_due(check->quiet_until, now) && !check->work->is_wanted &&
            !stratum_owes_clean_jobs(check->work->stratum) &&
            proposal_is_welcome(check->daemons->backend);
 }

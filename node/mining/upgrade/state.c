@@ -24,7 +24,7 @@ void upgrade_facts_record(struct codec *state, struct upgrade_facts *facts)
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++) {
         struct codec behind =
             codec_begin(&record, coin == COIN_AUX ? "aux_lag" : "lag", CODEC_NAMED);
-        chain_behind_fields(&behind, &facts->has_late_blocks[coin]);
+        chain_behind_fields(&behind, &facts->behind[coin]);
         codec_end(&behind);
     }
     codec_end(&record);

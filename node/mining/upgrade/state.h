@@ -28,7 +28,7 @@ struct upgrade_facts {
     bool is_idle; // there was no valid template
     char version[32];
     struct upstreams_shares upstream; // shares for fall-back pools
-    struct chain_behind has_late_blocks[COINS_COUNT];
+    struct chain_behind behind[COINS_COUNT];
 };
 
 #define UPGRADE_CONNECTIONS_MAX 65536 // further miners have to reconnect

@@ -136,8 +136,7 @@ bool takeover_join(struct takeover *takeover, struct node_upgrade *upgrade, stru
     if (takeover->facts.is_drained)
         work_stay_drained(&upgrade->mining->work);
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
-        daemons_continue(&upgrade->mining->coins[coin].daemons,
-                         &takeover->facts.has_late_blocks[coin]);
+        daemons_continue(&upgrade->mining->coins[coin].daemons, &takeover->facts.behind[coin]);
     upgrade->is_idle = takeover->facts.is_idle;
     if (upgrade->is_idle)
         feeds_expect_none(upgrade->mining->miners.feeds);

@@ -170,7 +170,7 @@ static void save_facts(const struct node_upgrade *upgrade, uint64_t frozen_ns, s
                                   .version = SHOAL_VERSION,
                                   .upstream = upstream_shares(upgrade)};
     for (enum coin coin = COIN_OWN; coin < COINS_COUNT; coin++)
-        facts.has_late_blocks[coin] = upgrade->mining->coins[coin].daemons.behind;
+        facts.behind[coin] = upgrade->mining->coins[coin].daemons.behind;
     upgrade_facts_record(state, &facts);
 }
 

@@ -202,8 +202,8 @@ export class ConnectForm {
     /** Call it about once a second while the form is visible. @param {Stratum} stratum */
     update(stratum) {
         this.stratum = stratum;
-        const rest = this.isInUse ? IN_USE_MS : IDLE_MS;
-        if (this.pending === 0 && !document.hidden && performance.now() - this.askedAt >= rest)
+        const pause = this.isInUse ? IN_USE_MS : IDLE_MS;
+        if (this.pending === 0 && !document.hidden && performance.now() - this.askedAt >= pause)
             this.ask();
         this.show();
     }

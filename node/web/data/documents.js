@@ -10,9 +10,9 @@ const BASE = 'api/v1/';
 const STATUS_TIMEOUT_MS = 5000; // short, because the status shows whether the node responds
 const TIMEOUT_MS = 75000;       // other documents and changes may take the node a minute
 const TICK_MS = 200;
-const REST_MS = 900;       // between two requests for one document
-const REST_FACTOR = 5;     // times the duration of the last request, if that is longer
-const REST_MAX_MS = 5000;  // the longest pause, so that a returning node is noticed
+const PAUSE_MS = 900;       // between two requests for one document
+const PAUSE_FACTOR = 5;     // times the duration of the last request, if that is longer
+const PAUSE_MAX_MS = 5000;  // the longest pause, so that a returning node is noticed
 const POLL_MS = 1000;      // without events
 const RENEW_MS = 5000;     // with events, since confirmations, ages and counters cause no event
 // Replaces RENEW_MS for the LIVELY documents. It selects the tick nearest to two seconds.
@@ -220,8 +220,8 @@ export class Documents {
     /** @param {Entry} entry @param {number} now @param {number} earlyMs - Shortens its interval. */
     isDue(entry, now, earlyMs = 0) {
         const age = now - entry.sentAt;
-        const rest = Math.min(Math.max(REST_MS, entry.tookMs * REST_FACTOR), REST_MAX_MS);
-        if (entry.isPending || age < rest)
+        const pause = Math.min(Math.max(PAUSE_MS, entry.tookMs * PAUSE_FACTOR), PAUSE_MAX_MS);
+        if (entry.isPending || age < pause)
             return false;
         return entry.isStale || age >= this.intervalOf(entry) - earlyMs;
     }

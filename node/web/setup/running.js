@@ -106,8 +106,8 @@ export async function showRunning({ account, code = '', isFounder = false, devic
     // On Umbrel, the code is the password of the existing account. Elsewhere, repeated tries would lock it.
     let mayTryCode = account.password === '' && code !== '';
     for (let misses = 1; ;) {
-        const restMs = misses > 0 && misses < PATIENCE ? STARTING_MS : POLL_MS;
-        await new Promise((done) => { setTimeout(done, restMs); });
+        const pauseMs = misses > 0 && misses < PATIENCE ? STARTING_MS : POLL_MS;
+        await new Promise((done) => { setTimeout(done, pauseMs); });
         isSignedIn ||= account.password !== '' && await signIn(account) !== null;
         const answer = await ask('status');
         const status = await documentOf(answer);

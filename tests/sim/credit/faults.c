@@ -88,7 +88,7 @@ void scenario_search_credit(const struct scenario_run *run)
     const struct watch_totals totals = node_watch_totals(search->net);
     report_at_most(run->report, "honest work without full credit", lost_percent(search), percent,
                    LOST_MAX);
-    document_value(run->report, "most lost samples of a node", (double)totals.lost_most, each);
+    report_value(run->report, "most lost samples of a node", (double)totals.lost_most, each);
     report_at_most(run->report, "most strikes of a node", totals.strikes_most, each, 0);
     faulty_end(search);
     full_net_free(search->net, run);

@@ -79,7 +79,7 @@ void scenario_thermostat(const struct scenario_run *run)
     homes_add_node(homes, 2, (struct habit){.hashrate = 2e8});
     homes_run_until(homes, homes->start_ms + (run->is_small ? 6 : 30) * DAY_MS);
     report_at_least(run->report, "most true loss of a node", most_true_loss(homes), percent, 2);
-    document_value(run->report, "warnings", homes->warnings, each);
+    report_value(run->report, "warnings", homes->warnings, each);
     report_at_most(run->report, "rests", homes->rests, each, 0);
     homes_report(homes);
     homes_free(homes);
@@ -204,9 +204,9 @@ static void play_drawn(const struct scenario_run *run, unsigned least, int64_t d
     if (run->notes != NULL)
         print_plan(draw.homes, run->notes);
     homes_run_until(draw.homes, draw.end_ms + RIPENING_MS);
-    document_value(run->report, "most true loss of a node", most_true_loss(draw.homes), percent);
-    document_value(run->report, "warnings", draw.homes->warnings, each);
-    document_value(run->report, "rests", draw.homes->rests, each);
+    report_value(run->report, "most true loss of a node", most_true_loss(draw.homes), percent);
+    report_value(run->report, "warnings", draw.homes->warnings, each);
+    report_value(run->report, "rests", draw.homes->rests, each);
     homes_report(draw.homes);
     homes_free(draw.homes);
 }

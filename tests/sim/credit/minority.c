@@ -28,7 +28,7 @@ void scenario_minority(const struct scenario_run *run)
     }
     full_net_skip(trio->net, SETTLING_SLOTS * trio->slot_ms);
     const struct watch_totals totals = node_watch_totals(trio->net);
-    document_value(run->report, "most lost samples of a node", (double)totals.lost_most, each);
+    report_value(run->report, "most lost samples of a node", (double)totals.lost_most, each);
     report_at_most(run->report, "most strikes of a node", totals.strikes_most, each, 0);
     report_at_most(run->report, "meetings without agreement", trio->failed_meetings, each, 0);
     trio_free(trio);

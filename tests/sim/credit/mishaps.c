@@ -145,7 +145,7 @@ void scenario_mishaps(const struct scenario_run *run)
         report_at_most(run->report, mishaps[index].row, count_strikes(trio) - before, each, 0);
     }
     const struct watch_totals totals = node_watch_totals(trio->net);
-    document_value(run->report, "most lost samples of a node", (double)totals.lost_most, each);
+    report_value(run->report, "most lost samples of a node", (double)totals.lost_most, each);
     report_at_most(run->report, "rests", totals.rests, each, 0);
     report_at_most(run->report, "meetings without agreement", trio->failed_meetings, each, 0);
     trio_free(trio);
@@ -164,7 +164,7 @@ void scenario_tiny_pool(const struct scenario_run *run)
     miner_set_hashrate(trio->large, hashrate / 2);
     full_net_skip(trio->net, trio->window_ms);
     const struct watch_totals totals = node_watch_totals(trio->net);
-    document_value(run->report, "most lost samples of a node", (double)totals.lost_most, each);
+    report_value(run->report, "most lost samples of a node", (double)totals.lost_most, each);
     report_at_most(run->report, "most strikes of a node", totals.strikes_most, each, 0);
     trio_free(trio);
 }

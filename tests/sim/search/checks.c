@@ -249,7 +249,7 @@ static void report_pay(const struct search *search)
             search_note(search, "node %zu has lost %.1f %% of its shares, and was solo for %.1f %%",
                         i, 100 * pay.lost / fmax(pay.found, 1), 100 * pay.solo / fmax(pay.due, 1));
     }
-    document_value(report, "pay of all honest hashes", earned(&all, 0), part);
+    report_value(report, "pay of all honest hashes", earned(&all, 0), part);
     report_at_least(report, "least pay of an honest miner, beyond chance", least, part,
                     HONEST_PAY_MIN);
     report_at_most(report, "pay of a faulty hash", faulty_pay(search, &all), part, FAULTY_PAY_MAX);

@@ -148,7 +148,7 @@ static void shorter_limit_holds_for_the_daemons_in_use(void **state)
     harness_start(&harness);
     harness_run_until(&harness, has_work);
     harness_run_for(&harness, 2 * HARNESS_UNSAFE_MS);
-    backend_set_chain_query(harness.backend, 40, HARNESS_UNSAFE_MS);
+    backend_set_polling(harness.backend, 40, HARNESS_UNSAFE_MS);
     harness_run_for(&harness, 2 * HARNESS_UNSAFE_MS);
     assert_int_equal(harness.unsafe_count, 0);
     harness_kill(&harness, 0);
